@@ -20,6 +20,7 @@
 #include <future>
 #include <mutex>
 #include <thread>
+#include "tests/sanitized.hpp"
 
 namespace qw::net {
 namespace {
@@ -570,7 +571,7 @@ TEST(HttpServer, AnswersFromItsReserveWhenDescriptorsRunOutAndDoesNotSpin) {
 
 class ManyClients : public testing::Test {
  protected:
-  static constexpr int kMany = 1000;
+  static constexpr int kMany = test::repeated(1000);
 
   static void SetUpTestSuite() {
     // Both ends of 3,000 connections are in this process.
@@ -590,13 +591,13 @@ class ManyClients : public testing::Test {
       }
     }
   }
-  /// How long a new client waits for its answer.
-  steady_clock::duration scrape() {
+  /// A new client gets its answer within `limit`.
+  void expect_scrape(steady_clock::duration limit, std::string_view beside) {
     const auto start = steady_clock::now();
     RawClient client(running_.port);
     client.send("GET /metrics HTTP/1.1\r\nHost: h\r\n\r\n");
-    EXPECT_EQ(status_of(client.read_reply()), "200");
-    return steady_clock::now() - start;
+    EXPECT_EQ(status_of(client.read_reply()), "200") << beside;
+    if (!test::kSanitized) EXPECT_LT(steady_clock::now() - start, limit) << beside;
   }
 
   Running running_;
@@ -605,13 +606,13 @@ class ManyClients : public testing::Test {
 
 TEST_F(ManyClients, IdleHalfSentAndSlowReadingOnesDoNotKeepAScrapeWaiting) {
   open("");
-  EXPECT_LT(scrape(), std::chrono::seconds(1)) << "beside 1000 idle clients";
+  expect_scrape(std::chrono::seconds(1), "beside idle clients");
   open("GET / HTTP/1.1\r\nHost:");
-  EXPECT_LT(scrape(), std::chrono::seconds(1)) << "beside 1000 half requests";
+  expect_scrape(std::chrono::seconds(1), "beside half requests");
   open("GET /big HTTP/1.1\r\n\r\n", 4096);
-  EXPECT_LT(scrape(), std::chrono::seconds(3)) << "beside 1000 slow readers";
+  expect_scrape(std::chrono::seconds(3), "beside slow readers");
   EXPECT_TRUE(running_.eventually([](const auto& stats) { return stats.requests >= kMany + 3; }));
-  EXPECT_LT(scrape(), std::chrono::seconds(3));
+  expect_scrape(std::chrono::seconds(3), "when all have asked");
   EXPECT_EQ(running_.stats().evicted, 0U);
   // All of them are gone when their deadlines have passed: 5 s, 5 s and 10 s.
   const auto start = steady_clock::now();
