@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -113,6 +114,7 @@ std::string label_values() {
 | `status` | {}: the runbook of `QuorumwatchConsumerLagging` says what each means |
 | `reason` | {}: the runbook of `QuorumwatchTargetDown` says what to look for |
 | `cause` | `planned` (a transfer, a switch-over), `unplanned`, `unknown` (it may be either), `failed` (an epoch in which nobody led) |
+| `scope` | a shard by its slots, a partition or a lock; only series of such a part of a target have this label |
 | `window` | `1m`, `15m` |
 | `port_class` | the system of the target that is asked at this port, or `other` |
 | `what` | `topic`, `partition` |
@@ -143,6 +145,9 @@ std::vector<MetricFamily> all_families() {
   add(probes::target_families());
   add(signals::signal_families());
   for (const auto* kind : probes::probe_kinds()) add(kind->metrics);
+  // Several kinds may have the same one.
+  std::set<std::string_view> seen;
+  std::erase_if(out, [&seen](const MetricFamily& family) { return !seen.insert(family.name).second; });
   return out;
 }
 

@@ -11,6 +11,7 @@
 #include "daemon/base/duration.hpp"
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/commands/scope_table.hpp"
 #include "daemon/commands/text_table.hpp"
 #include "daemon/journal/watch.hpp"
 #include "daemon/model/consumers.hpp"
@@ -45,7 +46,8 @@ class Judged {
                             std::string_view value = "") const {
     for (const auto& sample : round_.samples) {
       if (sample.series->family->name != name || !sample.series->suffix.empty()) continue;
-      if (label.empty() || sample.series->labels.get(label) == value) return &sample;
+      // Without a pair the target as a whole is meant, and none of its scopes.
+      if (sample.series->labels.get(label.empty() ? "scope" : label) == value) return &sample;
     }
     return nullptr;
   }
@@ -60,6 +62,7 @@ struct Member {
   const ReplicaPosition* position = nullptr;
   const Unanswered* unanswered = nullptr;
   bool answered = false;
+  bool many_scopes = false;  ///< it has a role in each of several
 };
 
 /// By name; later looks replace earlier ones, and what a member says of itself goes before what others say of
@@ -69,7 +72,8 @@ std::map<std::string, Member> members_of(const Facts& facts) {
   for (const auto& one : facts.unanswered) members[one.member].unanswered = &one;
   for (const auto& claim : facts.claims) {
     auto& member = members[claim.member];
-    member.claim = &claim;
+    member.many_scopes |= member.claim && member.claim->scope != claim.scope;
+    member.claim = member.many_scopes ? nullptr : &claim;
     member.answered = true;
   }
   for (const auto& position : facts.positions) {
@@ -136,6 +140,7 @@ class Printer {
       out += findings();
     }
     if (!members_.empty()) out += member_table();
+    out += print_scopes(round_.samples, color_);
     out += wire_table();
     out += consumer_table();
     return out;
@@ -143,7 +148,7 @@ class Printer {
 
  private:
   std::string leader_line() {
-    if (round_.facts.claims.empty()) return "";
+    if (std::ranges::none_of(round_.facts.claims, &std::string::empty, &LeadershipClaim::scope)) return "";
     std::vector<const LeadershipClaim*> leaders;
     for (const auto& [name, member] : members_) {
       if (member.claim && member.claim->claim == Claim::leader) leaders.push_back(member.claim);

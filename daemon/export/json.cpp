@@ -111,6 +111,8 @@ class FactWriter {
     out["readings"] = list(facts.readings);
     out["warnings"] = list(facts.warnings);
     out["unanswered"] = list(facts.unanswered);
+    if (!facts.grants.empty()) out["grants"] = list(facts.grants);
+    if (!facts.lock_claims.empty()) out["lock_claims"] = list(facts.lock_claims);
     return out;
   }
 
@@ -126,9 +128,10 @@ class FactWriter {
     return out;
   }
 
-  json::object start(std::string_view member, const Asked& asked) const {
+  json::object start(std::string_view member, const Asked& asked, std::string_view scope = {}) const {
     json::object out;
     out["member"] = text(member);
+    if (!scope.empty()) out["scope"] = text(scope);
     add(out, "", asked);
     return out;
   }
@@ -138,7 +141,7 @@ class FactWriter {
   }
 
   json::object one(const LeadershipClaim& claim) const {
-    auto out = start(claim.member, claim.asked);
+    auto out = start(claim.member, claim.asked, claim.scope);
     out["claim"] = name(claim.claim);
     out["lineage"] = text(claim.tenure.lineage);
     out["epoch"] = exact_or_null(claim.tenure.epoch);
@@ -149,17 +152,37 @@ class FactWriter {
     out["may_lead"] = claim.may_lead;
     out["campaigning"] = claim.campaigning;
     out["handing_over"] = claim.handing_over;
+    if (claim.progress) out["progress"] = text(*claim.progress);
+    return out;
+  }
+  json::object one(const Grant& grant) const {
+    auto out = start(grant.member, grant.asked, grant.scope);
+    out["holder"] = text(grant.holder);
+    out["token"] = exact_or_null(grant.token);
+    if (grant.ttl) out["ttl_seconds"] = number(seconds(*grant.ttl));
+    if (grant.left) out["left_seconds"] = number(seconds(*grant.left));
+    if (grant.delay) out["delay_seconds"] = number(seconds(*grant.delay));
+    if (grant.age) out["age_seconds"] = number(seconds(*grant.age));
+    out["released"] = grant.released;
+    out["handing_over"] = grant.handing_over;
+    return out;
+  }
+  json::object one(const LockClaim& claim) const {
+    auto out = start(claim.member, claim.asked, claim.scope);
+    out["leads"] = claim.leads;
+    out["holds"] = claim.holds ? json::value(*claim.holds) : json::value();
+    out["holder"] = text(claim.holder);
     return out;
   }
   json::object one(const Membership& membership) const {
-    auto out = start(membership.member, membership.asked);
+    auto out = start(membership.member, membership.asked, membership.scope);
     out["lineage"] = text(membership.lineage);
     out["voters"] = membership.voters;
     out["learners"] = membership.learners;
     return out;
   }
   json::object one(const ReplicaPosition& position) const {
-    auto out = start(position.member, position.asked);
+    auto out = start(position.member, position.asked, position.scope);
     out["reported_by"] = text(position.reported_by);
     out["role"] = name(position.role);
     out["lineage"] = text(position.lineage);

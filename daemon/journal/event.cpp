@@ -42,4 +42,11 @@ std::optional<Severity> severity(std::string_view name) {
   return find<Severity>(kSeverityNames, name);
 }
 
+std::string_view evidence_named(const Event& event, std::string_view name) {
+  for (const auto& [fact, value] : event.evidence) {
+    if (fact == name) return value;
+  }
+  return {};
+}
+
 }  // namespace qw::journal

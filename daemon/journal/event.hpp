@@ -55,6 +55,9 @@ struct Event {
   bool operator==(const Event&) const = default;
 };
 
+/// Its value; empty where the event has no such evidence.
+std::string_view evidence_named(const Event& event, std::string_view name);
+
 /// Something that is wrong now, as the samples of the last rounds say it. Alerts are not among them: they
 /// have a state of their own.
 struct Condition {

@@ -13,7 +13,8 @@ namespace qw::journal {
 /// What they remember of a target from one round to the next.
 struct Memory {
   Counters counters;
-  std::vector<std::string> leaders;            ///< when somebody was last known to lead
+  std::map<std::string, std::vector<std::string>>
+      leaders;                                 ///< by scope, when somebody was last known to lead
   std::map<std::string, double> clock_offset;  ///< of members, in seconds
   std::string cluster;                         ///< the identity of the cluster that somebody last led
 };
@@ -25,6 +26,8 @@ void find_warnings(const Round& round, Findings& out);
 /// Another cluster at the same addresses: restored from a backup, upgraded into a new one, built anew.
 void find_another_cluster(const Round& round, Memory& memory, Findings& out);
 void find_leadership(const Picked& samples, Memory& memory, Findings& out);
+/// Leaders without their lock or without progress, and settings of locks that are a risk.
+void find_locks(const Picked& samples, Findings& out);
 void find_replication(const Picked& samples, Findings& out);
 void find_consumers(const Picked& samples, Memory& memory, Findings& out);
 void find_wires(const Picked& samples, Findings& out);

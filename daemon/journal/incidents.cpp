@@ -14,13 +14,6 @@ namespace {
 
 constexpr std::size_t kMostBefore = 8;
 
-std::optional<WallTime> evidence_time(const Event& event, std::string_view name) {
-  for (const auto& [fact, value] : event.evidence) {
-    if (fact == name) return parse_timestamp(value);
-  }
-  return std::nullopt;
-}
-
 bool is_effect(const Event& event) {
   if (event.change == Change::ended) return false;
   if (event.kind == Kind::election) return event.what != "planned" && event.what != "views_disagree";
@@ -67,8 +60,9 @@ std::vector<Gap> find_gaps(const std::vector<Event>& events, const ReportOptions
     if (event.kind == Kind::daemon && event.what == "started" && last) {
       const bool in_order = stopped != nullptr;
       // Of a run that was killed the touched file tells until when it lived.
-      auto from =
-          in_order ? stopped->at : std::max(*last, evidence_time(event, "last_alive").value_or(*last));
+      auto from = in_order
+                      ? stopped->at
+                      : std::max(*last, parse_timestamp(evidence_named(event, "last_alive")).value_or(*last));
       out.push_back({.from = std::min(from, event.at), .to = event.at, .in_order = in_order});
       stopped = nullptr;
     }

@@ -10,7 +10,7 @@
 namespace qw::journal {
 namespace {
 
-/// Of the shipped rule QuorumwatchNoLeader (dashboards/alerts/leadership.rules.yml).
+/// Where the samples tell no limit, as in the shipped rule QuorumwatchNoLeader.
 constexpr double kAbsentTooLong = 45;
 
 std::string join(const std::vector<std::string>& names) {
@@ -32,6 +32,7 @@ std::vector<std::string> leaders_of(const LeadershipRow& row) {
 
 Evidence evidence_of(const LeadershipRow& row) {
   Evidence out;
+  if (!row.scope.empty()) out.emplace_back("scope", row.scope);
   add_evidence(out, "quorumwatch_leaders", row.leaders);
   add_evidence(out, "quorumwatch_leader_epoch", row.epoch);
   return out;
@@ -51,21 +52,27 @@ constexpr std::array kCauses{
 class Finder {
  public:
   Finder(const LeadershipRow& row, Memory& memory, Findings& out)
-      : row_(row), memory_(memory), out_(out), leaders_(leaders_of(row)) {}
+      : row_(row),
+        counters_(memory.counters),
+        before_(memory.leaders[row.scope]),
+        out_(out),
+        scope_(subject_of(row.scope)),
+        leaders_(leaders_of(row)) {}
 
-  void elections(const std::vector<Sample>& samples) {
-    for (const auto& sample : samples) {
-      const auto family = sample.series->family->name;
-      if (family == "quorumwatch_leader_elections_total") election(sample);
-      if (family == "quorumwatch_leader_epoch_regressions_total") regression(sample);
+  void elections(const std::vector<const Sample*>& counters) {
+    for (const auto* sample : counters) {
+      const auto family = sample->series->family->name;
+      if (family == "quorumwatch_leader_elections_total") election(*sample);
+      if (family == "quorumwatch_leader_epoch_regressions_total") regression(*sample);
     }
-    if (!leaders_.empty()) memory_.leaders = leaders_;
+    if (!leaders_.empty()) before_ = leaders_;
   }
 
   void absence() {
+    if (row_.in_use == 0.0) out_.fine(Kind::election, "no_leader", scope_, "it is not in use");
     if (!row_.absent_seconds) return;
     if (*row_.absent_seconds <= 0) {
-      out_.fine(Kind::election, "no_leader", "", leaders_.empty() ? "" : join(leaders_) + leads(leaders_),
+      out_.fine(Kind::election, "no_leader", scope_, leaders_.empty() ? "" : join(leaders_) + leads(leaders_),
                 evidence_of(row_));
       return;
     }
@@ -73,25 +80,27 @@ class Finder {
     add_evidence(evidence, "quorumwatch_leader_absent_seconds", row_.absent_seconds);
     out_.holds(
         {.kind = Kind::election,
-         .severity = *row_.absent_seconds > kAbsentTooLong ? Severity::critical : Severity::warning,
+         .severity = *row_.absent_seconds > row_.absent_limit_seconds.value_or(kAbsentTooLong)
+                         ? Severity::critical
+                         : Severity::warning,
          .what = "no_leader",
-         .subject = "",
+         .subject = scope_,
          .text = fmt::format("nobody has been known to lead for {}{}", spoken_duration(*row_.absent_seconds),
-                             memory_.leaders.empty() ? "" : "; last was " + join(memory_.leaders)),
+                             before_.empty() ? "" : "; last was " + join(before_)),
          .evidence = std::move(evidence)});
   }
 
   void views() {
     if (!row_.views) return;
     if (*row_.views <= 1)
-      return out_.fine(Kind::election, "views_disagree", "", "all name the same leader, or nobody",
+      return out_.fine(Kind::election, "views_disagree", scope_, "all name the same leader, or nobody",
                        evidence_of(row_));
     Evidence evidence = evidence_of(row_);
     add_evidence(evidence, "quorumwatch_leader_views", row_.views);
     out_.holds({.kind = Kind::election,
                 .severity = Severity::warning,
                 .what = "views_disagree",
-                .subject = "",
+                .subject = scope_,
                 .text = fmt::format("members name {:.0f} different leaders in the newest epoch", *row_.views),
                 .evidence = std::move(evidence)});
   }
@@ -119,22 +128,22 @@ class Finder {
       out_.holds({.kind = Kind::quorum,
                   .severity = Severity::critical,
                   .what = "lost",
-                  .subject = "",
+                  .subject = scope_,
                   .text = together + ", which is no majority",
                   .evidence = evidence});
     } else {
-      out_.fine(Kind::quorum, "lost", "", together, evidence);
+      out_.fine(Kind::quorum, "lost", scope_, together, evidence);
     }
     // One voter or two tolerate nothing by design, as in the shipped rule QuorumwatchQuorumAtRisk.
     if (spare == 0 && voters > 2) {
       out_.holds({.kind = Kind::quorum,
                   .severity = Severity::warning,
                   .what = "at_risk",
-                  .subject = "",
+                  .subject = scope_,
                   .text = together + ": no further one may fail",
                   .evidence = evidence});
     } else {
-      out_.fine(Kind::quorum, "at_risk", "", together, evidence);
+      out_.fine(Kind::quorum, "at_risk", scope_, together, evidence);
     }
   }
 
@@ -144,7 +153,7 @@ class Finder {
   }
 
   void election(const Sample& sample) {
-    const double count = memory_.counters.rise(sample);
+    const double count = counters_.rise(sample);
     if (count <= 0) return;
     const auto cause = sample.series->labels.get("cause");
     auto evidence = evidence_of(row_);
@@ -154,7 +163,7 @@ class Finder {
       out_.happened({.kind = Kind::election,
                      .severity = Severity::warning,
                      .what = "failed",
-                     .subject = "",
+                     .subject = scope_,
                      .text = fmt::format("{:.0f} {} in which nobody was seen to lead", count,
                                          plural(count, "epoch passed", "epochs passed")),
                      .evidence = std::move(evidence)});
@@ -165,11 +174,12 @@ class Finder {
     const auto how =
         count == 1 ? std::string(words->one) : fmt::format(fmt::runtime(words->many), print_number(count));
     const auto epoch = row_.epoch ? fmt::format(", epoch {:.0f}", *row_.epoch) : "";
-    const bool other = !memory_.leaders.empty() && memory_.leaders != leaders_;
-    const auto before = other ? fmt::format("; {} led before", join(memory_.leaders)) : "";
+    const bool other = !before_.empty() && before_ != leaders_;
+    const auto before = other ? fmt::format("; {} led before", join(before_)) : "";
     std::string text;
     if (leaders_.size() == 1) {
-      text = fmt::format("leads now, after {}{}{}", how, epoch, before);
+      text = fmt::format("{}leads now, after {}{}{}", scope_.empty() ? "" : leaders_.front() + " ", how,
+                         epoch, before);
     } else if (leaders_.empty()) {
       text = fmt::format("{}{}; who leads is not known yet{}", how, epoch, before);
     } else {
@@ -178,13 +188,13 @@ class Finder {
     out_.happened({.kind = Kind::election,
                    .severity = words->severity,
                    .what = std::string(cause),
-                   .subject = leaders_.size() == 1 ? leaders_.front() : "",
+                   .subject = scope_.empty() && leaders_.size() == 1 ? leaders_.front() : scope_,
                    .text = std::move(text),
                    .evidence = std::move(evidence)});
   }
 
   void regression(const Sample& sample) {
-    const double count = memory_.counters.rise(sample);
+    const double count = counters_.rise(sample);
     if (count <= 0) return;
     auto evidence = evidence_of(row_);
     evidence.emplace_back("quorumwatch_leader_epoch_regressions_total", print_number(sample.value));
@@ -192,7 +202,7 @@ class Finder {
         {.kind = Kind::election,
          .severity = Severity::critical,
          .what = "epoch_regression",
-         .subject = "",
+         .subject = scope_,
          .text = "a member's epoch went backwards: a restored backup, a wiped disk or another cluster",
          .evidence = std::move(evidence)});
   }
@@ -225,35 +235,46 @@ class Finder {
     if (*flag != 1) {
       const auto now = leaders_.empty() ? "" : join(leaders_) + leads(leaders_) + " now";
       const auto lasted = what == "identity" ? "" : overlap();
-      out_.fine(Kind::split_brain, what, "", now + (lasted.empty() ? "" : "; both led" + lasted.substr(1)),
-                std::move(evidence));
+      out_.fine(Kind::split_brain, what, scope_,
+                now + (lasted.empty() ? "" : "; both led" + lasted.substr(1)), std::move(evidence));
       return;
     }
     out_.holds({.kind = Kind::split_brain,
                 .severity = severity,
                 .what = std::string(what),
-                .subject = "",
+                .subject = scope_,
                 .text = std::move(text),
                 .evidence = std::move(evidence)});
   }
 
   const LeadershipRow& row_;
-  Memory& memory_;
+  Counters& counters_;
+  std::vector<std::string>& before_;  ///< who was last known to lead
   Findings& out_;
+  std::string scope_;
   std::vector<std::string> leaders_;
 };
 
 }  // namespace
 
 void find_leadership(const Picked& samples, Memory& memory, Findings& out) {
-  const auto row = leadership_of(samples.leadership);
-  if (!row) return;
-  Finder finder(*row, memory, out);
-  finder.elections(samples.leadership);
-  finder.absence();
-  finder.views();
-  finder.split_brain();
-  finder.quorum();
+  std::map<std::string_view, std::vector<const Sample*>> counters;
+  for (const auto& sample : samples.leadership) {
+    if (sample.series->family->name.ends_with("_total"))
+      counters[sample.series->labels.get("scope")].push_back(&sample);
+  }
+  const auto rows = leaderships_of(samples.leadership);
+  std::erase_if(memory.leaders, [&rows](const auto& known) {
+    return !known.first.empty() && !std::ranges::binary_search(rows, known.first, {}, &LeadershipRow::scope);
+  });
+  for (const auto& row : rows) {
+    Finder finder(row, memory, out);
+    finder.elections(counters[row.scope]);
+    finder.absence();
+    finder.views();
+    finder.split_brain();
+    finder.quorum();
+  }
 }
 
 }  // namespace qw::journal

@@ -46,7 +46,8 @@ void find_warnings(const Round& round, Findings& out) {
 void find_another_cluster(const Round& round, Memory& memory, Findings& out) {
   std::set<std::string> led;
   for (const auto& claim : round.facts.claims) {
-    if (claim.claim == Claim::leader && !claim.tenure.lineage.empty()) led.insert(claim.tenure.lineage);
+    if (claim.scope.empty() && claim.claim == Claim::leader && !claim.tenure.lineage.empty())
+      led.insert(claim.tenure.lineage);
   }
   // Two that are led at once are a split.
   if (led.size() != 1 || *led.begin() == memory.cluster) return;

@@ -19,7 +19,7 @@ constexpr std::uint64_t kForgetAfter = 256;
 Picker::Topic Picker::topic_of(std::string_view family) {
   if (is_state_family(family)) return Topic::state;
   if (family.starts_with("quorumwatch_leader") || family.starts_with("quorumwatch_quorum_") ||
-      family.starts_with("quorumwatch_split_brain"))
+      family.starts_with("quorumwatch_split_brain") || family.starts_with("quorumwatch_lock_"))
     return Topic::leadership;
   if (family.starts_with("quorumwatch_replication_")) return Topic::replication;
   if (family.starts_with("quorumwatch_clock_")) return Topic::clock;

@@ -60,11 +60,12 @@ void find_replication(const Picked& samples, Findings& out) {
   // A replica that leads now has no link to lose, and nobody says anything of one any more.
   for (const auto& sample : samples.leadership) {
     if (sample.series->family->name != "quorumwatch_leader_claim" || sample.value != 1) continue;
-    const auto member = subject_of(sample.series->labels.get("member"));
+    const auto& labels = sample.series->labels;
+    const auto member = subject_of(name_in_scope(labels.get("member"), labels.get("scope")));
     for (const auto* what : {"link_down", "lag"}) out.fine(Kind::replication, what, member, "it leads now");
   }
   for (const auto& row : replicas_of(samples.replication)) {
-    const auto member = subject_of(row.member);
+    const auto member = subject_of(name_in_scope(row.member, row.scope));
     find_link(row, member, out);
     find_lag(row, member, out);
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <span>
 #include <tuple>
 
@@ -86,6 +87,7 @@ class Report {
   std::string write() {
     head();
     summary();
+    first_steps();
     sequences();
     timeline();
     alerts();
@@ -173,6 +175,39 @@ class Report {
         "of several). Alerts that began to fire: {}.\n",
         count(Kind::election, "planned"), count(Kind::election, "unplanned"),
         count(Kind::election, "unknown"), count(Kind::election, "failed"), count(Kind::alert, "firing"));
+  }
+
+  /// Of the alerts that fire still: the critical ones before the others, and the oldest first.
+  void first_steps() {
+    constexpr std::size_t kMostSteps = 10;
+    std::vector<const Event*> firing;
+    for (const auto& [began, ended] : incidents_) {
+      if (began->kind == Kind::alert && began->what == "firing" && !ended) firing.push_back(began);
+    }
+    if (firing.empty()) return;
+    // Data is lost for as long as two lead, whatever began it.
+    std::set<TargetId> split;
+    for (const auto& [began, ended] : incidents_) {
+      if (began->kind == Kind::split_brain && began->severity == Severity::critical && !ended)
+        split.insert(began->target);
+    }
+    sort_stably(firing, [&](const Event* one) {
+      return std::pair(-static_cast<int>(one->severity), !split.contains(one->target));
+    });
+    line("## What to do first\n");
+    line(
+        "The alerts that fire still: critical ones first, and among them those of a target with two "
+        "leaders.\n");
+    for (std::size_t i = 0; i < firing.size() && i < kMostSteps; ++i) {
+      const auto& event = *firing[i];
+      const auto description = evidence_named(event, "description");
+      line("{}. **{}** ({}): {}", i + 1, escape_markdown(evidence_named(event, "alertname")),
+           name(event.severity), description.empty() ? sentence(event) : escape_markdown(description));
+      if (const auto runbook = evidence_named(event, "runbook_url"); !runbook.empty())
+        line("   Runbook: {}", escape_markdown(runbook));
+    }
+    if (firing.size() > kMostSteps) line("\n{} more are listed below.", firing.size() - kMostSteps);
+    out_ += '\n';
   }
 
   void sequences() {

@@ -24,6 +24,12 @@ struct State {
 constexpr State kStates[] = {
     {"quorumwatch_alarm_active", "alarm", Wrong::when_not_zero, Kind::target, Severity::critical, "alarm",
      "the system itself has raised this alarm"},
+    {"quorumwatch_gossip_disputed_members", "", Wrong::when_not_zero, Kind::quorum, Severity::warning,
+     "gossip_differs", "its gossip has lost nodes that another server sees alive"},
+    {"quorumwatch_lock_canary_up", "", Wrong::when_zero, Kind::target, Severity::warning, "lock_canary_fails",
+     "the canary could not take and give back its lock in time"},
+    {"quorumwatch_slots_unserved", "", Wrong::when_not_zero, Kind::election, Severity::critical,
+     "slots_unserved", "slots that nobody can write or read: no living master serves them"},
     {"quorumwatch_kafka_partitions_leaderless", "", Wrong::when_not_zero, Kind::election, Severity::critical,
      "partitions_leaderless", "partitions that nobody can write or read: no living broker leads them"},
     {"quorumwatch_kafka_partitions_under_min_isr", "", Wrong::when_not_zero, Kind::replication,

@@ -220,6 +220,7 @@ void Watch::judge(State& state, const Round& round, Tell& tell) {
   find_warnings(round, findings);
   find_another_cluster(round, state.memory, findings);
   find_leadership(picked, state.memory, findings);
+  find_locks(picked, findings);
   find_replication(picked, findings);
   find_consumers(picked, state.memory, findings);
   find_wires(picked, findings);

@@ -10,6 +10,7 @@
 #include "daemon/base/time.hpp"
 #include "daemon/model/asked.hpp"
 #include "daemon/model/consumer_facts.hpp"
+#include "daemon/model/lock_facts.hpp"
 #include "daemon/model/metric.hpp"
 #include "daemon/model/packet_facts.hpp"
 
@@ -20,6 +21,9 @@
 /// `member` is always the name under which the member is configured (for example "10.0.0.1:2379"), so that
 /// labels never change with what a member says of itself. A member that was not configured but that others
 /// speak of has the name that they give it.
+///
+/// `scope` names what has a leader of its own within a target: a shard, a partition, a lock. It is empty for
+/// the leadership of the cluster itself. Signals judge each scope alone.
 namespace qw {
 
 enum class Claim : std::uint8_t {
@@ -58,6 +62,9 @@ struct LeadershipClaim {
   bool may_lead = true;       ///< it can become leader (false: learner, Sentinel)
   bool campaigning = false;   ///< it is standing for election
   bool handing_over = false;  ///< it says that it is passing the leadership on, as it was told to
+  std::string scope = {};
+  /// A value that changes as long as a leader does its work; nothing: it tells none.
+  std::optional<std::string> progress = std::nullopt;
 };
 
 /// The members that one member counts, by its own configuration.
@@ -69,6 +76,7 @@ struct Membership {
   unsigned learners = 0;
   /// How many of the voters `member` has itself heard from lately, itself among them; nothing: not told.
   std::optional<unsigned> heard_from = std::nullopt;
+  std::string scope = {};
 };
 
 enum class Role : std::uint8_t { unknown, leader, replica };
@@ -98,6 +106,7 @@ struct ReplicaPosition {
   Link link = Link::unknown;  ///< of the replica to its leader; unknown also where there is none by design
   std::optional<Nanoseconds> delay = std::nullopt;  ///< by which it is kept behind on purpose
   std::optional<Fork> forked_from;
+  std::string scope = {};
 };
 
 /// A look at a member's clock. The offset lies within [remote_sent - local_received, remote + resolution -
@@ -154,6 +163,8 @@ struct Unanswered {
   std::string member;
   Asked asked;
   Error error;
+  /// The scope that others say it belongs to. It is missed there, and wherever it has spoken before.
+  std::string scope = {};
 };
 
 enum class Fencing : std::uint8_t {
@@ -173,11 +184,15 @@ struct Traits {
   /// Of the consensus protocol, as read from the target or configured: what the round trip is held against.
   std::optional<Nanoseconds> election_timeout = std::nullopt;
   std::optional<Nanoseconds> heartbeat_interval = std::nullopt;
-  /// Others draw epochs from the same counter (Sentinels that watch several primaries), so that epochs which
-  /// are left out say nothing.
+  /// Others draw epochs from the same counter (Sentinels that watch several primaries, shards), so that
+  /// only a change of leader is an election, and epochs which are left out say nothing.
   bool shared_epochs = false;
   /// Whom a clock offset hurts, by name of a profile ("cockroachdb"); empty: the default limits.
   std::string clock_profile = {};
+  /// How long a fail-over may leave it without a leader by its own design; nothing: it is not known.
+  std::optional<Nanoseconds> failover_time = std::nullopt;
+  /// False: a leader that is stopped in order looks like one that fails, so no election has a known cause.
+  bool shows_causes = true;
 };
 
 /// All that one look at a target found out.
@@ -198,15 +213,18 @@ struct Facts {
   std::vector<Reading> readings;
   std::vector<Warning> warnings;
   std::vector<Unanswered> unanswered;
+  std::vector<Grant> grants;
+  std::vector<LockClaim> lock_claims;
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
 };
 
 /// All of its lists, for whoever treats them alike.
-inline constexpr auto kFactLists = std::make_tuple(
-    &Facts::claims, &Facts::memberships, &Facts::positions, &Facts::groups, &Facts::topics, &Facts::offsets,
-    &Facts::first_readable, &Facts::round_trips, &Facts::trains, &Facts::clocks, &Facts::clock_states,
-    &Facts::local_clocks, &Facts::readings, &Facts::warnings, &Facts::unanswered);
+inline constexpr auto kFactLists =
+    std::make_tuple(&Facts::claims, &Facts::memberships, &Facts::positions, &Facts::groups, &Facts::topics,
+                    &Facts::offsets, &Facts::first_readable, &Facts::round_trips, &Facts::trains,
+                    &Facts::clocks, &Facts::clock_states, &Facts::local_clocks, &Facts::readings,
+                    &Facts::warnings, &Facts::unanswered, &Facts::grants, &Facts::lock_claims);
 
 }  // namespace qw

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <string_view>
 
 #include "daemon/base/duration.hpp"
@@ -23,6 +24,10 @@ constexpr Source kSources[] = {
     {"quorumwatch_leader_views", "", "", &LeadershipRow::views},
     {"quorumwatch_leader_epoch", "", "", &LeadershipRow::epoch},
     {"quorumwatch_leader_absent_seconds", "", "", &LeadershipRow::absent_seconds},
+    {"quorumwatch_leader_absent_limit_seconds", "", "", &LeadershipRow::absent_limit_seconds},
+    {"quorumwatch_lock_held", "", "", &LeadershipRow::held},
+    {"quorumwatch_lock_in_use", "", "", &LeadershipRow::in_use},
+    {"quorumwatch_lock_delayed", "", "", &LeadershipRow::delayed},
     {"quorumwatch_quorum_members", "", "", &LeadershipRow::voters},
     {"quorumwatch_quorum_failures_tolerated", "", "", &LeadershipRow::failures_tolerated},
     {"quorumwatch_leader_elections_total", "cause", "planned", &LeadershipRow::planned},
@@ -45,7 +50,7 @@ bool concerns_leading(std::string_view family) {
   if (!family.starts_with(kOurs)) return false;
   family.remove_prefix(kOurs.size());
   return family.starts_with("leader") || family.starts_with("split_brain") || family.starts_with("quorum_") ||
-         family.starts_with("members_of_");
+         family.starts_with("members_of_") || family.starts_with("lock_");
 }
 
 void add_words(std::string& out, std::string_view words) {
@@ -81,34 +86,58 @@ std::string quorum(const LeadershipRow& row) {
 
 }  // namespace
 
-std::optional<LeadershipRow> leadership_of(std::span<const Sample> samples) {
-  LeadershipRow row;
-  bool found = false;
+std::vector<LeadershipRow> leaderships_of(std::span<const Sample> samples) {
+  std::map<std::string_view, LeadershipRow> rows;
   for (const auto& [series, value] : samples) {
     const auto family = series->family->name;
     if (!concerns_leading(family)) continue;
-    if (family == "quorumwatch_leader_claim") {
-      row.claims.push_back({std::string(series->labels.get("member")), value == 1});
-      found = true;
+    const auto& labels = series->labels;
+    const bool holder = family == "quorumwatch_lock_holder";
+    if (holder || family == "quorumwatch_leader_claim") {
+      rows[labels.get("scope")].claims.push_back(
+          {std::string(labels.get(holder ? "holder" : "member")), value == 1});
       continue;
     }
     for (const auto& source : kSources) {
       if (source.family != family) continue;
-      if (!source.label.empty() && series->labels.get(source.label) != source.value) continue;
-      row.*source.field = value;
-      found = true;
+      if (source.label.empty() || labels.get(source.label) == source.value)
+        rows[labels.get("scope")].*source.field = value;
     }
   }
-  if (!found) return std::nullopt;
-  std::ranges::sort(row.claims, {}, &LeadershipRow::Claim::member);
-  return row;
+  std::vector<LeadershipRow> out;
+  out.reserve(rows.size());
+  for (auto& [scope, row] : rows) {
+    row.scope = scope;
+    std::ranges::sort(row.claims, {}, &LeadershipRow::Claim::member);
+    out.push_back(std::move(row));
+  }
+  return out;
+}
+
+std::string name_leaders(const LeadershipRow& row) {
+  std::string out;
+  std::size_t leaders = 0;
+  constexpr std::size_t kMost = 3;
+  for (const auto& claim : row.claims) {
+    if (!claim.leads || ++leaders > kMost) continue;
+    out += (out.empty() ? "" : ", ") + claim.member;
+  }
+  if (leaders > kMost) out += fmt::format(" and {} more", leaders - kMost);
+  if (leaders == 0) return row.claims.empty() && !row.held ? "unknown" : "nobody";
+  return out;
+}
+
+std::string_view describe_well(const LeadershipRow& row) {
+  if (row.in_use == 0.0) return "not in use";
+  if (is_set(row.delayed)) return "held back by its delay";
+  return row.held ? "held" : "one leader";
 }
 
 std::string describe(const LeadershipRow& row) {
   std::string out = split_brain(row);
   if (is_set(row.identity)) add_words(out, "its members belong to different clusters");
   const bool absent = row.absent_seconds.value_or(0) > 0;
-  if (absent || row.leaders == 0.0) {
+  if (absent || (row.leaders == 0.0 && !is_set(row.delayed))) {
     add_words(out, absent ? fmt::format("nobody leads, for {}", spoken_duration(*row.absent_seconds))
                           : "nobody leads");
   }

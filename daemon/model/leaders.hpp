@@ -8,15 +8,17 @@
 
 namespace qw {
 
-/// Who leads one target, as the samples of one round tell it. What is not known is absent.
+/// Who leads one target or one scope of it, as the samples of one round tell it. What is not known is absent.
 struct LeadershipRow {
   struct Claim {
     std::string member;
     bool leads = false;
   };
-  std::vector<Claim> claims;             ///< of members that said whether they lead, by name
+  std::string scope;          ///< empty: the cluster itself
+  std::vector<Claim> claims;  ///< of members that said whether they lead, by name; of a lock its holder
   std::optional<double> leaders, views;  ///< proven at one instant; different leaders that are named
-  std::optional<double> epoch, absent_seconds;
+  std::optional<double> epoch, absent_seconds, absent_limit_seconds;
+  std::optional<double> held, in_use, delayed;  ///< of a lock: 0 or 1
   std::optional<double> voters, failures_tolerated;
   /// Elections since the process started, by cause.
   std::optional<double> planned, unplanned, unknown_cause, failed;
@@ -26,8 +28,12 @@ struct LeadershipRow {
   std::optional<double> overlap_lower_seconds, overlap_upper_seconds, diverged_bytes;
 };
 
-/// Nothing where the target has no leadership at all.
-std::optional<LeadershipRow> leadership_of(std::span<const Sample> samples);
+/// One row a scope, by name; none where the target has no leadership at all.
+std::vector<LeadershipRow> leaderships_of(std::span<const Sample> samples);
+/// "10.0.0.1:2379", "a, b, c and 2 more", "nobody", "unknown".
+std::string name_leaders(const LeadershipRow& row);
+/// How things stand where nothing is wrong: "one leader", "not in use".
+std::string_view describe_well(const LeadershipRow& row);
 /// What is wrong, in words for a person on call: "two leaders at once, both take writes: 48213 bytes differ".
 /// Empty: nothing.
 std::string describe(const LeadershipRow& row);

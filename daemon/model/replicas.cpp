@@ -35,17 +35,22 @@ std::string distance(const ReplicaRow& row) {
 
 }  // namespace
 
+std::string name_in_scope(std::string_view member, std::string_view scope) {
+  return fmt::format("{}{}{}", member, member.empty() || scope.empty() ? "" : " in ", scope);
+}
+
 std::vector<ReplicaRow> replicas_of(std::span<const Sample> samples) {
-  std::map<std::string_view, ReplicaRow> rows;
+  std::map<std::pair<std::string_view, std::string_view>, ReplicaRow> rows;
   for (const auto& [series, value] : samples) {
     const auto known =
         std::ranges::find(kOfReplica, series->family->name, &std::pair<std::string_view, Field>::first);
-    if (known != std::end(kOfReplica)) rows[series->labels.get("member")].*known->second = value;
+    if (known != std::end(kOfReplica))
+      rows[{series->labels.get("member"), series->labels.get("scope")}].*known->second = value;
   }
   std::vector<ReplicaRow> out;
   out.reserve(rows.size());
-  for (auto& [member, row] : rows) {
-    row.member = member;
+  for (auto& [name, row] : rows) {
+    std::tie(row.member, row.scope) = name;
     out.push_back(std::move(row));
   }
   std::ranges::sort(out, {}, [](const ReplicaRow& row) {

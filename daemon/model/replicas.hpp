@@ -14,7 +14,11 @@ struct ReplicaRow {
   std::optional<double> seconds, bytes, entries;
   std::optional<double> link_up;      ///< 0 or 1
   std::optional<double> lower_bound;  ///< 1: the lag in seconds is at least so long
+  std::string scope = {};
 };
+
+/// "10.0.0.2:6379", or "10.0.0.2:6379 in 0-5460".
+std::string name_in_scope(std::string_view member, std::string_view scope);
 
 /// All of them; a link that is down first, then the longest lag first, then by name.
 std::vector<ReplicaRow> replicas_of(std::span<const Sample> samples);

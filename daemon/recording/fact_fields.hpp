@@ -25,6 +25,7 @@ enum class Text : std::uint8_t {
   group,
   topic,
   said,  ///< whatever a server wrote
+  scope,
 };
 
 template <class T, class Fact>
@@ -65,8 +66,8 @@ constexpr Words words_of(Look::About) {
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
-    "claim", "members", "position", "group",  "topic",   "offset",  "readable",  "trip",
-    "train", "clock",   "state",    "clocks", "reading", "warning", "unanswered"};
+    "claim", "members", "position", "group",   "topic",   "offset",     "readable", "trip",      "train",
+    "clock", "state",   "clocks",   "reading", "warning", "unanswered", "grant",    "lock_claim"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. What stands in lists begins with a
 // field that is never missing.
@@ -117,6 +118,8 @@ void fields(auto& io, Is<Traits> auto& x) {
   io("heartbeat_interval", x.heartbeat_interval);
   io("shared_epochs", x.shared_epochs);
   io.text("clock_profile", x.clock_profile, Text::word);
+  io("failover_time", x.failover_time);
+  io("shows_causes", x.shows_causes, true);
 }
 
 void fields(auto& io, Is<LeadershipClaim> auto& x) {
@@ -134,6 +137,8 @@ void fields(auto& io, Is<LeadershipClaim> auto& x) {
   io("may_lead", x.may_lead, true);
   io("campaigning", x.campaigning);
   io("handing_over", x.handing_over);
+  io.text("scope", x.scope, Text::scope);
+  io.text("progress", x.progress, Text::said);
 }
 
 void fields(auto& io, Is<Membership> auto& x) {
@@ -143,6 +148,7 @@ void fields(auto& io, Is<Membership> auto& x) {
   io("voters", x.voters);
   io("learners", x.learners);
   io("heard_from", x.heard_from);
+  io.text("scope", x.scope, Text::scope);
 }
 
 void fields(auto& io, Is<Fork> auto& x) {
@@ -162,6 +168,7 @@ void fields(auto& io, Is<ReplicaPosition> auto& x) {
   io("link", x.link);
   io("delay", x.delay);
   io("forked_from", x.forked_from);
+  io.text("scope", x.scope, Text::scope);
 }
 
 void fields(auto& io, Is<Commit> auto& x) {
@@ -300,6 +307,36 @@ void fields(auto& io, Is<Unanswered> auto& x) {
   io.text("member", x.member, Text::member);
   io("asked", x.asked);
   io.error(x.error);
+  io.text("scope", x.scope, Text::scope);
+}
+
+void fields(auto& io, Is<Grant> auto& x) {
+  io.text("scope", x.scope, Text::scope);
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io.text("holder", x.holder, Text::member);
+  io.text("tenure", x.tenure, Text::cluster);
+  io("token", x.token);
+  io.text("lineage", x.lineage, Text::cluster);
+  io("token_counts", x.token_counts);
+  io("ttl", x.ttl);
+  io("left", x.left);
+  io("delay", x.delay);
+  io("renewed", x.renewed);
+  io("age", x.age);
+  io("released", x.released);
+  io("handing_over", x.handing_over);
+}
+
+void fields(auto& io, Is<LockClaim> auto& x) {
+  io.text("member", x.member, Text::member);
+  io.text("scope", x.scope, Text::scope);
+  io("asked", x.asked);
+  io("leads", x.leads);
+  io("holds", x.holds);
+  io("lock_asked", x.lock_asked);
+  io.text("holder", x.holder, Text::member);
+  io("ttl", x.ttl);
 }
 
 }  // namespace qw::recording

@@ -9,7 +9,8 @@ namespace qw::recording {
 namespace {
 
 /// In the order of Text.
-constexpr std::array<std::string_view, 7> kWords{"", "target", "member", "cluster", "group", "topic", "text"};
+constexpr std::array<std::string_view, 8> kWords{"",      "target", "member", "cluster",
+                                                 "group", "topic",  "text",   "scope"};
 
 /// Labels whose values the program has itself; rules ask for them.
 constexpr std::array<std::string_view, 16> kOwnLabels{

@@ -20,7 +20,7 @@ class Renamer {
   void rename(std::string& text, Text what);
 
   std::map<std::string, std::string, std::less<>> words_;
-  std::array<unsigned, 7> count_{};  ///< of each kind of text
+  std::array<unsigned, 8> count_{};  ///< of each kind of text
 };
 
 }  // namespace qw::recording

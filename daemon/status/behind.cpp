@@ -84,7 +84,8 @@ SeriesPtr find_series(const Round& round, std::string_view family,
   return nullptr;
 }
 SeriesPtr series_of(const Replica& replica) {
-  return find_series(*replica.round, kReplicaLag, {{"member", replica.row.member}});
+  return find_series(*replica.round, kReplicaLag,
+                     {{"member", replica.row.member}, {"scope", replica.row.scope}});
 }
 SeriesPtr series_of(const Consumer& consumer) {
   return find_series(*consumer.round, kConsumerLag,
@@ -118,7 +119,7 @@ void write_replica(Html& html, const Replica& replica, const View& view) {
   {
     const auto cell = html.in("th", {{"scope", "row"}});
     write_target(html, replica.round->target);
-    html.leaf("div", {{"class", "member"}}, replica.row.member);
+    html.leaf("div", {{"class", "member"}}, name_in_scope(replica.row.member, replica.row.scope));
   }
   html.leaf("td", {{"data-n", "behind"}, {"class", "number"}}, duration(replica.row.seconds));
   const auto* trend = trend_of(view, series_of(replica));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "daemon/base/rfc3339.hpp"
+#include "daemon/model/replicas.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
@@ -89,13 +90,19 @@ void write_facts(Html& html, const Round& round) {
               [](const Unanswered& fact) { return Cells{fact.member, fact.error.message()}; });
   write_table(html, "Claims", facts.claims, {"member", "claim", "epoch", "follows"}, kFacts,
               [](const LeadershipClaim& fact) {
-                return Cells{fact.member, std::string(words_of(fact.claim)), epoch_of(fact.tenure),
-                             fact.follows.value_or("nobody")};
+                return Cells{name_in_scope(fact.member, fact.scope), std::string(words_of(fact.claim)),
+                             epoch_of(fact.tenure), fact.follows.value_or("nobody")};
               });
   write_table(html, "Positions", facts.positions, {"member", "role", "position", "link", "said by"}, kFacts,
               [](const ReplicaPosition& fact) {
-                return Cells{fact.member, std::string(words_of(fact.role)), fmt::format("{}", fact.position),
-                             std::string(words_of(fact.link)), fact.reported_by};
+                return Cells{name_in_scope(fact.member, fact.scope), std::string(words_of(fact.role)),
+                             fmt::format("{}", fact.position), std::string(words_of(fact.link)),
+                             fact.reported_by};
+              });
+  write_table(html, "Locks", facts.grants, {"lock", "holder", "token", "said by"}, kFacts,
+              [](const Grant& fact) {
+                return Cells{fact.scope, fact.holder.empty() ? "nobody" : fact.holder,
+                             fact.token ? fmt::format("{}", *fact.token) : "none", fact.member};
               });
   write_table(html, "Consumer groups", facts.groups, {"group", "members", "topics"}, kFacts,
               [](const ConsumerGroup& fact) {

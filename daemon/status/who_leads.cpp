@@ -22,39 +22,28 @@ struct Cluster {
 };
 
 std::vector<Cluster> find_clusters(const View& view) {
-  std::map<TargetId, const journal::Event*> last;
+  std::map<std::pair<TargetId, std::string_view>, const journal::Event*> last;
   if (view.events) {
     for (const auto& event : *view.events) {
       // Not that members disagreed, or that nobody led for a while: an election.
       const bool elected = event.kind == journal::Kind::election && event.change == journal::Change::happened;
-      if (elected) last[event.target] = &event;
+      if (elected) last[{event.target, journal::evidence_named(event, "scope")}] = &event;
     }
   }
   std::vector<Cluster> out;
   for (const auto& round : view.snapshot->rounds) {
-    auto row = leadership_of(round->samples);
-    if (!row) continue;
-    const auto change = last.find(round->target);
-    auto wrong = describe(*row);
-    out.push_back(
-        {round.get(), std::move(*row), std::move(wrong), change == last.end() ? nullptr : change->second});
+    for (auto& row : leaderships_of(round->samples)) {
+      const auto change = last.find({round->target, row.scope});
+      auto wrong = describe(row);
+      out.push_back(
+          {round.get(), std::move(row), std::move(wrong), change == last.end() ? nullptr : change->second});
+    }
   }
+  // The scopes of one target must not push the other clusters off the page.
   std::ranges::sort(out, {}, [](const Cluster& cluster) {
-    return std::tuple<bool, const TargetId&>(cluster.wrong.empty(), cluster.round->target);
+    return std::tuple<bool, bool, const TargetId&, const std::string&>(
+        cluster.wrong.empty(), !cluster.row.scope.empty(), cluster.round->target, cluster.row.scope);
   });
-  return out;
-}
-
-std::string leaders_of(const LeadershipRow& row) {
-  std::string out;
-  std::size_t leaders = 0;
-  constexpr std::size_t kMost = 3;
-  for (const auto& claim : row.claims) {
-    if (!claim.leads || ++leaders > kMost) continue;
-    out += (out.empty() ? "" : ", ") + claim.member;
-  }
-  if (leaders > kMost) out += fmt::format(" and {} more", leaders - kMost);
-  if (leaders == 0) return row.claims.empty() ? "unknown" : "nobody";
   return out;
 }
 
@@ -86,8 +75,9 @@ std::string overlap_of(const LeadershipRow& row) {
 void write_state(Html& html, const Cluster& cluster) {
   const auto cell = html.in("td", {{"data-n", "state"}});
   const bool good = cluster.wrong.empty();
-  html.leaf("span", {{"class", good ? "good" : "bad"}}, good ? "\xE2\x9C\x93 one leader" : cluster.wrong);
-  if (cluster.row.leaders != 1.0 && good) html.text(" as far as is known");
+  html.leaf("span", {{"class", good ? "good" : "bad"}},
+            good ? fmt::format("\xE2\x9C\x93 {}", describe_well(cluster.row)) : cluster.wrong);
+  if (cluster.row.leaders != 1.0 && good && !cluster.row.held) html.text(" as far as is known");
   const auto overlap = overlap_of(cluster.row);
   if (!overlap.empty()) html.leaf("p", {{"class", "soft"}}, overlap);
 }
@@ -108,8 +98,9 @@ void write_cluster(Html& html, const Cluster& cluster, WallTime now) {
   {
     const auto cell = html.in("th", {{"scope", "row"}});
     write_target(html, cluster.round->target);
+    if (!row.scope.empty()) html.leaf("div", {{"class", "member"}}, row.scope);
   }
-  html.leaf("td", {{"data-n", "leader"}}, leaders_of(row));
+  html.leaf("td", {{"data-n", "leader"}}, name_leaders(row));
   html.leaf("td", {{"data-n", "epoch"}, {"class", "number"}}, number(row.epoch));
   write_state(html, cluster);
   write_change(html, cluster, now);

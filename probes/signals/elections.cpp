@@ -7,10 +7,8 @@
 namespace qw::signals {
 namespace {
 
-// Lineages and elections are bounded, whatever the network says.
+// Lineages are bounded, whatever the network says.
 constexpr std::size_t kMostLines = 8;
-constexpr std::size_t kMostRecent = 4096;
-constexpr Nanoseconds kLongestWindow = std::chrono::minutes(15);
 
 // A member that leads or has a leader.
 bool is_well(const Member& member) {
@@ -54,8 +52,8 @@ void Elections::miss(const Member& member) {
 
 void Elections::count(Roster& roster, const Traits& traits, SteadyTime now) {
   unsigned elected = 0;
-  for (auto& line : lines_) elected += count_epochs(line, roster, traits);
-  if (lines_.empty()) elected = count_tenures(roster, traits);
+  for (auto& line : lines_) elected += count_epochs(line, roster, traits, now);
+  if (lines_.empty()) elected = count_tenures(roster, traits, now);
   seen_.left_alone = seen_.left_alone || (elected == 0 && seen_.lost_leader);
 
   if (elected > 0 || is_quiet(roster)) {
@@ -63,16 +61,6 @@ void Elections::count(Roster& roster, const Traits& traits, SteadyTime now) {
     seen_ = {};
     for (auto& member : roster.members()) member.well = is_well(member);
   }
-  std::erase_if(recent_, [now](const Held& held) { return held.at + kLongestWindow <= now; });
-  if (elected > 0 && recent_.size() < kMostRecent) recent_.push_back({now, elected});
-}
-
-std::uint64_t Elections::recent(Nanoseconds window, SteadyTime now) const {
-  std::uint64_t sum = 0;
-  for (const auto& held : recent_) {
-    if (held.at + window > now) sum += held.elections;
-  }
-  return sum;
 }
 
 std::optional<std::uint64_t> Elections::newest_epoch() const {
@@ -121,7 +109,7 @@ bool Elections::is_holder(const Member& member) const {
   return std::ranges::find(lines_, member.name, &Line::holder) != lines_.end();
 }
 
-unsigned Elections::count_epochs(Line& line, const Roster& roster, const Traits& traits) {
+unsigned Elections::count_epochs(Line& line, const Roster& roster, const Traits& traits, SteadyTime now) {
   const Found* newest = nullptr;
   unsigned elected = 0;
   for (const auto& found : found_) {
@@ -130,13 +118,15 @@ unsigned Elections::count_epochs(Line& line, const Roster& roster, const Traits&
     if (!newest || found.epoch > newest->epoch) newest = &found;
   }
   if (newest) {
+    // A leader may draw a new epoch for other reasons: a shard does for the slots that it takes over.
+    if (traits.shared_epochs && elected == 1 && newest->holder == line.holder) elected = 0;
     const Change change{.from = line.holder,
                         .to = newest->holder,
                         .epoch = newest->epoch,
                         .claimed = line.claimed,
                         .rise = traits.shared_epochs ? elected : newest->epoch - line.epoch};
-    totals_[explain(change, roster, traits)] += elected;
-    totals_[failed] += change.rise - elected;
+    tally_.add(explain(change, roster, traits), elected, now);
+    tally_.add(ElectionCause::failed, change.rise - elected, now);
     line.epoch = newest->epoch;
     line.holder = newest->holder;
     line.claimed.reset();
@@ -145,7 +135,7 @@ unsigned Elections::count_epochs(Line& line, const Roster& roster, const Traits&
   return elected;
 }
 
-unsigned Elections::count_tenures(const Roster& roster, const Traits& traits) {
+unsigned Elections::count_tenures(const Roster& roster, const Traits& traits, SteadyTime now) {
   const auto& members = roster.members();
   if (std::ranges::count_if(members, &Member::claims) != 1) return 0;
   const auto& leader = *std::ranges::find_if(members, &Member::claims);
@@ -154,7 +144,7 @@ unsigned Elections::count_tenures(const Roster& roster, const Traits& traits) {
     if (sole_) {
       const Change change{
           .from = sole_->holder, .to = leader.name, .epoch = std::nullopt, .claimed = sole_->claimed};
-      ++totals_[explain(change, roster, traits)];
+      tally_.add(explain(change, roster, traits), 1, now);
       elected = 1;
     }
     sole_ = Sole{leader.name, leader.said.tenure, std::nullopt};
@@ -170,7 +160,9 @@ unsigned Elections::count_tenures(const Roster& roster, const Traits& traits) {
 // An old leader that is gone when its successor is first seen may have died, or have been stopped in order
 // and have resigned: nobody can tell, unless a look met the members while it was gone and nobody had replaced
 // it.
-Elections::Cause Elections::explain(const Change& change, const Roster& roster, const Traits& traits) const {
+ElectionCause Elections::explain(const Change& change, const Roster& roster, const Traits& traits) const {
+  using enum ElectionCause;
+  if (!traits.shows_causes) return unknown;
   const auto evidence = seen_ | before_;
   if (evidence.handing_over) return planned;
 

@@ -1,5 +1,4 @@
 #pragma once
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -7,6 +6,7 @@
 #include <vector>
 
 #include "probes/signals/roster.hpp"
+#include "probes/signals/succession.hpp"
 
 namespace qw::signals {
 
@@ -15,9 +15,6 @@ namespace qw::signals {
 /// seen to have a leader.
 class Elections {
  public:
-  enum Cause : std::uint8_t { planned, unplanned, unknown, failed };
-  static constexpr std::array<std::string_view, 4> kCauses{"planned", "unplanned", "unknown", "failed"};
-
   void begin();
   /// `member` has just said what it says.
   void hear(Member& member);
@@ -25,10 +22,7 @@ class Elections {
   /// Counts what this round came to.
   void count(Roster& roster, const Traits& traits, SteadyTime now);
 
-  /// Since the process started. `failed`: epochs that passed without anybody being seen to lead.
-  std::uint64_t total(Cause cause) const { return totals_[cause]; }
-  /// Elections that gave a leader, of any cause.
-  std::uint64_t recent(Nanoseconds window, SteadyTime now) const;
+  const ElectionTally& tally() const { return tally_; }
   std::uint64_t regressions() const { return regressions_; }
   /// The newest epoch that is known to have had a leader, in the lineage that most members spoke of in this
   /// round.
@@ -73,19 +67,14 @@ class Elections {
     Evidence operator|(const Evidence& other) const;
   };
 
-  struct Held {
-    SteadyTime at;
-    unsigned elections;
-  };
-
   void watch_regression(Member& member, std::uint64_t epoch);
   void watch_line(const Member& member, std::uint64_t epoch);
   void note_evidence(const Member& member);
   bool is_holder(const Member& member) const;
 
-  unsigned count_epochs(Line& line, const Roster& roster, const Traits& traits);
-  unsigned count_tenures(const Roster& roster, const Traits& traits);
-  Cause explain(const Change& change, const Roster& roster, const Traits& traits) const;
+  unsigned count_epochs(Line& line, const Roster& roster, const Traits& traits, SteadyTime now);
+  unsigned count_tenures(const Roster& roster, const Traits& traits, SteadyTime now);
+  ElectionCause explain(const Change& change, const Roster& roster, const Traits& traits) const;
   bool is_quiet(const Roster& roster) const;
 
   std::vector<Line> lines_;
@@ -93,9 +82,8 @@ class Elections {
   std::optional<Sole> sole_;
   Evidence seen_;    ///< since the last quiet round
   Evidence before_;  ///< in that round
-  std::array<std::uint64_t, 4> totals_{};
+  ElectionTally tally_;
   std::uint64_t regressions_ = 0;
-  std::vector<Held> recent_;
 };
 
 }  // namespace qw::signals

@@ -5,8 +5,8 @@
 namespace qw::signals {
 
 void Judgement::begin() {
-  replication_.begin();
-  leadership_.begin();
+  scopes_.begin();
+  lock_claims_.begin();
   consumer_lag_.begin();
   round_trips_.begin();
   safety_margin_.begin();
@@ -14,8 +14,8 @@ void Judgement::begin() {
 }
 
 void Judgement::observe(const Facts& facts) {
-  replication_.observe(facts);
-  leadership_.observe(facts);
+  scopes_.observe(facts);
+  lock_claims_.observe(facts);
   consumer_lag_.observe(facts);
   round_trips_.observe(facts);
   safety_margin_.observe(facts);
@@ -23,14 +23,13 @@ void Judgement::observe(const Facts& facts) {
 }
 
 void Judgement::keep_only(const MemberNames& members) {
-  leadership_.keep_only(members);
-  replication_.keep_only(members);
+  scopes_.keep_only(members);
   round_trips_.keep_only(members);
   clocks_.keep_only(members);
 }
 
 std::vector<std::string> Judgement::ask_again() const {
-  return leadership_.ask_again();
+  return scopes_.ask_again();
 }
 
 std::vector<ReadQuestion> Judgement::ask_reads() {
@@ -46,8 +45,8 @@ std::vector<TrainQuestion> Judgement::ask_trains() const {
 }
 
 void Judgement::report(SteadyTime now, Samples& out) {
-  leadership_.report(now, replication_, out);
-  replication_.report(now, out);
+  scopes_.report(now, out);
+  lock_claims_.report(out);
   consumer_lag_.report(now, out);
   round_trips_.report(now, out);
   safety_margin_.report(round_trips_.tails(), out);
@@ -57,7 +56,8 @@ void Judgement::report(SteadyTime now, Samples& out) {
 std::span<const MetricFamily* const> signal_families() {
   static const auto all = [] {
     std::vector<const MetricFamily*> families;
-    for (const auto part : {Leadership::families(), Replication::families(), ConsumerLag::families(),
+    for (const auto part : {Leadership::families(), Scopes::families(), Lock::families(),
+                            LockClaims::families(), Replication::families(), ConsumerLag::families(),
                             RoundTrips::families(), SafetyMargin::families(), Clocks::families()}) {
       families.insert(families.end(), part.begin(), part.end());
     }

@@ -6,10 +6,10 @@
 #include "daemon/model/facts.hpp"
 #include "probes/signals/clock.hpp"
 #include "probes/signals/consumer_lag.hpp"
-#include "probes/signals/leadership.hpp"
-#include "probes/signals/replication.hpp"
+#include "probes/signals/lock_claims.hpp"
 #include "probes/signals/round_trip.hpp"
 #include "probes/signals/safety_margin.hpp"
+#include "probes/signals/scopes.hpp"
 
 namespace qw::signals {
 
@@ -37,8 +37,8 @@ class Judgement {
   void report(SteadyTime now, Samples& out);
 
  private:
-  Replication replication_;
-  Leadership leadership_;
+  Scopes scopes_;
+  LockClaims lock_claims_;
   ConsumerLag consumer_lag_;
   RoundTrips round_trips_;
   SafetyMargin safety_margin_;

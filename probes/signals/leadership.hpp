@@ -7,6 +7,7 @@
 
 #include "daemon/model/fact_members.hpp"
 #include "daemon/model/facts.hpp"
+#include "probes/signals/scope_samples.hpp"
 
 namespace qw::signals {
 
@@ -27,7 +28,7 @@ class Leadership {
   void keep_only(const MemberNames& members);
   std::vector<std::string> ask_again() const;
   /// `replication` says how far two histories have diverged.
-  void report(SteadyTime now, const Replication& replication, Samples& out);
+  void report(SteadyTime now, const Replication& replication, ScopeSamples& out);
 
   static std::span<const MetricFamily* const> families();
 

@@ -16,24 +16,27 @@ constexpr MetricFamily kSeconds{"quorumwatch_replication_lag_seconds", gauge,
                                 "history of the leader's positions and less the delay that it is kept "
                                 "behind by on purpose; grows while the "
                                 "replica is cut off or the leader cannot be asked.",
-                                "member"};
+                                "member scope"};
 constexpr MetricFamily kLowerBound{
     "quorumwatch_replication_lag_is_lower_bound", gauge,
     "Whether the lag in seconds is only known to be at least as long, because it began before our history, "
     "or while the leader could not be asked.",
-    "member"};
+    "member scope"};
 constexpr MetricFamily kBytes{
     "quorumwatch_replication_lag_bytes", gauge,
     "What the leader has written and the replica has not; absent while the leader cannot be asked.",
-    "member"};
+    "member scope"};
 constexpr MetricFamily kEntries{
     "quorumwatch_replication_lag_entries", gauge,
     "Log entries that the leader has and the replica has not; absent while the leader cannot be asked.",
-    "member"};
+    "member scope"};
 constexpr MetricFamily kLinkUp{"quorumwatch_replication_link_up", gauge,
                                "Whether the replica's link to its leader is up; absent when nobody says.",
-                               "member"};
+                               "member scope"};
 constexpr const MetricFamily* kFamilies[] = {&kSeconds, &kLowerBound, &kBytes, &kEntries, &kLinkUp};
+
+// More than the time on the way and between two looks explain.
+constexpr Nanoseconds kFarBehind = std::chrono::seconds(10);
 
 // Names and lineages come from the network too: beyond these numbers, those of earlier rounds are forgotten.
 constexpr std::size_t kMostHistories = 8;
@@ -156,7 +159,7 @@ void Replication::keep_only(const MemberNames& members) {
   state_->next = 0;
 }
 
-void Replication::report(SteadyTime now, Samples& out) {
+void Replication::report(SteadyTime now, ScopeSamples& out) {
   state_->follow_leaders();
   for (auto& member : state_->members) {
     const auto* position = member.position();
@@ -165,17 +168,18 @@ void Replication::report(SteadyTime now, Samples& out) {
       continue;
     }
     if (const auto link = member.link(); link != Link::unknown) {
-      out.add(kLinkUp, link == Link::up ? 1 : 0, {{"member", member.member}});
+      out.add(kLinkUp, link == Link::up ? 1 : 0, {"member", member.member});
     }
     member.learn_link();
+    if (!member.linked()) out.note(Trouble::unsettled);
     const auto lag = state_->measure(member, now);
     if (!lag) continue;
-    out.add(kSeconds, seconds(std::max(Nanoseconds{}, lag->age - member.delay())),
-            {{"member", member.member}});
-    out.add(kLowerBound, lag->at_least ? 1 : 0, {{"member", member.member}});
+    if (lag->age - member.delay() > kFarBehind) out.note(Trouble::unsettled);
+    out.add(kSeconds, seconds(std::max(Nanoseconds{}, lag->age - member.delay())), {"member", member.member});
+    out.add(kLowerBound, lag->at_least ? 1 : 0, {"member", member.member});
     if (!lag->distance) continue;
     const auto& family = position->unit == PositionUnit::bytes ? kBytes : kEntries;
-    out.add(family, static_cast<double>(*lag->distance), {{"member", member.member}});
+    out.add(family, static_cast<double>(*lag->distance), {"member", member.member});
   }
 }
 

@@ -7,6 +7,7 @@
 
 #include "daemon/model/fact_members.hpp"
 #include "daemon/model/facts.hpp"
+#include "probes/signals/scope_samples.hpp"
 
 namespace qw::signals {
 
@@ -23,7 +24,7 @@ class Replication {
   void observe(const Facts& facts);
   /// Others are members no more.
   void keep_only(const MemberNames& members);
-  void report(SteadyTime now, Samples& out);
+  void report(SteadyTime now, ScopeSamples& out);
 
   /// What `member` has that the history of `survivor` has not, going by their last positions; nothing where
   /// the positions do not say. Of two leaders: what is lost when `survivor` stays.

@@ -32,6 +32,8 @@ Member* Roster::hear(const LeadershipClaim& claim, Nanoseconds patience) {
   note_question(member, claim.asked);
   member.answered = true;
   member.known = true;
+  if (member.said.claim != claim.claim || member.said.progress != claim.progress)
+    member.progressed = claim.asked.received;
   member.said = claim;
   if (claim.claim == Claim::leader) {
     rule(member, claim, patience);

@@ -25,6 +25,8 @@ struct Member {
   std::optional<SteadyTime>
       not_leading;  ///< when the last question went out that it answered with "not leader"
 
+  SteadyTime progressed;  ///< when it was first seen to lead with the progress that it tells now
+
   /// The last epoch that it knew, and of which lineage: an epoch must not go back.
   std::optional<std::uint64_t> epoch;
   std::string lineage;

@@ -23,6 +23,7 @@ TEST(Leadership, ReportsOneLeaderAndAllCountersFromTheFirstRound) {
                                                {"leader_claim{member=c}", 0},
                                                {"leader_views", 1},
                                                {"leader_absent_seconds", 0},
+                                               {"leader_absent_limit_seconds", 45},
                                                {"leader_epoch", 7},
                                                {"leader_elections_total{cause=planned}", 0},
                                                {"leader_elections_total{cause=unplanned}", 0},

@@ -110,6 +110,7 @@ class Look {
   }
   /// The last claim is a data node's: it has no vote.
   Look& without_vote() { return facts_.claims.back().votes = false, *this; }
+  Look& in_scope(std::string_view scope) { return facts_.claims.back().scope = scope, *this; }
   Look& of_lineage(std::string_view lineage) { return facts_.claims.back().tenure.lineage = lineage, *this; }
 
   Look& stands(std::string_view who, Role role, std::string_view lineage, std::uint64_t position,

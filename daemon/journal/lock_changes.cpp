@@ -1,0 +1,65 @@
+#include <fmt/format.h>
+
+#include "daemon/base/duration.hpp"
+#include "daemon/journal/finders.hpp"
+#include "daemon/model/replicas.hpp"
+
+namespace qw::journal {
+namespace {
+
+/// In seconds, as in the shipped rule QuorumwatchLeaderStalled.
+constexpr double kStalledTooLong = 300;
+
+Findings::Finding finding_of(const Sample& sample, Kind kind, Severity severity, std::string_view what,
+                             std::string text) {
+  const auto& labels = sample.series->labels;
+  return {.kind = kind,
+          .severity = severity,
+          .what = std::string(what),
+          .subject = subject_of(name_in_scope(labels.get("member"), labels.get("scope"))),
+          .text = std::move(text),
+          .evidence = {{std::string(sample.series->family->name), print_number(sample.value)}}};
+}
+
+std::string_view true_holder(const Picked& samples) {
+  for (const auto& sample : samples.leadership) {
+    if (sample.series->family->name == "quorumwatch_leader_lock_holder")
+      return sample.series->labels.get("holder");
+  }
+  return "nobody";
+}
+
+std::string risk_of(std::string_view reason) {
+  if (reason == "no_delay")
+    return "the end of a session frees the lock at once, before its holder can notice: give the session a "
+           "lock delay";
+  return "its time-to-live is shorter than three round trips and the clock's error, so that one slow renewal "
+         "loses it: make it longer";
+}
+
+}  // namespace
+
+void find_locks(const Picked& samples, Findings& out) {
+  std::set<std::string> stalled;
+  for (const auto& sample : samples.leadership) {
+    const auto family = sample.series->family->name;
+    if (family == "quorumwatch_leader_without_lock") {
+      out.judge(sample.value,
+                finding_of(sample, Kind::split_brain, Severity::critical, "without_lock",
+                           fmt::format("it leads without the lock, which {} holds", true_holder(samples))));
+    } else if (family == "quorumwatch_lock_risk") {
+      const auto reason = sample.series->labels.get("reason");
+      out.judge(sample.value, finding_of(sample, Kind::target, Severity::info, reason, risk_of(reason)));
+    } else if (family == "quorumwatch_leader_stalled_seconds" && sample.value > kStalledTooLong) {
+      auto finding = finding_of(
+          sample, Kind::election, Severity::critical, "leader_stalled",
+          "it leads only in name: its progress has stood still for " + spoken_duration(sample.value));
+      stalled.insert(finding.subject);
+      out.holds(std::move(finding));
+    }
+  }
+  out.fine_except(Kind::election, "leader_stalled", stalled,
+                  "it makes progress, or no longer says that it leads");
+}
+
+}  // namespace qw::journal

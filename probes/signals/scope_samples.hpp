@@ -1,0 +1,43 @@
+#pragma once
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "daemon/model/metric.hpp"
+
+namespace qw::signals {
+
+/// How much a scope needs to be seen.
+enum class Trouble : std::uint8_t { none, unsettled, failing };
+
+/// What the signals say of one scope in one round, held back until it is known which scopes are exported.
+/// The texts of the labels must outlive it.
+class ScopeSamples {
+ public:
+  /// An empty `scope` gives no label.
+  explicit ScopeSamples(std::string_view scope = {}) : scope_(scope) { held_.reserve(kUsual); }
+
+  void add(const MetricFamily& family, double value, Samples::Label label = {}) {
+    held_.push_back({&family, value, label});
+  }
+  void note(Trouble trouble) { trouble_ = std::max(trouble_, trouble); }
+
+  bool empty() const { return held_.empty(); }
+  Trouble trouble() const { return trouble_; }
+  void write(Samples& out) const;
+
+ private:
+  static constexpr std::size_t kUsual = 32;
+  struct Held {
+    const MetricFamily* family;
+    double value;
+    Samples::Label label;
+  };
+
+  std::string_view scope_;
+  std::vector<Held> held_;
+  Trouble trouble_ = Trouble::none;
+};
+
+}  // namespace qw::signals

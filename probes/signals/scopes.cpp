@@ -1,0 +1,160 @@
+#include "probes/signals/scopes.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/base/stable_sort.hpp"
+
+namespace qw::signals {
+namespace {
+
+constexpr MetricFamily kScopes{
+    "quorumwatch_scopes", MetricType::gauge,
+    "Shards, partitions and locks of the target that were seen in the last round; absent where it has none.",
+    ""};
+constexpr MetricFamily kScopesLeftOut{
+    "quorumwatch_scopes_left_out", MetricType::gauge,
+    "Scopes that have no series, since 200 are exported at most and those in trouble go first.", ""};
+constexpr const MetricFamily* kScopeFamilies[] = {&kScopes, &kScopesLeftOut};
+
+// A group keeps its counters through an outage of this length; one that is gone costs nothing after it.
+constexpr Nanoseconds kForgottenAfter = std::chrono::hours(1);
+
+bool has_groups(const Facts& facts) {
+  const auto scoped = [](const auto& fact) { return !fact.scope.empty(); };
+  return std::ranges::any_of(facts.claims, scoped) || std::ranges::any_of(facts.memberships, scoped) ||
+         std::ranges::any_of(facts.positions, scoped);
+}
+
+std::map<std::string_view, Facts> part_by_scope(const Facts& facts) {
+  std::map<std::string_view, Facts> out;
+  for (const auto& one : facts.claims) out[one.scope].claims.push_back(one);
+  for (const auto& one : facts.memberships) out[one.scope].memberships.push_back(one);
+  for (const auto& one : facts.positions) out[one.scope].positions.push_back(one);
+  return out;
+}
+
+/// The most that any clock is proven to be ahead or behind.
+Nanoseconds proven_clock_error(const Facts& facts) {
+  Nanoseconds most{};
+  for (const auto& clock : facts.clocks)
+    most = std::max(
+        {most, clock.remote - clock.local_received, clock.local_sent - clock.remote - clock.resolution});
+  return most;
+}
+
+}  // namespace
+
+void Scopes::Group::begin() {
+  replication.begin();
+  leadership.begin();
+  heard = false;
+}
+
+void Scopes::Group::observe(const Facts& facts) {
+  replication.observe(facts);
+  leadership.observe(facts);
+}
+
+void Scopes::Group::keep_only(MemberNames those) {
+  members = std::move(those);
+  leadership.keep_only(members);
+  replication.keep_only(members);
+}
+
+ScopeSamples Scopes::Group::report(std::string_view name, SteadyTime now) {
+  ScopeSamples out(name);
+  leadership.report(now, replication, out);
+  replication.report(now, out);
+  if (heard) last_heard = now;
+  return out;
+}
+
+void Scopes::begin() {
+  whole_.begin();
+  for (auto& [name, group] : groups_) group.begin();
+  for (auto& [name, lock] : locks_) lock.begin();
+  first_look_ = true;
+  unjudged_ = 0;
+}
+
+void Scopes::observe(const Facts& facts) {
+  if (groups_.empty() && !has_groups(facts)) {
+    whole_.observe(facts);
+  } else {
+    observe_groups(facts);
+  }
+  first_look_ = false;
+  if (facts.grants.empty()) return;
+  const auto clock_error = proven_clock_error(facts);
+  for (const auto& grant : facts.grants) locks_[grant.scope].observe(grant, clock_error);
+}
+
+void Scopes::observe_groups(const Facts& facts) {
+  auto parts = part_by_scope(facts);
+  for (const auto& [name, part] : parts) {
+    if (name.empty()) continue;
+    if (groups_.size() < kMostJudged || groups_.contains(name)) {
+      groups_[std::string(name)].heard = true;
+    } else if (first_look_) {
+      ++unjudged_;
+    }
+  }
+  for (auto& [name, group] : groups_) {
+    auto& part = parts[name];
+    part.traits = facts.traits;
+    for (const auto& one : facts.unanswered) {
+      if (one.scope == name || group.members.contains(one.member)) part.unanswered.push_back(one);
+    }
+    group.observe(part);
+    // A member that answers and says nothing of this scope has left it.
+    if (first_look_) group.keep_only(members_in(part));
+  }
+  auto& rest = parts[""];
+  rest.traits = facts.traits;
+  rest.unanswered = facts.unanswered;
+  whole_.observe(rest);
+}
+
+void Scopes::keep_only(const MemberNames& members) {
+  whole_.keep_only(members);
+}
+
+std::vector<std::string> Scopes::ask_again() const {
+  auto wanted = whole_.leadership.ask_again();
+  for (const auto& [name, group] : groups_) {
+    if (wanted.empty()) wanted = group.leadership.ask_again();
+  }
+  return wanted;
+}
+
+void Scopes::report(SteadyTime now, Samples& out) {
+  whole_.report("", now).write(out);
+  std::erase_if(groups_, [now](const auto& entry) {
+    return !entry.second.heard && entry.second.last_heard + kForgottenAfter < now;
+  });
+  std::vector<ScopeSamples> all;
+  for (auto& [name, group] : groups_) {
+    if (!group.members.empty()) all.push_back(group.report(name, now));
+  }
+  for (auto& [name, lock] : locks_) {
+    // No series may be there twice.
+    if (!groups_.contains(name)) lock.report(now, all.emplace_back(name));
+  }
+  std::erase_if(all, [](const ScopeSamples& one) { return one.empty(); });
+  const auto seen = all.size() + unjudged_;
+  if (seen == 0) return;
+  if (all.size() > kMostExported) {
+    sort_stably(all, [](const ScopeSamples& one) { return -std::to_underlying(one.trouble()); });
+    all.resize(kMostExported);
+  }
+  for (const auto& one : all) one.write(out);
+  out.add(kScopes, static_cast<double>(seen));
+  out.add(kScopesLeftOut, static_cast<double>(seen - all.size()));
+}
+
+std::span<const MetricFamily* const> Scopes::families() {
+  return kScopeFamilies;
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,54 @@
+#pragma once
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "probes/signals/leadership.hpp"
+#include "probes/signals/lock.hpp"
+#include "probes/signals/replication.hpp"
+
+namespace qw::signals {
+
+/// Gives each scope of a target its own facts and its own signals, and chooses which are exported.
+class Scopes {
+ public:
+  /// So many are exported, those in trouble first. The cluster's own leadership is not one of them.
+  static constexpr std::size_t kMostExported = 200;
+  /// Names come from the network too: further groups are counted and not judged.
+  static constexpr std::size_t kMostJudged = 4096;
+
+  void begin();
+  void observe(const Facts& facts);
+  /// Others are members no more.
+  void keep_only(const MemberNames& members);
+  /// As Judgement::ask_again(), for the first scope that has a doubt.
+  std::vector<std::string> ask_again() const;
+  void report(SteadyTime now, Samples& out);
+
+  static std::span<const MetricFamily* const> families();
+
+ private:
+  /// Members of which one leads.
+  struct Group {
+    Leadership leadership;
+    Replication replication;
+    MemberNames members;
+    bool heard = false;  ///< a member spoke of it in this round
+    SteadyTime last_heard;
+
+    void begin();
+    void observe(const Facts& facts);
+    void keep_only(MemberNames those);
+    ScopeSamples report(std::string_view name, SteadyTime now);
+  };
+  void observe_groups(const Facts& facts);
+
+  Group whole_;  ///< what has no scope
+  std::map<std::string, Group, std::less<>> groups_;
+  std::map<std::string, Lock, std::less<>> locks_;  ///< the configuration bounds them
+  bool first_look_ = true;
+  std::size_t unjudged_ = 0;
+};
+
+}  // namespace qw::signals

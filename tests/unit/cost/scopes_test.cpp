@@ -1,0 +1,47 @@
+#include <gtest/gtest.h>
+
+#include "tests/unit/cost/cost.hpp"
+#include "tests/unit/signals/story.hpp"
+
+namespace qw::signals {
+namespace {
+
+/// The CPU of the cheapest of ten rounds of 1,000 groups of three, shared out among so many targets.
+Nanoseconds cost_of_groups(std::size_t targets) {
+  Facts facts;
+  for (std::size_t i = 0; i < 1000 / targets; ++i) {
+    auto group = led_by(0).stands("a", Role::leader, "log", 9).stands("b", Role::replica, "log", 9).facts();
+    const auto scope = targets > 1 ? "" : std::to_string(i);
+    for (auto& one : group.claims) one.scope = scope;
+    for (auto& one : group.memberships) one.scope = scope;
+    for (auto& one : group.positions) one.scope = scope;
+    facts.append(std::move(group));
+  }
+  std::vector<Judgement> judgements(targets);
+  std::vector<Samples> samples(targets, Samples("system", "target"));
+  auto least = Nanoseconds::max();
+  for (int round = 0; round < (test::kOptimised ? 10 : 1); ++round) {
+    const auto before = test::cpu_time();
+    for (std::size_t i = 0; i < targets; ++i) {
+      judgements[i].begin();
+      judgements[i].observe(facts);
+      EXPECT_TRUE(judgements[i].ask_again().empty());
+      judgements[i].report(at(3), samples[i]);
+      samples[i].take();
+    }
+    least = std::min(least, test::cpu_time() - before);
+  }
+  return least;
+}
+
+TEST(ScopesCost, AThousandCostNoMoreThanAThousandTargets) {
+  double least = 1e9;
+  // The speed of a shared core changes from one moment to the next.
+  for (int turn = 0; turn < (test::kOptimised ? 5 : 1); ++turn)
+    least = std::min(least, seconds(cost_of_groups(1)) / seconds(cost_of_groups(1000)));
+  std::cout << "1,000 scopes cost " << least << " of 1,000 targets\n";
+  if (test::kOptimised) EXPECT_LE(least, 1);
+}
+
+}  // namespace
+}  // namespace qw::signals
