@@ -57,7 +57,7 @@ std::string program_of(const Process& process) {
 std::vector<Finding> find_all(const HostView& view, HostFiles& files) {
   std::vector<Finding> out;
   for (auto* find :
-       {find_etcd, find_redis, find_postgres, find_kafka, find_zookeeper, find_consul, find_clocks}) {
+       {find_etcd, find_redis, find_postgres, find_kafka, find_zookeeper, find_by_port, find_clocks}) {
     auto found = find(view, files);
     std::ranges::move(found, std::back_inserter(out));
   }

@@ -52,7 +52,7 @@ std::vector<Finding> find_redis(const HostView& view, HostFiles& files);
 std::vector<Finding> find_postgres(const HostView& view, HostFiles& files);
 std::vector<Finding> find_kafka(const HostView& view, HostFiles& files);
 std::vector<Finding> find_zookeeper(const HostView& view, HostFiles& files);
-std::vector<Finding> find_consul(const HostView& view, HostFiles& files);
+std::vector<Finding> find_by_port(const HostView& view, HostFiles& files);
 std::vector<Finding> find_clocks(const HostView& view, HostFiles& files);
 
 /// All of the above.

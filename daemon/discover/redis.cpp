@@ -6,6 +6,7 @@
 #include <deque>
 #include <set>
 
+#include "daemon/base/text.hpp"
 #include "daemon/discover/finding.hpp"
 #include "daemon/discover/groups.hpp"
 #include "daemon/discover/redis_server.hpp"
@@ -50,10 +51,6 @@ class Group {
     const auto who = describe(*server.process) + (server.file.empty() ? "" : ", " + server.file);
     for (const auto& note : server.notes)
       out_.notes.push_back(fmt::format("{}: {}.", describe(*server.process), note));
-    if (server.cluster) {
-      out_.notes.push_back(fmt::format("{}: it is of a Redis Cluster, whose slots quorumwatch does not see.",
-                                       describe(*server.process)));
-    }
     auto place = server.choice.place;
     for (const auto& key : discover::keys_of(*server.process, server.port)) {
       known_.insert(key);
@@ -101,6 +98,10 @@ class Group {
     if (!sentinels_.list.empty()) {
       out_.entries.push_back(std::move(sentinels_));
       out_.entries.push_back({.key = "sentinel_master", .text = name_});
+    } else if (any([](const auto* one) { return one->cluster; })) {
+      out_.entries.push_back({.key = "shards",
+                              .notes = {"A Redis Cluster: its other nodes are found from these."},
+                              .text = "all"});
     } else if (out_.usable) {
       out_.notes.emplace_back("No Sentinel was found for it.");
     }
@@ -130,6 +131,17 @@ class Group {
   std::set<std::string> known_;
 };
 
+/// The ids of the nodes that it knows: those of one cluster share them.
+std::vector<std::string> cluster_nodes(const RedisServer& server, HostFiles& files) {
+  constexpr std::size_t kIdLength = 40;
+  const auto text = files.read(*server.process, server.cluster_file).value_or("");
+  std::vector<std::string> out;
+  for (const auto line : split(text, '\n')) {
+    if (line.find(' ') == kIdLength) out.emplace_back(line.substr(0, kIdLength));
+  }
+  return out;
+}
+
 /// A Sentinel may watch over several groups that share nothing else: it is in each of them.
 std::vector<RedisServer> one_for_each_group(RedisServer server) {
   if (server.monitored.size() < 2) return {std::move(server)};
@@ -154,7 +166,8 @@ std::vector<Finding> find_redis(const HostView& view, HostFiles& files) {
                       std::back_inserter(servers));
   }
   std::vector<std::vector<std::string>> keys;
-  for (const auto& server : servers) keys.push_back(keys_of(server));
+  for (const auto& server : servers)
+    keys.push_back(server.cluster ? cluster_nodes(server, files) : keys_of(server));
   std::vector<Finding> out;
   for (auto& members : group(servers, keys)) {
     std::string name;

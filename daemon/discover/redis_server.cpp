@@ -45,6 +45,7 @@ void take(const std::vector<std::string>& words, RedisServer& to) {
   const auto value = words.size() > 1 ? words[1] : std::string();
   if (name == "sentinel") take_sentinel(words, to);
   if (name == "dir") to.folder = value;
+  if (name == "cluster-config-file") to.cluster_file = value;
   if (name == "cluster-enabled") to.cluster = value == "yes";
   if (name == "requirepass") to.password = to.password || value == "set";
   if (name == "user" && value == "default") to.password = words.size() < 3;

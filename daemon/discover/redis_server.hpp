@@ -22,6 +22,7 @@ struct RedisServer {
   const Process* process = nullptr;
   bool sentinel = false;
   bool cluster = false;
+  std::string cluster_file = "nodes.conf";
   bool password = false;
   bool tls = false;
   bool client_certificate = true;

@@ -503,5 +503,29 @@ TEST(Discover, OnlyRegularFilesOfTheProcessAreRead) {
   EXPECT_FALSE(files.is_same_here(process, "/folder"));
 }
 
+TEST(Discover, NodesOfOneRedisClusterAreOneTarget) {
+  const Tree tree;
+  tree.file("/nodes.conf", std::string(40, 'a') + " 10.0.0.1:7000@17000 master\nvars currentEpoch 1\n");
+  tree.add({.pid = 5,
+            .comm = "redis-server",
+            .args = {"redis-server *:7000 [cluster]"},
+            .sockets = {every_address(7000)}});
+  tree.add({.pid = 6,
+            .comm = "redis-server",
+            .args = {"redis-server *:7001 [cluster]"},
+            .sockets = {every_address(7001)}});
+  const auto printed = tree.printed();
+  EXPECT_EQ(targets(printed)["redis/redis members"], (Values{"10.0.0.1:7000", "10.0.0.1:7001"})) << printed;
+  EXPECT_THAT(printed, HasSubstr("its other nodes are found"));
+}
+
+TEST(Discover, AnApiServerIsLeftToItsUser) {
+  const Tree tree;
+  tree.add(
+      {.pid = 5, .comm = "kube-apiserver", .args = {"kube-apiserver"}, .sockets = {every_address(6443)}});
+  EXPECT_THAT(tree.printed(), HasSubstr("probes kubernetes"));
+  EXPECT_FALSE(targets(tree.printed()).contains("kubernetes/kube-apiserver members"));
+}
+
 }  // namespace
 }  // namespace qw::discover
