@@ -66,6 +66,9 @@ class Fields {
     rule.required ? required(key, texts, doc) : optional(key, texts, doc);
     return false;
   }
+  /// Reads `text` as if it stood under a key that was left out: for a default that only the surroundings
+  /// give, such as the token of a Pod. A file is then checked and followed like any other.
+  virtual void assume(std::string_view /*key*/, FieldRef /*value*/, std::string_view /*text*/) {}
   /// Reports `message` at the key's value when `holds` is false and no problem was found there yet.
   virtual void check(std::string_view key, bool holds, std::string_view message) = 0;
   /// Notes a TCP port at which members of the target are asked, for those who want to know which system a

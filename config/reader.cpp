@@ -71,6 +71,14 @@ AddressSources Reader::read_sources(std::string_view key, const AddressRule& rul
   return sources;
 }
 
+void Reader::assume(std::string_view key, FieldRef value, std::string_view text) {
+  Node assumed;
+  assumed.kind = Node::Kind::scalar;
+  assumed.place = place();
+  assumed.text = text;
+  read_value(reading_, assumed, join_path(path_, key), value);
+}
+
 void Reader::check(std::string_view key, bool holds, std::string_view message) {
   if (holds || node() == nullptr || troubled_.contains(key)) return;
   const Entry* entry = keys_.find(key);

@@ -47,6 +47,7 @@ class Reader final : public Fields {
   void list(std::string_view key, std::string_view doc, const std::function<void(Fields&)>& fields) override;
   bool addresses(std::string_view key, std::vector<std::string>* texts, const AddressRule& rule,
                  std::string_view doc) override;
+  void assume(std::string_view key, FieldRef value, std::string_view text) override;
   void check(std::string_view key, bool holds, std::string_view message) override;
   void note_port(std::uint16_t port) override { reading_.ports.insert(port); }
 

@@ -12,6 +12,7 @@
 #include "config/fields.hpp"
 #include "config/tls.hpp"
 #include "daemon/async/task.hpp"
+#include "daemon/async/worker.hpp"
 #include "daemon/base/time.hpp"
 #include "daemon/model/round.hpp"
 #include "daemon/net/stream.hpp"
@@ -73,6 +74,9 @@ struct ProbeContext {
   const Clock& clock;
   const PortSystems* port_systems = nullptr;  ///< changes with the configuration; null: not known
   LastHeard last_heard = {};                  ///< empty: not known
+  /// The last round of another target, null where this daemon has none; empty: no daemon runs.
+  std::function<RoundPtr(const TargetId&)> last_round = {};
+  async::WorkerPool* pool = nullptr;  ///< reads large replies; null: nothing else waits for the loop
 
   /// What `tls:` of a target asks for; null where it is not there. Errors name the file.
   static Result<std::shared_ptr<net::TlsContext>> tls(const config::TlsOptions& options);

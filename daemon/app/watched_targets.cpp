@@ -26,7 +26,12 @@ WatchedTargets::WatchedTargets(Parts parts)
       scheduler_(parts_.executor, parts_.clock, *this, parts_.on_bug) {}
 
 probes::ProbeContext WatchedTargets::context() {
-  return {.net = parts_.net, .clock = parts_.clock, .port_systems = &ports_, .last_heard = parts_.last_heard};
+  return {.net = parts_.net,
+          .clock = parts_.clock,
+          .port_systems = &ports_,
+          .last_heard = parts_.last_heard,
+          .last_round = [this](const TargetId& id) { return parts_.store.last_round(id); },
+          .pool = &parts_.pool};
 }
 
 Task<std::shared_ptr<members::Targets>> WatchedTargets::find_members(config::Config& config) {

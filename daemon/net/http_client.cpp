@@ -99,6 +99,10 @@ HttpClient::HttpClient(Net& net, const Clock& clock, HostPort to, std::shared_pt
     : impl_(std::make_unique<Impl>(net, clock, std::move(to), std::move(tls), options)) {}
 HttpClient::~HttpClient() = default;
 
+void HttpClient::close() {
+  impl_->kept.reset();
+}
+
 Task<Result<HttpReply>> HttpClient::exchange(HttpRequest request, SteadyTime deadline) {
   auto& self = *impl_;
   const Busy busy(self.busy);

@@ -49,6 +49,8 @@ class HttpClient {
 
   /// One exchange; never two at a time. Any status is a reply, not an error.
   Task<Result<HttpReply>> exchange(HttpRequest request, SteadyTime deadline);
+  /// The next exchange makes a fresh connection.
+  void close();
 
  private:
   struct Impl;

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 #include <boost/url/url_view.hpp>
 
 namespace qw::net {
@@ -36,6 +38,10 @@ Result<Url> Url::parse(std::string_view text, std::uint16_t default_port) {
   made.path = std::string_view(url.encoded_path());
   while (made.path.ends_with('/')) made.path.pop_back();
   return made;
+}
+
+std::string encode_path(std::string_view path) {
+  return boost::urls::encode({path.data(), path.size()}, boost::urls::unreserved_chars + '/');
 }
 
 std::string Url::print() const {

@@ -21,4 +21,7 @@ struct Url {
   static Result<Url> parse(std::string_view text, std::uint16_t default_port = 0);
 };
 
+/// `path` with %XX for each byte that may not stand in one; slashes stay.
+std::string encode_path(std::string_view path);
+
 }  // namespace qw::net

@@ -105,6 +105,11 @@ SnapshotPtr Store::snapshot() const {
   return impl_->cached;
 }
 
+RoundPtr Store::last_round(const TargetId& target) const {
+  const auto found = impl_->rounds.find(target);
+  return found == impl_->rounds.end() ? nullptr : found->second;
+}
+
 std::vector<SeriesView> Store::select(std::span<const Matcher> matchers, SteadyTime from,
                                       SteadyTime to) const {
   const Selector selector(matchers, impl_->patterns);

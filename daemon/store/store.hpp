@@ -69,6 +69,8 @@ class Store {
 
   /// The same object until something changes: asking again costs nothing.
   SnapshotPtr snapshot() const;
+  /// Null where the target has none.
+  RoundPtr last_round(const TargetId& target) const;
   /// Series with points in [from, to], stale markers among them. A point's time is the end of its round.
   /// Without retention the last rounds are all there is. A regular expression that RE2 refuses matches
   /// nothing.

@@ -1,20 +1,41 @@
 #include "probes/common/access.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include "probes/members.hpp"
 
 namespace qw::probes {
+namespace {
 
-Access read_access(config::Fields& fields, std::uint16_t default_port, std::string_view members) {
+Access read_keys(config::Fields& fields, const MemberKey& key, std::string_view members, bool required) {
   Access out;
   std::vector<std::string> texts;
-  const bool found = fields.addresses("members", &texts, address_rule(default_port), members);
+  out.found =
+      fields.addresses("members", &texts, address_rule(key.default_port, required, key.http), members);
   std::set<net::HostPort> seen;
-  out.members = read_members(fields, {.default_port = default_port}, texts, seen);
-  fields.check("members", found || !texts.empty(), "needs at least one address");
+  out.members = read_members(fields, key, texts, seen);
+  fields.check("members", !required || out.found || !texts.empty(), "needs at least one address");
   config::tls_fields(fields, out.tls);
+  if (!key.http) return out;
+  const auto begins = [&texts](std::string_view scheme) {
+    return std::ranges::any_of(texts, [scheme](const auto& text) { return text.starts_with(scheme); });
+  };
+  out.tls.enabled |= begins("https://");
+  fields.check("members", !begins("http://") || !out.tls.enabled,
+               "some say http://, others https:// or 'tls': all members speak the same");
   return out;
+}
+
+}  // namespace
+
+Access read_access(config::Fields& fields, std::uint16_t default_port, std::string_view members) {
+  return read_keys(fields, {.default_port = default_port}, members, true);
+}
+
+Access read_http_access(config::Fields& fields, std::uint16_t default_port, std::string_view members,
+                        bool required) {
+  return read_keys(fields, {.default_port = default_port, .http = true}, members, required);
 }
 
 }  // namespace qw::probes

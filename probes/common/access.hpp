@@ -11,10 +11,15 @@ namespace qw::probes {
 /// The keys that most systems have: whom to ask, and how to speak to them.
 struct Access {
   std::vector<net::HostPort> members;
+  bool found = false;  ///< files or DNS name the members, and there may be none yet
   config::TlsOptions tls;
 };
 
 /// Declares `members` and `tls` and reads them. `members`: a sentence for the reference.
 Access read_access(config::Fields& fields, std::uint16_t default_port, std::string_view members);
+/// The same where `http://` or `https://` may stand before each address; the latter switches TLS on.
+/// Members that are not `required` may be none.
+Access read_http_access(config::Fields& fields, std::uint16_t default_port, std::string_view members,
+                        bool required = true);
 
 }  // namespace qw::probes

@@ -17,6 +17,9 @@ class HttpMember {
   struct Token {
     std::string header;
     Secret value;
+
+    static Token bearer(const Secret& token);
+    static Token basic(std::string_view username, const Secret& password);
   };
   HttpMember(const ProbeContext& context, const net::HostPort& to, std::shared_ptr<net::TlsContext> tls,
              Token token);
@@ -33,12 +36,28 @@ class HttpMember {
   /// Errors: rejected, with the server's words, where it wants somebody else; protocol.
   template <class T>
   Task<Result<Told<T>>> get(std::string path, Result<T> (*parse)(std::string_view), SteadyTime deadline) {
-    const auto reply = co_await exchange(path, deadline);
+    auto reply = co_await exchange(net::HttpRequest("GET", path), deadline);
     if (!reply) co_return std::unexpected(reply.error().within(path));
-    auto value = parse(reply->body);
+    if (reply->status != 200) co_return std::unexpected(refusal_in(*reply).within(path));
+    auto value = co_await read<T>(std::move(reply->body), parse);
     if (!value) co_return std::unexpected(value.error().within(path));
     co_return Told<T>{std::move(*value), {.sent = reply->sent, .received = reply->received}};
   }
+  /// Any status is a reply.
+  Task<Result<net::HttpReply>> exchange(net::HttpRequest request, SteadyTime deadline);
+  /// A large body is read by a worker, so `parse` owns all that it touches.
+  template <class T>
+  Task<Result<T>> read(std::string body, std::function<Result<T>(std::string_view)> parse) {
+    if (pool_ == nullptr || body.size() < kLargeBytes) co_return parse(body);
+    const auto value = std::make_shared<Result<T>>();
+    co_await pool_->run([value, text = std::move(body), parse] { *value = parse(text); });
+    co_return std::move(*value);
+  }
+  /// What a status that was not expected means, with the server's words.
+  static Error refusal_in(const net::HttpReply& reply);
+  /// The next exchange makes a fresh connection.
+  void close() { client_->close(); }
+
   /// What the shortest exchange since forget_timing() says about the way there and the member's clock.
   void add_timing(Facts& into) const;
   void forget_timing() {
@@ -47,8 +66,9 @@ class HttpMember {
   }
 
  private:
-  Task<Result<net::HttpReply>> exchange(std::string path, SteadyTime deadline);
+  static constexpr std::size_t kLargeBytes = 128U << 10U;
 
+  async::WorkerPool* pool_;
   std::string name_;
   std::unique_ptr<net::HttpClient> client_;
   Token token_;

@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <deque>
 #include <span>
 #include <string>
@@ -25,9 +26,13 @@ class MemberProbe : public Probe {
   MemberProbe(const Clock& clock, std::deque<Client> clients) : clock_(clock), clients_(std::move(clients)) {}
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) final {
+    const bool second_look = !question.only.empty();
+    // A member that hangs must not take the time of what is asked after all have answered.
+    const bool more = !second_look && asks_cluster();
+    const auto soon = more ? half_way(deadline) : deadline;
     std::vector<Task<Tried>> tasks;
     for (auto& client : clients_) {
-      if (question.includes(client.name())) tasks.push_back(look(client, !question.only.empty(), deadline));
+      if (question.includes(client.name())) tasks.push_back(look(client, second_look, soon));
     }
     auto tried = co_await async::all(std::move(tasks));
     std::vector<Answer<Said>> answers;
@@ -44,6 +49,8 @@ class MemberProbe : public Probe {
     Facts facts = read(answers);
     for (auto* const client : heard) client->add_timing(facts);
     facts.unanswered = std::move(unanswered);
+    if (more && !answers.empty()) co_await ask_cluster(answers, facts, deadline);
+    finish(facts, second_look);
     co_return facts;
   }
 
@@ -52,7 +59,21 @@ class MemberProbe : public Probe {
   virtual Task<Result<Answer<Said>>> ask_member(Client& client, bool second_look, SteadyTime deadline) = 0;
   /// The facts of one look, from those who answered.
   virtual Facts read(std::span<const Answer<Said>> answers) = 0;
+  /// What any one member can tell for all (a lock) is asked once a round, where somebody has answered.
+  virtual bool asks_cluster() const { return false; }
+  virtual Task<void> ask_cluster(std::span<const Answer<Said>> /*answers*/, Facts& /*into*/,
+                                 SteadyTime /*deadline*/) {
+    co_return;
+  }
+  /// The last word on the facts of a look, among which are those who did not answer.
+  virtual void finish(Facts& /*facts*/, bool /*second_look*/) {}
 
+  Client& client_of(const Answer<Said>& answer) {
+    return *std::ranges::find(clients_, answer.member, &Client::name);
+  }
+  SteadyTime half_way(SteadyTime deadline) const {
+    return clock_.steady() + (deadline - clock_.steady()) / 2;
+  }
   const Clock& clock() const { return clock_; }
   /// All members, whether they answer or not.
   std::size_t size() const { return clients_.size(); }

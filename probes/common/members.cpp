@@ -11,6 +11,8 @@ constexpr std::size_t kMaxMembers = 64;
 
 Result<net::HostPort> parse_member(std::string_view text, std::uint16_t default_port, bool http) {
   if (http) {
+    // A system that has no port of its own has that of the scheme.
+    if (default_port == 80 && text.starts_with("https://")) default_port = 443;
     for (const std::string_view scheme : {"http://", "https://"}) {
       if (!text.starts_with(scheme)) continue;
       text.remove_prefix(scheme.size());

@@ -47,6 +47,10 @@ SameServer::SameServer(const std::vector<std::string>& members, bool found) : fo
   for (const auto& name : members) members_.push_back({.name = name, .identity = {}});
 }
 
+SameServer::SameServer(const Access& access) : found_(access.found) {
+  for (const auto& address : access.members) members_.push_back({.name = address.print(), .identity = {}});
+}
+
 void SameServer::hear(std::string_view member, std::string_view identity) {
   const auto found = std::ranges::find(members_, member, &Member::name);
   if (found != members_.end() && !identity.empty()) found->identity = identity;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "daemon/model/facts.hpp"
+#include "probes/common/access.hpp"
 
 namespace qw::probes {
 
@@ -16,6 +17,7 @@ class SameServer {
   /// `members` as they are configured, in that order. `found`: nobody wrote them down, and that a name has an
   /// address of each family is well.
   explicit SameServer(const std::vector<std::string>& members, bool found = false);
+  explicit SameServer(const Access& access);
 
   /// Whoever answers for `member` calls itself `identity`, which no two running servers share and which one
   /// server keeps as long as it runs. Empty: it did not say, and what was known of it stays.

@@ -11,14 +11,15 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <utility>
 
 #include "daemon/base/text.hpp"
 #include "probes/clock_profile.hpp"
-#include "probes/members.hpp"
+#include "probes/common/access.hpp"
+#include "probes/common/raft.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/etcd_facts.hpp"
+#include "probes/systems/etcd_locks.hpp"
 #include "probes/wire/etcd_probing.hpp"
 
 namespace qw::probes {
@@ -41,9 +42,8 @@ const std::array<Health, 4> kHealth{{{"/health", {}},
                                      {"/health?exclude=NOSPACE&exclude=CORRUPT", {"NOSPACE", "CORRUPT"}}}};
 
 struct Options {
-  std::vector<std::string> members;
-  bool finds_members = false;  ///< there may be none yet
-  config::TlsOptions tls;
+  Access access;
+  LockOptions locks;
   std::string username;
   config::SecretFile password_file;
   EtcdCluster::Times times;
@@ -61,7 +61,8 @@ class Etcd final : public Probe {
       : clock_(context.clock),
         username_(options.username),
         password_(options.password_file.value),
-        cluster_(members, options.finds_members, options.times, options.clock_profile) {
+        cluster_(members, options.access.found, options.times, options.clock_profile),
+        locks_(options.locks) {
     for (auto& member : members) {
       if (options.peer_port) {
         net::HostPort peer{.host = member.host, .port = static_cast<std::uint16_t>(*options.peer_port)};
@@ -79,6 +80,7 @@ class Etcd final : public Probe {
     auto* const other = dynamic_cast<Etcd*>(&before);
     if (!other) return;
     cluster_.inherit(other->cluster_);
+    locks_ = other->locks_;
     token_ = other->token_;
     login_failure_ = other->login_failure_;
     next_login_ = other->next_login_;
@@ -86,17 +88,49 @@ class Etcd final : public Probe {
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
     const bool second_look = !question.only.empty();
+    // A member that hangs must leave time for the locks.
+    const bool with_locks = !second_look && locks_.any();
+    const auto soon = with_locks ? half_way(deadline) : deadline;
     std::vector<Task<EtcdAnswer>> tasks;
     for (std::size_t i = 0; i < cluster_.size(); ++i) {
-      if (question.includes(cluster_.name(i))) tasks.push_back(ask_member(i, second_look, deadline));
+      if (question.includes(cluster_.name(i))) tasks.push_back(ask_member(i, second_look, soon));
     }
     auto answers = co_await async::all(std::move(tasks));
     co_await ask_as_user(answers, second_look, deadline);
     if (!second_look) co_await ask_for_alarms(answers, deadline);
-    co_return cluster_.read(std::move(answers), second_look);
+    auto facts = cluster_.read(std::move(answers), second_look);
+    if (with_locks) co_await ask_for_locks(facts, deadline);
+    co_return facts;
   }
 
  private:
+  Task<void> ask_for_locks(Facts& facts, SteadyTime deadline) {
+    const auto* const keeper = find_keeper(facts);
+    for (std::size_t i = 0; keeper && i < cluster_.size(); ++i) {
+      if (cluster_.name(i) != keeper->member) continue;
+      EtcdLocks store(keeper->member, std::bind_front(&Etcd::post_as_user, this, i));
+      co_await locks_.ask(store, clock_, facts, deadline);
+    }
+  }
+
+  /// Keys want a user also in versions whose status does not.
+  Task<Result<net::HttpReply>> post_as_user(std::size_t index, std::string path, std::string body,
+                                            SteadyTime deadline) {
+    for (bool logged_in = false;; logged_in = true) {
+      auto reply = co_await clients_[index]->exchange(post(path, body), deadline);
+      if (!reply || reply->status == 200) co_return reply;
+      if (reply->body.contains("permission denied"))
+        co_return fail(ErrorKind::rejected, "permission denied: grant it to a role of the user");
+      if (reply->status == 404)
+        co_return fail(ErrorKind::rejected, "/v3 is closed: start etcd with --enable-grpc-gateway");
+      const auto refusal = wire::read_etcd_refusal(reply->status, reply->body);
+      if (logged_in || username_.empty() || refusal.kind() != ErrorKind::rejected)
+        co_return std::unexpected(refusal);
+      const auto token = co_await log_in(index, deadline);
+      if (!token) co_return std::unexpected(token.error());
+    }
+  }
+
   /// The member's own raft state first: it is the claim, and nothing that is asked after it may spoil it. A
   /// second look asks for nothing else.
   Task<EtcdAnswer> ask_member(std::size_t index, bool second_look, SteadyTime deadline) {
@@ -277,29 +311,18 @@ class Etcd final : public Probe {
   std::optional<std::vector<std::string_view>> alarms_;  ///< as last found where no status tells them
   SteadyTime next_health_;
   EtcdCluster cluster_;
+  Locks locks_;
   std::vector<std::unique_ptr<net::HttpClient>> clients_;
   std::vector<std::unique_ptr<net::HttpClient>> peers_;  ///< at their peer addresses; empty: not asked there
 };
 
 ProbeMaker read(config::Fields& fields) {
   Options options;
-  options.finds_members =
-      fields.addresses("members", &options.members, address_rule(kPort, true, true),
+  options.access =
+      read_http_access(fields, kPort,
                        "Client address of every member, each its own and not a load "
                        "balancer's; the port is 2379 if not given. `http://` and `https://` may stand "
                        "before it, as `etcdctl` wants them.");
-  std::set<net::HostPort> seen;
-  const auto members = read_members(fields, {.default_port = kPort, .http = true}, options.members, seen);
-  fields.check("members", options.finds_members || !options.members.empty(), "needs at least one address");
-  config::tls_fields(fields, options.tls);
-  const auto begins = [&options](std::string_view scheme) {
-    return std::ranges::any_of(options.members,
-                               [scheme](const auto& text) { return text.starts_with(scheme); });
-  };
-  const bool plain = begins("http://"), secure = begins("https://");
-  fields.check("members", !plain || !(secure || options.tls.enabled),
-               "some say http://, others https:// or 'tls': all members speak the same");
-  options.tls.enabled |= secure;
   fields.optional(
       "username", &options.username,
       "User for clusters with authentication; it needs no role, but on 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 "
@@ -324,15 +347,20 @@ ProbeMaker read(config::Fields& fields) {
       "their replies; where clients are refused the list of members, it is asked for there, too.");
   fields.check("peer_port", !options.peer_port || (*options.peer_port > 0 && *options.peer_port < 65'536),
                "must be a port");
+  options.locks =
+      read_lock_options(fields,
+                        "Names of locks and elections, as `etcdctl lock` and `elect` take them, or a single "
+                        "key with a lease; each is a scope. The user must be allowed to read them.");
   clock_profile_field(fields, options.clock_profile);
-  return [options, members](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
-    auto tls = context.tls(options.tls);
+  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto tls = context.tls(options.access.tls);
     if (!tls) return std::unexpected(tls.error());
-    return std::make_unique<Etcd>(context, options, members, std::move(*tls));
+    return std::make_unique<Etcd>(context, options, options.access.members, std::move(*tls));
   };
 }
 
-constexpr const MetricFamily* kFamilies[]{&kAlarmActive, &kMemberInfo};
+constexpr const MetricFamily* kFamilies[]{&kAlarmActive,        &kMemberInfo,        &kLockCanaryAttempts,
+                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
 
 }  // namespace
 
@@ -341,18 +369,20 @@ const ProbeKind kEtcd{
     .system = "etcd",
     .summary = "etcd 3.4 to 3.7, every member asked at its client address",
     .measures =
-        "Who leads and in which raft term, how far each member's log is behind, voters, learners and alarms.",
+        "Who leads and in which raft term, how far each member's log is behind, voters, learners and alarms; "
+        "who holds each of `locks`.",
     .asks =
         "GET /debug/vars (no permission), POST /v3/maintenance/status and /v3/cluster/member/list (with "
         "authentication on, newer versions want a user; mostly it needs no role), and GET /metrics of a "
         "leader whom not every voter follows, or of all where none of them leads; where /v3 is closed, GET "
         "/health of one member; with peer_port, GET /raft/probing there for the clock, and GET /members "
-        "where /v3 is closed.",
+        "where /v3 is closed; with `locks`, POST /v3/kv/range and /v3/lease/timetolive.",
     .cannot_see =
         "Versions, the cluster's id and whose an alarm is where /v3 is closed. The true term where "
         "/debug/vars is hidden: claims then carry no epoch, elections are counted by changes of the holder, "
         "and one seen in the "
-        "instant before its first entry is applied can count twice.",
+        "instant before its first entry is applied can count twice. Holders of a lock that come and go "
+        "between two looks.",
     .metrics = kFamilies,
     .read = read,
 };

@@ -10,6 +10,7 @@
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
 #include "probes/common/http_timing.hpp"
+#include "probes/common/raft.hpp"
 #include "probes/systems/etcd_refusals.hpp"
 
 namespace qw::probes {
@@ -265,14 +266,9 @@ void EtcdCluster::add_claim(const EtcdAnswer& answer, Facts& facts) const {
 void EtcdCluster::add_positions(const EtcdAnswer& answer, Facts& facts) const {
   const auto& vars = answer.vars.value;
   const auto& claim = facts.claims.back();  // of the same answer
-  ReplicaPosition own;
-  own.member = own.reported_by = claim.member;
-  own.asked = claim.asked;
-  own.role = claim.claim == Claim::leader ? Role::leader : Role::replica;
   // Members of one configuration count in one log until they say otherwise.
-  own.lineage = claim.tenure.lineage.empty() ? "not told" : claim.tenure.lineage;
-  own.position = vars ? vars->commit : answer.status.value->commit;
-  own.unit = PositionUnit::entries;
+  auto own = raft_position(claim, claim.tenure.lineage.empty() ? "not told" : claim.tenure.lineage,
+                           vars ? vars->commit : answer.status.value->commit);
   own.link = claim.follows ? Link::up : Link::down;
   facts.positions.push_back(own);
   if (!vars || claim.claim != Claim::leader) return;
@@ -462,8 +458,8 @@ std::optional<Nanoseconds> EtcdCluster::longest(std::optional<Nanoseconds> Times
 /// time-outs.
 Traits EtcdCluster::traits() const {
   const auto election = longest(&Times::election_timeout);
-  const auto detection = election.value_or(kElectionTimeout);
-  Traits traits{.fencing = Fencing::fenced, .failure_detection = detection, .settling = 2 * detection};
+  auto traits = raft_traits(election.value_or(kElectionTimeout));
+  if (!election) traits.failover_time.reset();
   // A margin is not computed from a guess. No command line shows that a time-out has its default: it may be
   // set in the environment or in a file.
   traits.election_timeout = election;

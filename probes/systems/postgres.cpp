@@ -12,7 +12,7 @@
 #include <set>
 
 #include "probes/clock_profile.hpp"
-#include "probes/members.hpp"
+#include "probes/common/access.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/postgres_cluster.hpp"
 
@@ -25,13 +25,11 @@ constexpr std::uint16_t kPort = 5432;
 constexpr Nanoseconds kFailureDetection = std::chrono::seconds(10);
 
 struct Options {
-  std::vector<std::string> members;
-  bool finds_members = false;  ///< there may be none yet
+  Access access;
   std::string username;
   config::SecretFile password;
   std::string database = "postgres";
   std::optional<std::string> sslmode;
-  config::TlsOptions tls;
   std::string clock_profile = "default";
 };
 
@@ -42,7 +40,7 @@ class PostgresProbe final : public Probe {
       : context_(context),
         login_(login),
         clock_profile_(options.clock_profile),
-        cluster_(members, options.finds_members) {
+        cluster_(members, options.access.found) {
     for (const auto& member : members) {
       members_.push_back(
           {member, member.print(), PostgresConnection(context.net, context.clock, turns_, member, login)});
@@ -136,10 +134,10 @@ class PostgresProbe final : public Probe {
 };
 
 void declare(config::Fields& fields, Options& options) {
-  options.finds_members =
-      fields.addresses("members", &options.members, address_rule(kPort),
-                       "Address of every server, primary and standbys, each its own and not a pooler's; the "
-                       "port defaults to 5432.");
+  options.access =
+      read_access(fields, kPort,
+                  "Address of every server, primary and standbys, each its own and not a pooler's; the "
+                  "port defaults to 5432.");
   fields.required("username", &options.username, "A role in pg_monitor.");
   fields.optional("password_file", &options.password,
                   "The role's password; without it, servers that ask for one refuse.");
@@ -152,33 +150,31 @@ void declare(config::Fields& fields, Options& options) {
       "TLS as libpq names it: disable, require, verify-ca or verify-full. Without it: verify-full "
       "where 'tls' is there (require with insecure_skip_verify), else disable. The last two need "
       "tls.ca_file.");
-  config::tls_fields(fields, options.tls);
   clock_profile_field(fields, options.clock_profile);
 }
 
 std::string sslmode(const Options& options) {
   if (options.sslmode) return *options.sslmode;
-  if (!options.tls.enabled) return "disable";
-  return options.tls.insecure_skip_verify ? "require" : "verify-full";
+  if (!options.access.tls.enabled) return "disable";
+  return options.access.tls.insecure_skip_verify ? "require" : "verify-full";
 }
 
 void check(config::Fields& fields, const Options& options) {
   const std::string mode = sslmode(options);
   const bool verifies = mode == "verify-ca" || mode == "verify-full";
-  fields.check("members", options.finds_members || !options.members.empty(), "needs at least one address");
   fields.check("username", !options.username.empty(), "must not be empty");
   fields.check("database", !options.database.empty(), "must not be empty");
   fields.check(
       "sslmode", mode == "disable" || mode == "require" || mode == "verify-ca" || mode == "verify-full",
       "must be disable, require, verify-ca or verify-full (allow and prefer fall back to plain text)");
-  fields.check("sslmode", mode != "disable" || !options.tls.enabled, "'disable' contradicts 'tls'");
-  fields.check(options.sslmode ? "sslmode" : "tls", !verifies || !options.tls.ca_file.value.empty(),
+  fields.check("sslmode", mode != "disable" || !options.access.tls.enabled, "'disable' contradicts 'tls'");
+  fields.check(options.sslmode ? "sslmode" : "tls", !verifies || !options.access.tls.ca_file.value.empty(),
                fmt::format("'{}' needs tls.ca_file: libpq knows no authorities of the system", mode));
-  fields.check("sslmode", !verifies || !options.tls.insecure_skip_verify,
+  fields.check("sslmode", !verifies || !options.access.tls.insecure_skip_verify,
                "contradicts tls.insecure_skip_verify");
-  fields.check("tls", !options.tls.insecure_skip_verify || options.tls.ca_file.value.empty(),
+  fields.check("tls", !options.access.tls.insecure_skip_verify || options.access.tls.ca_file.value.empty(),
                "insecure_skip_verify contradicts ca_file");
-  fields.check("tls", options.tls.server_name.empty() || mode == "verify-full",
+  fields.check("tls", options.access.tls.server_name.empty() || mode == "verify-full",
                "server_name is only looked at with sslmode verify-full");
 }
 
@@ -186,22 +182,20 @@ ProbeMaker read(config::Fields& fields) {
   Options options;
   declare(fields, options);
   check(fields, options);
-  std::set<net::HostPort> seen;
-  const auto members = read_members(fields, {.default_port = kPort}, options.members, seen);
-  return [options, members](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     // Tells of files that are missing or broken now, and not at the first connection.
-    auto checked = context.tls(options.tls);
+    auto checked = context.tls(options.access.tls);
     if (!checked) return std::unexpected(checked.error());
     forget_postgres_environment();
     const PostgresLogin login{.username = options.username,
                               .password = options.password.value,
                               .database = options.database,
                               .sslmode = sslmode(options),
-                              .ca_file = options.tls.ca_file.value,
-                              .cert_file = options.tls.cert_file.value,
-                              .key_file = options.tls.key_file.value,
-                              .server_name = options.tls.server_name};
-    return std::make_unique<PostgresProbe>(context, members, login, options);
+                              .ca_file = options.access.tls.ca_file.value,
+                              .cert_file = options.access.tls.cert_file.value,
+                              .key_file = options.access.tls.key_file.value,
+                              .server_name = options.access.tls.server_name};
+    return std::make_unique<PostgresProbe>(context, options.access.members, login, options);
   };
 }
 

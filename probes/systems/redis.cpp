@@ -4,41 +4,25 @@
 // Asks one pipeline of PING, TIME, ROLE and INFO of each data node, and of PING, SENTINEL MASTER, SENTINEL
 // CKQUORUM and INFO of each Sentinel, each on its own address (RESP2; permissions: kRedis.asks). It changes
 // nothing, not even on its own connection, which a proxy may share with others.
-// Cannot see Redis Cluster's slots, what clients were told, and writes that were lost before we looked.
+// Of a Redis Cluster it asks every node that the members know. Only the lock canary writes.
+// Cannot see what clients were told, and writes that were lost before we looked.
 #include <array>
+#include <list>
 #include <set>
 
-#include "probes/clock_profile.hpp"
-#include "probes/members.hpp"
 #include "probes/probe.hpp"
+#include "probes/systems/redis_cluster.hpp"
 #include "probes/systems/redis_facts.hpp"
 #include "probes/systems/redis_group.hpp"
+#include "probes/systems/redis_locks.hpp"
+#include "probes/systems/redis_options.hpp"
 
 namespace qw::probes {
 namespace {
 
-constexpr std::uint16_t kRedisPort = 6379;
-constexpr std::uint16_t kSentinelPort = 26379;
-
-struct Options {
-  std::vector<std::string> members;
-  std::vector<std::string> sentinels;
-  std::optional<std::string> sentinel_master;
-  std::string username;
-  config::SecretFile password;
-  std::string sentinel_username;
-  config::SecretFile sentinel_password;
-  config::TlsOptions tls;
-  std::string clock_profile = "default";
-  std::vector<net::HostPort> nodes, sentinel_nodes;  ///< `members` and `sentinels`, read
-  bool finds_members = false;                        ///< there may be none yet
-  bool finds_sentinels = false;
-  bool has_sentinels = false;  ///< which may still have to be found
-};
-
 class RedisProbe final : public Probe {
  public:
-  RedisProbe(const ProbeContext& context, const Options& options,
+  RedisProbe(const ProbeContext& context, const RedisOptions& options,
              const std::shared_ptr<net::TlsContext>& tls);
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override;
   void inherit(Probe& before) override;
@@ -50,20 +34,31 @@ class RedisProbe final : public Probe {
     std::string master = {};  ///< of a Sentinel: the name to ask for; empty until it is known
     std::optional<Warning> warning = std::nullopt;
   };
+  Task<std::vector<RedisSaid>> ask_servers(Question question, SteadyTime deadline);
+  Facts read(std::vector<RedisSaid> said);
+  void add_node(const net::HostPort& address);
+  std::vector<std::string> follow_cluster();
+  RedisLocks::Master master_of(std::string_view key, const Facts& facts);
   Task<RedisSaid> ask_node(Server& node, SteadyTime deadline);
   Task<RedisSaid> ask_sentinel(Server& sentinel, SteadyTime deadline);
   Task<RedisSaid> ask_for_master(Server& sentinel, SteadyTime deadline);
   Task<void> ask_quorum(Server& sentinel, RedisSentinelSaid& said, SteadyTime deadline);
   RedisSaid no_answer(const Server& server, SteadyTime since, const Error& error) const;
 
+  net::Net& net_;
   const Clock& clock_;
+  RedisOptions options_;
+  std::shared_ptr<net::TlsContext> tls_;
   std::string sentinel_master_;  ///< as configured; empty: it is not
-  std::vector<Server> nodes_;
-  std::vector<Server> sentinels_;
+  std::list<Server> nodes_;
+  std::list<Server> sentinels_;
   RedisGroup group_;
+  RedisCluster cluster_;
+  std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
+  Locks locks_;
 };
 
-RedisGroup::Options group_of(const Options& options) {
+RedisGroup::Options group_of(const RedisOptions& options) {
   RedisGroup::Options group;
   // With the port, so that a node and a Sentinel on one host are two members.
   for (const auto& address : options.nodes) group.members.push_back(address.print());
@@ -75,15 +70,24 @@ RedisGroup::Options group_of(const Options& options) {
   return group;
 }
 
-RedisProbe::RedisProbe(const ProbeContext& context, const Options& options,
+RedisCluster cluster_of(const RedisOptions& options) {
+  using enum RedisCluster::Shards;
+  std::set<std::string> members;
+  for (const auto& address : options.nodes) members.insert(address.print());
+  return {std::move(members), options.shards == "all" ? all : options.shards == "given" ? given : automatic};
+}
+
+RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
                        const std::shared_ptr<net::TlsContext>& tls)
-    : clock_(context.clock),
+    : net_(context.net),
+      clock_(context.clock),
+      options_(options),
+      tls_(tls),
       sentinel_master_(options.sentinel_master.value_or("")),
-      group_(group_of(options)) {
-  for (const auto& address : options.nodes) {
-    nodes_.push_back({address.print(), RedisConnection(context.net, context.clock, address, tls,
-                                                       {options.username, options.password.value})});
-  }
+      group_(group_of(options)),
+      cluster_(cluster_of(options)),
+      locks_(options.locks) {
+  for (const auto& address : options.nodes) add_node(address);
   for (const auto& address : options.sentinel_nodes) {
     sentinels_.push_back({address.print(),
                           RedisConnection(context.net, context.clock, address, tls,
@@ -93,6 +97,37 @@ RedisProbe::RedisProbe(const ProbeContext& context, const Options& options,
 }
 
 Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
+  const bool second_look = !question.only.empty();
+  // A node that hangs must leave time for the locks.
+  const bool with_locks = !second_look && locks_.any();
+  const auto soon = with_locks ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
+  auto said = co_await ask_servers(std::move(question), soon);
+  bool complete = true;
+  if (!second_look) {
+    cluster_.learn(said, clock_.steady());
+    auto found = follow_cluster();
+    complete = found.empty() || clock_.steady() < soon;
+    if (!found.empty() && complete) {
+      auto more = co_await ask_servers(Question(std::move(found)), soon);
+      std::ranges::move(more, std::back_inserter(said));
+      cluster_.learn(said, clock_.steady());
+    }
+  }
+  Facts facts = read(std::move(said));
+  cluster_.amend(facts, second_look);
+  // Who leads a shard is not known while some of its nodes have not been asked.
+  if (!complete) {
+    for (auto& claim : facts.claims)
+      claim.claim = claim.claim == Claim::leader ? Claim::leader : Claim::unknown;
+  }
+  if (with_locks && !facts.claims.empty()) {
+    RedisLocks store([&](std::string_view key) { return master_of(key, facts); });
+    co_await locks_.ask(store, clock_, facts, deadline);
+  }
+  co_return facts;
+}
+
+Task<std::vector<RedisSaid>> RedisProbe::ask_servers(Question question, SteadyTime deadline) {
   // One member may answer for another name of the same server.
   const auto wanted = [&](const Server& server) {
     return question.includes(server.name) || question.includes(group_.server_of(server.name));
@@ -104,20 +139,68 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   for (Server& sentinel : sentinels_) {
     if (wanted(sentinel)) asked.push_back(ask_sentinel(sentinel, deadline));
   }
-  auto said = co_await async::all(std::move(asked));
+  co_return co_await async::all(std::move(asked));
+}
+
+Facts RedisProbe::read(std::vector<RedisSaid> said) {
+  std::erase_if(said, [this](const RedisSaid& one) {
+    return !group_.has(std::visit([](const auto& any) { return any.member; }, one));
+  });
   for (const Server& node : nodes_) group_.reached(node.name, node.connection.peer());
-  Facts facts = group_.read(std::move(said));
+  Facts facts = group_.read(std::move(said), cluster_.is_whole());
   for (auto* const servers : {&nodes_, &sentinels_}) {
     for (Server& server : *servers) {
       if (server.warning) facts.warnings.push_back(*std::exchange(server.warning, std::nullopt));
     }
   }
-  co_return facts;
+  return facts;
+}
+
+void RedisProbe::add_node(const net::HostPort& address) {
+  nodes_.push_back({address.print(), RedisConnection(net_, clock_, address, tls_,
+                                                     {options_.username, options_.password.value})});
+}
+
+/// Makes the nodes that the cluster has now the ones that are asked, and returns those that are new.
+std::vector<std::string> RedisProbe::follow_cluster() {
+  if (cluster_.found() == found_) return {};
+  for (const auto& address : found_) {
+    if (!cluster_.found().contains(address))
+      nodes_.remove_if([name = address.print()](const Server& node) { return node.name == name; });
+  }
+  auto members = group_of(options_);
+  std::erase_if(members.members, [this](const auto& member) { return cluster_.is_entrance(member); });
+  std::vector<std::string> added;
+  for (const auto& address : cluster_.found()) {
+    members.members.push_back(address.print());
+    if (found_.contains(address)) continue;
+    add_node(address);
+    added.push_back(address.print());
+  }
+  found_ = cluster_.found();
+  auto before = std::exchange(group_, RedisGroup(std::move(members)));
+  group_.inherit(before);
+  return added;
+}
+
+/// Nobody while two lead: what the canary wrote to the older one would be writes that diverge.
+RedisLocks::Master RedisProbe::master_of(std::string_view key, const Facts& facts) {
+  const auto shard = cluster_.shard_with(key);
+  const auto leads = [&](const LeadershipClaim& claim) {
+    return claim.claim == Claim::leader && claim.scope == shard;
+  };
+  if (std::ranges::count_if(facts.claims, leads) != 1) return {};
+  const auto& name = std::ranges::find_if(facts.claims, leads)->member;
+  return {name, &std::ranges::find(nodes_, name, &Server::name)->connection};
 }
 
 void RedisProbe::inherit(Probe& before) {
   auto* const other = dynamic_cast<RedisProbe*>(&before);
-  if (other) group_.inherit(other->group_);
+  if (!other) return;
+  cluster_.inherit(other->cluster_);
+  follow_cluster();
+  group_.inherit(other->group_);
+  locks_ = other->locks_;
 }
 
 Task<RedisSaid> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
@@ -129,6 +212,8 @@ Task<RedisSaid> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   auto said = read_node(node.name, *exchange);
   // Whoever was refused logs in again next time: the password may have been set or changed since.
   if (std::holds_alternative<Unanswered>(said)) node.connection.close();
+  if (auto* const known = std::get_if<RedisNodeSaid>(&said))
+    co_await cluster_.ask(node.connection, *known, deadline);
   co_return said;
 }
 
@@ -170,47 +255,8 @@ RedisSaid RedisProbe::no_answer(const Server& server, SteadyTime since, const Er
   return Unanswered{server.name, {since, clock_.steady()}, error};
 }
 
-void declare(config::Fields& fields, Options& options) {
-  options.finds_members =
-      fields.addresses("members", &options.members, address_rule(kRedisPort),
-                       "Address of every data node, host[:port]; the port defaults to 6379. Of a Redis "
-                       "Cluster, those of one shard: each is a target of its own.");
-  options.finds_sentinels =
-      fields.addresses("sentinels", &options.sentinels, address_rule(kSentinelPort, false),
-                       "Address of every Sentinel, host[:port]; the port defaults to 26379. Empty: "
-                       "replication without Sentinels.");
-  options.has_sentinels = options.finds_sentinels || !options.sentinels.empty();
-  fields.optional(
-      "sentinel_master", &options.sentinel_master,
-      "The name under which the Sentinels monitor the master; needed only where they monitor several.");
-  fields.optional("username", &options.username,
-                  "The ACL user on the data nodes; the default user when it is left out.");
-  fields.optional("password_file", &options.password, "The password on the data nodes.");
-  fields.optional("sentinel_username", &options.sentinel_username, "The ACL user on the Sentinels.");
-  fields.optional("sentinel_password_file", &options.sentinel_password, "The password on the Sentinels.");
-  config::tls_fields(fields, options.tls);
-  clock_profile_field(fields, options.clock_profile);
-}
-
-void check(config::Fields& fields, Options& options) {
-  fields.check("members", options.finds_members || !options.members.empty(),
-               "must name at least one data node");
-  std::set<net::HostPort> seen;
-  options.nodes = read_members(fields, {.default_port = kRedisPort}, options.members, seen);
-  options.sentinel_nodes =
-      read_members(fields, {.key = "sentinels", .default_port = kSentinelPort}, options.sentinels, seen);
-  fields.check("sentinel_master", !options.sentinel_master || options.has_sentinels, "needs 'sentinels'");
-  fields.check("username", options.username.empty() || !options.password.source.empty(),
-               "needs 'password_file'");
-  fields.check("sentinel_username",
-               options.sentinel_username.empty() || !options.sentinel_password.source.empty(),
-               "needs 'sentinel_password_file'");
-}
-
 ProbeMaker read(config::Fields& fields) {
-  Options options;
-  declare(fields, options);
-  check(fields, options);
+  const auto options = read_redis_options(fields);
   return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = context.tls(options.tls);
     if (!tls) return std::unexpected(tls.error());
@@ -218,27 +264,31 @@ ProbeMaker read(config::Fields& fields) {
   };
 }
 
-constexpr std::array<const MetricFamily*, 4> kFamilies{&kSentinelTilt, &kSentinelQuorum,
-                                                       &kSentinelQuorumReachable, &kSentinelMasterDown};
+constexpr std::array<const MetricFamily*, 9> kFamilies{
+    &kSentinelTilt,       &kSentinelQuorum,    &kSentinelQuorumReachable,
+    &kSentinelMasterDown, &kSlotsUnserved,     &kLockCanaryAttempts,
+    &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
 
 }  // namespace
 
 extern const ProbeKind kRedis;
 const ProbeKind kRedis{
     .system = "redis",
-    .summary = "Redis 6 and 7, Valkey and what speaks their protocol: replication with or without Sentinels.",
+    .summary =
+        "Redis 6 and 7, Valkey and what speaks their protocol: replication with or without Sentinels, and "
+        "Redis Cluster.",
     .measures =
         "Which node leads, how far the replicas are behind, how far two leaders have diverged, whom each "
-        "Sentinel takes for the master, and whether the Sentinels could fail over.",
+        "Sentinel takes for the master, and whether the Sentinels could fail over. Of a Redis Cluster the "
+        "same for each shard, and slots that nobody serves. Who holds each of `locks`.",
     .asks =
         "PING, TIME, ROLE and INFO of each data node (ACL: +ping +time +role +info); PING, INFO and SENTINEL "
         "MASTERS and CKQUORUM of each Sentinel (ACL: +ping +info +sentinel|masters +sentinel|ckquorum), "
-        "MASTER instead of MASTERS where sentinel_master names one (+sentinel|master).",
+        "MASTER instead of MASTERS where sentinel_master names one (+sentinel|master). CLUSTER INFO and "
+        "NODES in a Redis Cluster (+cluster|info +cluster|nodes); TYPE, PTTL and GET or HKEYS of each lock.",
     .cannot_see =
-        "The slots of a Redis Cluster, each shard of which is a target of its own; a leader among KeyDB's "
-        "active "
-        "replicas, which all take writes; what clients were told, and writes that were lost before it "
-        "looked.",
+        "A leader among KeyDB's active replicas, which all take writes; what clients were told, and writes "
+        "that were lost before it looked; holders of a lock that come and go between two looks.",
     .metrics = kFamilies,
     .read = &read,
 };

@@ -21,13 +21,14 @@ constexpr Nanoseconds kDemotion = std::chrono::seconds(15);
 RedisGroup::RedisGroup(Options options)
     : options_(std::move(options)), names_(options_.members, options_.finds_members) {}
 
-Facts RedisGroup::read(std::vector<RedisSaid> said) {
+Facts RedisGroup::read(std::vector<RedisSaid> said, bool by_shard) {
   learn(said);
   Facts facts;
   facts.traits = traits();
-  add_facts(said, names_, shards_.several(), facts);
+  const bool unknown_shards = !by_shard && shards_.several();
+  add_facts(said, names_, unknown_shards, facts);
   names_.servers().join(facts);
-  add_warnings(said, names_, options_.sentinel_master, shards_.several(), facts);
+  add_warnings(said, names_, options_.sentinel_master, unknown_shards, facts);
   return facts;
 }
 
@@ -64,6 +65,7 @@ Traits RedisGroup::traits() const {
   traits.fencing = Fencing::unfenced;
   traits.election_timeout = sentinels_.down_after();
   traits.failure_detection = traits.election_timeout.value_or(kDefaultDownAfter);
+  traits.failover_time = traits.election_timeout;
   // Where nobody fails over, two leaders are two leaders at once.
   traits.settling = options_.has_sentinels || shards_.any() ? kDemotion : Nanoseconds{};
   traits.shared_epochs = sentinels_.share_epochs();

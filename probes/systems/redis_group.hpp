@@ -28,8 +28,10 @@ class RedisGroup {
 
   /// The member was reached at this address; empty: not yet.
   void reached(std::string_view member, std::string_view peer) { names_.learn(member, peer, {}); }
-  Facts read(std::vector<RedisSaid> said);
+  /// `by_shard`: the caller knows which shard each node is in, so that several masters may lead.
+  Facts read(std::vector<RedisSaid> said, bool by_shard = false);
 
+  bool has(std::string_view member) const { return names_.is_member(member); }
   /// The member that stands for the server which answers for `member`.
   std::string server_of(std::string_view member) const { return names_.server_of(member); }
   /// What a Sentinel that does not know `sentinel_master` calls the master now; nothing: it watches none.

@@ -37,7 +37,8 @@ void add_warnings(std::span<const RedisSaid> said, const RedisNames& names, std:
   if (several_shards) {
     add("",
         "several masters share no history, as the shards of a Redis Cluster do, so that nobody is said to "
-        "lead: name each shard (its master and replicas) as a target of its own");
+        "lead: allow +cluster|info +cluster|nodes, or name each shard (its master and replicas) as a target "
+        "of its own");
   }
   const auto* master = find_master(said);
   for (const RedisSaid& one : said) {

@@ -60,7 +60,7 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     if (is_new) answer = co_await ask_state(member, deadline);
     if (!second_look && answer && answer->said.epoch() && clock().steady() >= next_mntr_) {
       const auto now = clock().steady();
-      const auto told = co_await member.ask("mntr", now + (deadline - now) / 2);
+      const auto told = co_await member.ask("mntr", half_way(deadline));
       if (told) answer->said.followers = wire::parse_zookeeper_mntr(told->text);
       if (told && !answer->said.followers.voters) next_mntr_ = now + kAskRefusedAgain;
     }
@@ -77,7 +77,10 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
 
   Facts read(std::span<const ZookeeperAnswer> answers) override {
     Facts facts;
-    facts.traits = {.fencing = Fencing::fenced, .failure_detection = kElection, .settling = kSettling};
+    facts.traits = {.fencing = Fencing::fenced,
+                    .failure_detection = kElection,
+                    .settling = kSettling,
+                    .failover_time = 2 * kSettling};
     const auto* const leader = find_leader(answers);
     const bool stands = has_quorum(answers);
     for (const auto& answer : answers) {
@@ -87,6 +90,22 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
       voters_ = answer.said.followers.voters.value_or(voters_);
     }
     return facts;
+  }
+
+  /// Where `mntr` is closed, all members vote that were never seen to observe. So one counts that has been
+  /// down since we started.
+  void finish(Facts& facts, bool /*second_look*/) override {
+    if (voters_ > 0 || observers_.size() >= size()) return;
+    for (const auto& claim : facts.claims) {
+      if (claim.claim != Claim::leader || claim.tenure.lineage != "ensemble") continue;
+      // A leader has a majority, so that fewer voters are down than answer. The others must be observers.
+      const auto heard =
+          static_cast<std::size_t>(std::ranges::count_if(facts.claims, &LeadershipClaim::votes));
+      most_voters_ = std::max(most_voters_, 2 * heard - 1);
+      const auto voters = static_cast<unsigned>(std::min(size() - observers_.size(), most_voters_));
+      facts.memberships.push_back(
+          {.member = claim.member, .asked = claim.asked, .lineage = "ensemble", .voters = voters});
+    }
   }
 
   /// Null: nobody, or more than one, says that it leads the ensemble.
@@ -170,6 +189,7 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
   std::optional<std::uint64_t> epoch_;  ///< in which it did
   std::set<std::string> observers_;     ///< also while they answer nothing else
   std::size_t voters_ = 0;              ///< as a leader counted them last; 0: none has
+  std::size_t most_voters_ = 0;         ///< that the majorities which we saw allow
   SteadyTime next_mntr_{};              ///< not before
 };
 

@@ -35,4 +35,33 @@ struct ConsulServer {
 };
 Result<std::vector<ConsulServer>> parse_consul_servers(std::string_view body);
 
+/// GET /v1/agent/members: the nodes of the datacenter as one agent's gossip sees them. Without node:read the
+/// list is empty.
+enum class GossipState : std::uint8_t { unknown, alive, leaving, left, failed };
+struct GossipNode {
+  std::uint64_t name_hash = 0;  ///< thousands of them are kept for each server
+  GossipState state = GossipState::unknown;
+};
+/// In the order of `name_hash`.
+Result<std::vector<GossipNode>> parse_consul_gossip(std::string_view body);
+
+/// GET /v1/kv/KEY. Its value is not read: it keeps the last holder's name after a release.
+struct ConsulKey {
+  std::string session;  ///< empty: nobody holds it
+  std::uint64_t lock_index = 0;
+  std::uint64_t create_index = 0;
+};
+Result<ConsulKey> parse_consul_key(std::string_view body);
+
+/// GET /v1/session/info/ID.
+struct ConsulSession {
+  std::string name, node;
+  std::optional<Nanoseconds> ttl;  ///< nothing: it lives as long as its node is healthy
+  Nanoseconds lock_delay{};
+};
+/// Nothing: it has ended, or the token lacks session:read.
+Result<std::optional<ConsulSession>> parse_consul_session(std::string_view body);
+/// PUT /v1/session/create: its id.
+Result<std::string> parse_consul_new_session(std::string_view body);
+
 }  // namespace qw::wire

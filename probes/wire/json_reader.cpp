@@ -1,5 +1,7 @@
 #include "probes/wire/json_reader.hpp"
 
+#include <algorithm>
+
 namespace qw::wire {
 namespace {
 
@@ -7,8 +9,9 @@ constexpr std::size_t kMaxDepth = 32;
 
 }  // namespace
 
-Result<json::value> parse_json(std::string_view body) {
-  if (body.size() > kMaxJsonBytes) return fail(ErrorKind::too_large, "the reply has more than 1 MiB");
+Result<json::value> parse_json(std::string_view body, std::size_t most_bytes) {
+  if (body.size() > most_bytes)
+    return fail(ErrorKind::too_large, fmt::format("the reply has more than {} MiB", most_bytes >> 20U));
   json::error_code problem;
   json::parse_options options;
   options.max_depth = kMaxDepth;
@@ -23,6 +26,41 @@ Result<json::object> parse_json_object(std::string_view body) {
   auto* object = value->if_object();
   if (object == nullptr) return malformed("not a JSON object");
   return std::move(*object);
+}
+
+JsonReader JsonReader::of(std::string_view body, std::size_t most_bytes) {
+  const auto whole = std::make_shared<Whole>();
+  auto value = parse_json(body, most_bytes);
+  if (!value) {
+    whole->problem = value.error();
+  } else if (value->is_object()) {
+    whole->root = std::move(value->get_object());
+  } else {
+    whole->root[""] = std::move(*value);
+  }
+  return {whole->root, "", whole};
+}
+
+JsonReader JsonReader::inner(std::string_view key) {
+  static const json::object kNothing;
+  const auto* const found = object(key);
+  return {found ? *found : kNothing, path_to(key), whole_};
+}
+
+std::vector<JsonReader> JsonReader::list(std::string_view key) {
+  constexpr std::size_t kMostObjects = 100'000;
+  std::vector<JsonReader> out;
+  const auto* const value = find(key);
+  if (value == nullptr) return out;
+  const auto* const items = value->if_array();
+  if (items == nullptr || items->size() > kMostObjects ||
+      !std::ranges::all_of(*items, &json::value::is_object)) {
+    complain(key, "a list of at most 100,000 objects");
+    return out;
+  }
+  out.reserve(items->size());
+  for (const auto& item : *items) out.push_back({item.get_object(), path_to(key), whole_});
+  return out;
 }
 
 }  // namespace qw::wire

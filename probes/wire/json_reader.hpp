@@ -2,12 +2,15 @@
 #include <fmt/format.h>
 
 #include <boost/json.hpp>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "daemon/base/error.hpp"
+#include "daemon/base/shown_name.hpp"
 #include "daemon/base/text.hpp"
 
 /// JSON that servers send: bounded, and refused with the path of the first field that is not as expected.
@@ -18,19 +21,42 @@ namespace json = boost::json;
 inline constexpr std::size_t kMaxJsonBytes = 1 << 20;
 inline constexpr std::size_t kMaxJsonEntries = 1024;
 
+/// For lists that grow with an installation: 30,000 nodes of Consul. A worker reads those.
+inline constexpr std::size_t kMaxJsonListBytes = 16 << 20;
+inline constexpr std::size_t kMaxNameBytes = 256;
+
 inline std::unexpected<Error> malformed(std::string_view what) {
   return fail(ErrorKind::protocol, std::string(what));
 }
 
-/// Errors: protocol; more than kMaxJsonBytes: too_large.
-Result<json::value> parse_json(std::string_view body);
+/// Errors: protocol; more than `most_bytes`: too_large.
+Result<json::value> parse_json(std::string_view body, std::size_t most_bytes = kMaxJsonBytes);
 Result<json::object> parse_json_object(std::string_view body);
 
 /// Reads the fields of one object; keeps the first problem, so that a reader asks for all its fields and
-/// looks once.
+/// looks once. The readers of what is inside it share that problem. A null is a field that is left out.
 class JsonReader {
  public:
   JsonReader(const json::object& object, std::string path) : object_(object), path_(std::move(path)) {}
+  /// Of a whole reply. One that is a list is read as list("").
+  static JsonReader of(std::string_view body, std::size_t most_bytes = kMaxJsonBytes);
+
+  bool has(std::string_view key) const { return find(key) != nullptr; }
+  /// An object that must be there.
+  JsonReader inner(std::string_view key);
+  /// The objects of a list; none when it is left out.
+  std::vector<JsonReader> list(std::string_view key);
+  /// A text that is fit for a label; empty when it is left out.
+  std::string name(std::string_view key) { return shown_name(text(key), kMaxNameBytes); }
+  std::optional<std::uint64_t> maybe_plain(std::string_view key) {
+    return has(key) ? std::optional(plain(key)) : std::nullopt;
+  }
+  /// The value, or the first problem.
+  template <class T>
+  Result<T> finish(T value) const {
+    if (!good()) return error();
+    return value;
+  }
 
   /// "15276262748873838274"; a field that is left out is 0, as proto3 leaves zeros out.
   std::uint64_t decimal(std::string_view key) {
@@ -97,16 +123,27 @@ class JsonReader {
   }
 
   void complain(std::string_view key, std::string_view expected) {
-    if (!problem_.empty()) return;
-    problem_ = fmt::format("{}{}{}: expected {}", path_, path_.empty() ? "" : ".", key, expected);
+    if (!good()) return;
+    whole_->problem = malformed(fmt::format("{}: expected {}", path_to(key), expected)).error();
   }
 
-  bool good() const { return problem_.empty(); }
-  std::unexpected<Error> error() const { return malformed(problem_); }
+  bool good() const { return !whole_->problem; }
+  std::unexpected<Error> error() const { return std::unexpected(*whole_->problem); }
 
  private:
+  struct Whole {
+    json::object root;
+    std::optional<Error> problem;
+  };
+  JsonReader(const json::object& object, std::string path, std::shared_ptr<Whole> whole)
+      : object_(object), path_(std::move(path)), whole_(std::move(whole)) {}
+
+  std::string path_to(std::string_view key) const {
+    return fmt::format("{}{}{}", path_, path_.empty() ? "" : ".", key);
+  }
   const json::value* find(std::string_view key) const {
-    return object_.if_contains(json::string_view(key.data(), key.size()));
+    const auto* value = object_.if_contains(json::string_view(key.data(), key.size()));
+    return value != nullptr && value->is_null() ? nullptr : value;
   }
 
   static std::optional<std::string_view> text_of(const json::value* value) {
@@ -123,7 +160,7 @@ class JsonReader {
 
   const json::object& object_;
   std::string path_;
-  std::string problem_;
+  std::shared_ptr<Whole> whole_ = std::make_shared<Whole>();
 };
 
 }  // namespace qw::wire

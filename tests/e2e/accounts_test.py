@@ -3,8 +3,8 @@
 
     QW_BUILD_DIR=build/release tests/e2e/accounts_test.py [Accounts.test_redis]
 """
-import glob
 import os
+import pathlib
 import re
 import shutil
 import subprocess
@@ -50,6 +50,28 @@ class Accounts(Pasting):
         if not version.startswith("3.4."):
             self.assertIn("authenticate as quorumwatch", self.once().reasons)
 
+    def test_etcd_locks(self):
+        member = self.up("etcd", "--members", "1")["etcd-1"]
+        self.variables = {"ETCDCTL_ENDPOINTS": member["url"]}
+        self.paste("etcd")
+        self.shell("etcdctl put jobs/leader job-1; etcdctl user add root:lab-root; etcdctl user grant-role root root; etcdctl auth enable")
+        self.configure("etcd-locks", {"10.0.0.1:2379": f"{member['address']}:{member['port']}"})
+        self.assertEqual(self.until(lambda one: one.warned("jobs/leader: permission denied"), "a warning").values("lock_held"), [])
+        self.variables["ETCDCTL_USER"] = "root:lab-root"
+        self.paste("etcd-locks")
+        full = self.until(lambda one: not one.warned(""), "no warning")
+        self.assertEqual((full.labels("lock_holder", "holder"), full.values("lock_canary_up")), ({"job-1"}, [1]))
+
+    def test_redis_cluster(self):
+        nodes = [f"{node['address']}:{node['port']}" for node in self.up("redis-cluster", "--replicas", "0").values()]
+        self.variables = {"REDIS_NODES": " ".join(nodes)}
+        self.paste("redis")
+        self.configure("redis-cluster", {"10.0.1.1:6379": nodes[0]})
+        self.assertTrue(self.all_answered().warned("lacks +cluster|info +cluster|nodes"))
+        self.paste("redis-cluster")
+        full = self.all_answered()
+        self.assertEqual((full.labels("leaders", "scope"), full.warned("")), ({"0-5460", "5461-10922", "10923-16383", "jobs:leader"}, set()))
+
     def test_etcd_certificate(self):
         member = self.up("etcd", "--members", "1", "--client-cert")["etcd-1"]
         for name in ("ca.crt", "ca.key"):
@@ -64,9 +86,7 @@ class Accounts(Pasting):
         self.assertRegex(less.reasons, "certificate: the peer wants a client certificate, and none is configured: cert_file and key_file")
 
     def test_consul(self):
-        if not os.environ.get("QW_CONSUL_BINARY") and not glob.glob(os.path.join(ROOT, ".cache/consul-*/consul")):
-            self.skipTest("there is no Consul: tests/lab/build-go consul builds it")
-        member = self.up("consul", "--members", "1", "--acl")["consul-1"]
+        member = self.up("consul", "--members", "1", "--acl", skip="Consul cannot be had here")["consul-1"]
         os.mkdir(self.path("tools"))
         os.symlink(os.path.realpath(f"/proc/{member['pid']}/exe"), self.path("tools/consul"))
         self.variables = {"CONSUL_HTTP_ADDR": f"{member['address']}:{member['port']}", "PATH": self.path("tools") + ":" + os.environ["PATH"],
@@ -75,7 +95,8 @@ class Accounts(Pasting):
         address = {"10.0.6.1:8500": f"{member['address']}:{member['port']}"}
         self.configure("consul", address)
         full = self.all_answered()
-        self.assertEqual((full.values("leaders"), full.values("quorum_members")), ([1], [1]))
+        self.assertEqual((full.values("leaders", scope=None), full.values("quorum_members")), ([1], [1]))
+        self.assertEqual((full.values("lock_held"), full.values("gossip_members", state="alive"), full.warned("")), ([0], [1], set()))
         self.configure("consul", address, lambda text: text.replace(", token_file: consul.token", ""))
         self.assertIn("Permission denied", self.once().reasons)
 
@@ -307,12 +328,11 @@ class Accounts(Pasting):
         for source in ("kernel_clock", "tcp"):
             self.assertEqual(one.values("host_source_up", source=source), [1], source)
 
-    def test_every_block_of_the_page_is_used_above(self):
-        with open(os.path.realpath(__file__), encoding="utf-8") as file:
-            text = file.read()
+    def test_every_block_of_the_page_is_used(self):
+        text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py"))
         for info in BLOCKS:
             kind, name, *_ = info.split()
-            call = {"sh": rf"(paste\(|BLOCKS\[)\"(sh )?{name}\"", "yaml": rf"configure\(\"{name}\"",
+            call = {"sh": rf"(paste\(|BLOCKS\[)\"(sh )?{name}\"", "yaml": rf"(configure|ask)\(\"{name}\"",
                     "conf": rf"(admit\(|BLOCKS\[)\"(conf )?{name}( [a-z.]+)?\""}[kind]
             self.assertTrue(re.search(call, text), f"{PAGE}: nothing runs the block '{info}'")
 

@@ -12,5 +12,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (self && !text.contains("raft")) std::abort();
   const auto servers = qw::wire::parse_consul_servers(text);
   if (servers && servers->size() > size) std::abort();
+  static_cast<void>(qw::wire::parse_consul_gossip(text));
+  static_cast<void>(qw::wire::parse_consul_key(text));
+  static_cast<void>(qw::wire::parse_consul_session(text));
+  static_cast<void>(qw::wire::parse_consul_new_session(text));
   return 0;
 }

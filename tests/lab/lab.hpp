@@ -94,3 +94,12 @@ class Lab {
     GTEST_SKIP() << "NOT TESTED, no Kafka here: " << reason;                                  \
   }                                                                                           \
   static_assert(true)
+
+/// Starts servers that are fetched on demand: likewise where they cannot be had.
+#define QW_UP(lab, ...)                                                                    \
+  if (const auto up = (lab).up({__VA_ARGS__}); !up) {                                      \
+    if (std::getenv("CI") != nullptr || up.error().kind() != ::qw::ErrorKind::unreachable) \
+      GTEST_FAIL() << up.error().message();                                                \
+    GTEST_SKIP() << "NOT TESTED: " << up.error().message();                                \
+  }                                                                                        \
+  static_assert(true)

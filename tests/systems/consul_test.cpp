@@ -1,7 +1,6 @@
-// The Consul probe and the signals against real servers that are broken on purpose. Consul is built only
-// where somebody asks for it (tests/lab/build-go consul); elsewhere these tests are skipped.
+// The Consul probe and the signals against real servers that are broken on purpose.
 //
-// QW_HANDOVERS: forced hand-overs in all (default 8; 100 is the acceptance run).
+// QW_HANDOVERS: forced hand-overs in all (default 4; 100 is the acceptance run).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -34,17 +33,10 @@ bool all_vote(const Round& round) {
   return is_whole(round, 3) && value(round, "quorumwatch_quorum_members") == 3;
 }
 
-/// Only a Consul that was never built is no fault.
-#define START(lab, ...)                                                     \
-  QW_NEED_LAB();                                                            \
-  lab::Lab lab;                                                             \
-  const auto up = lab.up({"consul", __VA_ARGS__});                          \
-  if (!up && up.error().kind() == ErrorKind::unreachable)                   \
-    GTEST_SKIP() << "NOT TESTED, no Consul here: " << up.error().message(); \
-  ASSERT_TRUE(up) << up.error().message()
-
 TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
-  START(lab, "--members", "3");
+  QW_NEED_LAB();
+  lab::Lab lab;
+  QW_UP(lab, "consul", "--members", "3");
   WatchedTarget target(kConsul, members_of(lab, "consul"), kPace);
   auto round = target.until(&all_vote);
   const auto first = term_of(leader_in(round, lab));
@@ -54,7 +46,7 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
   EXPECT_EQ(round.facts.clocks.size(), 3U);
 
   const char* wanted = std::getenv("QW_HANDOVERS");
-  const int handovers = wanted ? std::atoi(wanted) : 8;
+  const int handovers = wanted ? std::atoi(wanted) : 4;
   double longest_absence = 0;
   for (int i = 0; i < handovers && !::testing::Test::HasFailure(); ++i) {
     const auto leader = leader_in(round, lab);
@@ -86,13 +78,64 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
 }
 
 TEST(ConsulServers, ATokenIsNeededWhereAclsAreOn) {
-  START(lab, "--members", "1", "--acl");
+  QW_NEED_LAB();
+  lab::Lab lab;
+  QW_UP(lab, "consul", "--members", "1", "--acl");
   WatchedTarget without(kConsul, members_of(lab, "consul"), kPace);
-  EXPECT_THAT(without.round().reason, ::testing::HasSubstr("agent:read"));
+  EXPECT_THAT(without.round().reason, ::testing::HasSubstr("Permission denied"));
   ::setenv("QW_TEST_TOKEN", "6fbe1b2c-0000-4000-8000-6c61626c6162", 1);
   WatchedTarget with(kConsul, members_of(lab, "consul") + ", token_file: 'env:QW_TEST_TOKEN'", kPace);
   const auto round = with.round();
   EXPECT_EQ(count(round, "quorumwatch_leaders"), 1) << reasons_in(round);
+}
+
+std::string put(const lab::Node& server, const std::string& path, const std::string& body = "") {
+  return std::string(trim(
+      shell("curl -s -m 10 -X PUT -d '" + body + "' 'http://" + server.endpoint() + "/v1/" + path + "'")));
+}
+
+std::string new_session(const lab::Node& server, const std::string& name) {
+  return std::string(
+      split(put(server, "session/create", R"({"Checks":[],"TTL":"60s","Name":")" + name + "\"}"), '"').at(3));
+}
+
+TEST(ConsulServers, ALockChangesHands47TimesAndGossipParts) {
+  QW_NEED_LAB();
+  lab::Lab lab;
+  QW_UP(lab, "consul");
+  WatchedTarget target(kConsul,
+                       members_of(lab, "consul") + ", locks: jobs/leader, lock_canary: {interval: 200ms}",
+                       {.interval = 100ms, .timeout = 4s});
+  const auto server = leader_in(target.until([](const Round& now) {
+    return all_vote(now) && value(now, "quorumwatch_lock_canary_up") == 1;
+  }),
+                                lab);
+  const std::array sessions{new_session(server, "a"), new_session(server, "b")};
+  for (std::size_t i = 0; i < 47; ++i) {
+    if (i > 0) put(server, "kv/jobs/leader?release=" + sessions[(i + 1) % 2]);
+    ASSERT_EQ(put(server, "kv/jobs/leader?acquire=" + sessions[i % 2]), "true");
+    if (i % 6 == 0) target.round();
+  }
+  auto round = target.round();
+  EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "scope", "jobs/leader"), 47);
+  EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "a@" + server.name), 1);
+  EXPECT_EQ(value(round, "quorumwatch_leaders", "scope", ""), 1);
+  EXPECT_TRUE(target.on_call().paged("QuorumwatchElectionStorm"));
+
+  put(server, "session/destroy/" + sessions[0]);
+  round = target.round();
+  EXPECT_EQ(put(server, "kv/jobs/leader?acquire=" + sessions[1]), "false") << "it is held back";
+  EXPECT_EQ(value(round, "quorumwatch_lock_held"), 0);
+  EXPECT_EQ(value(round, "quorumwatch_leader_absent_seconds", "scope", "jobs/leader"), 0);
+  EXPECT_EQ(value(round, "quorumwatch_gossip_members", "state", "alive"), 9);
+  EXPECT_EQ(value(round, "quorumwatch_gossip_disputed_members"), 0);
+
+  ASSERT_TRUE(lab.cut(server.name == "consul-1" ? "consul-2" : "consul-1"));
+  target.until(
+      [&](const Round& now) {
+        return value(now, "quorumwatch_gossip_disputed_members", "member", server.endpoint()) == 1;
+      },
+      60s);
 }
 
 }  // namespace

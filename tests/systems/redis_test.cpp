@@ -13,7 +13,7 @@
 
 #include "daemon/base/text.hpp"
 #include "tests/lab/lab.hpp"
-#include "tests/systems/support.hpp"
+#include "tests/systems/redis_cli.hpp"
 
 namespace qw::probes {
 
@@ -56,10 +56,6 @@ std::string positions(const Round& round) {
                         one.forked_from ? one.forked_from->position : 0);
   }
   return text;
-}
-
-std::string cli(const lab::Node& node, std::string_view command) {
-  return shell(fmt::format("redis-cli -h {} -p {} {}", node.address, node.port, command));
 }
 
 /// A number of INFO replication, as redis-cli shows it.
@@ -211,49 +207,6 @@ TEST(Redis, PlannedFailOversPageNobody) {
   }
   EXPECT_EQ(value(watched.round(), "quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
   expect_no_page(watched.on_call());
-}
-
-/// The member of the same shard that is not `primary`.
-lab::Node replica_of(const lab::Lab& lab, const lab::Node& primary) {
-  for (const auto& node : lab.nodes("redis")) {
-    if (cli(node, "role").contains(primary.address)) return node;
-  }
-  ADD_FAILURE() << primary.name << " has no replica";
-  return primary;
-}
-
-TEST(Redis, JudgesEachShardOfAClusterByItself) {
-  QW_NEED_LAB();
-  lab::Lab lab;
-  for (int node = 0; node < 6; ++node) {
-    const auto up = lab.up({"redis", "--replicas", "0", "--sentinels", "0", "--set", "cluster-enabled=yes"});
-    ASSERT_TRUE(up) << up.error().message();
-  }
-  std::string create = "redis-cli --cluster create";
-  for (const std::string& member : lab.endpoints("redis")) create += " " + member;
-  const std::string created = shell(create + " --cluster-replicas 1 --cluster-yes");
-  ASSERT_TRUE(created.contains("All 16384 slots covered")) << created;
-
-  Watched whole(fmt::format("members: {}", list(lab.endpoints("redis"))));
-  whole.until([](const Round& round) { return value(round, "quorumwatch_replication_link_up") == 3; });
-  for (int i = 0; i < 10; ++i) {
-    const Round round = whole.round();
-    EXPECT_TRUE(round.success);
-    EXPECT_FALSE(value(round, "quorumwatch_leaders")) << "nobody leads them all";
-    ASSERT_EQ(round.facts.warnings.size(), 1u);
-  }
-  expect_no_page(whole.on_call());
-
-  const auto nodes = lab.nodes("redis");
-  const auto primary = *std::ranges::find_if(nodes, &leads);
-  const auto replica = replica_of(lab, primary);
-  Watched shard(fmt::format("members: {}", list({primary.endpoint(), replica.endpoint()})));
-  EXPECT_TRUE(shard.until(is_healthy).facts.warnings.empty());
-  cli(replica, "cluster failover");
-  const Round after =
-      shard.until([](const Round& round) { return elections(round) == 1 && is_healthy(round); });
-  EXPECT_EQ(claim_of(after, primary.endpoint())->follows, replica.endpoint());
-  expect_no_page(shard.on_call());
 }
 
 TEST(Redis, KnowsAReplicaByAnAddressThatOnlyItsPrimaryKnows) {

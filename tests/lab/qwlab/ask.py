@@ -23,9 +23,9 @@ def etcd(address, port, path, body=None, context=None, token=None, timeout=1.0):
     return _exchange("POST", address, port, path, json.dumps(body or {}), {"Authorization": token} if token else {}, context, timeout)
 
 
-def get(address, port, path, headers, timeout=1.0):
+def get(address, port, path, headers, timeout=1.0, context=None):
     """The reply as JSON."""
-    return _exchange("GET", address, port, path, None, headers, None, timeout)
+    return _exchange("GET", address, port, path, None, headers, context, timeout)
 
 
 def _exchange(method, address, port, path, body, headers, context, timeout):

@@ -2,12 +2,12 @@
 import argparse
 import signal
 
-from . import chrony, consul, etcd, kafka, nodes, postgres, redis, zookeeper
+from . import chrony, consul, etcd, kafka, kubernetes, nodes, postgres, redis, redis_cluster, zookeeper
 from .errors import LabError
 from .network import NODES, WATCHERS
 
-SYSTEMS = {"chrony": chrony, "consul": consul, "etcd": etcd, "kafka": kafka, "nodes": nodes, "postgres": postgres, "redis": redis,
-           "zookeeper": zookeeper}
+SYSTEMS = {"chrony": chrony, "consul": consul, "etcd": etcd, "kafka": kafka, "kubernetes": kubernetes, "nodes": nodes, "postgres": postgres,
+           "redis": redis, "redis-cluster": redis_cluster, "zookeeper": zookeeper}
 
 
 def carry_out(keeper, request):

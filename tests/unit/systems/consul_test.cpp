@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "probes/systems/consul_gossip.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -11,11 +12,6 @@ extern const ProbeKind kConsul;
 namespace {
 
 using ::testing::HasSubstr;
-
-std::string http(std::string_view body, std::string_view status = "200 OK") {
-  return fmt::format("HTTP/1.1 {}\r\nContent-Length: {}\r\nConnection: close\r\n\r\n{}", status, body.size(),
-                     body);
-}
 
 struct Server {
   int number = 1;
@@ -100,8 +96,9 @@ TEST(Consul, TwoDatacentersAreTwoClusters) {
       {says(http(self({.number = 1, .state = "Leader", .term = 9}))),
        says(http(self({.number = 2, .state = "Leader", .leader = 2, .term = 4, .datacenter = "dc2"})))});
   two.look_again();
-  EXPECT_EQ(two.value("quorumwatch_split_brain", "kind", "unfenced"), 0);
-  EXPECT_EQ(two.value("quorumwatch_split_brain", "kind", "identity"), 1);
+  EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
+  EXPECT_EQ(two.value("quorumwatch_leader_epoch", "scope", "dc2"), 4);
+  EXPECT_THAT(two.warnings(), HasSubstr("several datacenters"));
 }
 
 TEST(Consul, WhoHasJustStartedFollowsNobodyYet) {
@@ -128,6 +125,55 @@ TEST(Consul, WithoutTheListOfServersThoseThatAreConfiguredVote) {
                     says(http(self({.number = 2})), denied), says(http(self({.number = 3})), denied)});
   EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
+}
+
+TEST(Consul, AnUpgradeByAutopilotIsOnePlannedChange) {
+  const auto six_led_by = [](int leader, int term, int voters) {
+    std::vector<Words> all;
+    for (int i = 1; i <= 6; ++i)
+      all.push_back(says(
+          http(self(
+              {.number = i, .state = i == leader ? "Leader" : "Follower", .leader = leader, .term = term})),
+          http(servers(voters, 6 - voters))));
+    return all;
+  };
+  Datacenter six(six_led_by(6, 2, 6));
+  const auto after = six_led_by(1, 3, 3);
+  for (std::size_t i = 0; i < after.size(); ++i) six.member(i) = after[i];
+  six.look_again();
+  EXPECT_EQ(six.value("quorumwatch_leader_elections_total"), 1);
+  EXPECT_EQ(six.value("quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
+  EXPECT_EQ(six.value("quorumwatch_quorum_failures_tolerated"), 1);
+}
+
+TEST(Consul, SaysWhatItsTokenHides) {
+  auto words = says(http(self({.state = "Leader"})));
+  words["GET /v1/agent/members HTTP/1.1"] = words["GET /v1/session/info/0fdf508a-77 HTTP/1.1"] = http("[]");
+  words["GET /v1/kv/a%20b%3F HTTP/1.1"] =
+      http(R"([{"Session":"0fdf508a-77","LockIndex":4,"CreateIndex":9}])");
+  words["GET /v1/kv/closed HTTP/1.1"] = words["PUT /v1/session/create HTTP/1.1"] = http("", "403 Forbidden");
+  TextCluster one(kConsul, {words}, "locks: ['a b?', closed], lock_canary: {}");
+  one.look_again();
+  for (const auto* right : {"node:read", "session:read", "closed: the token lacks key:read", "session:write"})
+    EXPECT_THAT(one.warnings(), HasSubstr(right));
+  EXPECT_FALSE(one.value("quorumwatch_gossip_members"));
+  EXPECT_FALSE(one.value("quorumwatch_lock_held", "scope", "closed"));
+  EXPECT_EQ(one.value("quorumwatch_lock_holder", "holder", "session 0fdf508a"), 1);
+  EXPECT_EQ(one.value("quorumwatch_lock_canary_failures_total"), 0);
+}
+
+TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {
+  using enum wire::GossipState;
+  ConsulGossip gossip;
+  const auto lost_by_b = [&](const std::vector<wire::GossipNode>& a, const std::vector<wire::GossipNode>& b) {
+    gossip.hear({{"a", "dc1", &a}, {"b", "dc1", &b}}, {});
+    Facts facts;
+    gossip.add_readings("b", facts);
+    return facts.readings.back().value;
+  };
+  EXPECT_EQ(lost_by_b({{1, alive}, {2, failed}}, {{1, failed}, {2, alive}}), 0) << "news is under way";
+  EXPECT_EQ(lost_by_b({{1, alive}, {2, failed}}, {{1, failed}, {2, alive}}), 1);
+  EXPECT_EQ(lost_by_b({{1, left}, {3, alive}}, {{1, failed}}), 0) << "other news is";
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 #pragma once
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <any>
@@ -23,15 +24,24 @@ namespace qw::probes {
 /// Answers by question, of which only the first line counts; another one is met by the end of the connection.
 using Words = std::map<std::string, std::string, std::less<>>;
 
+/// A whole reply of a member that speaks HTTP.
+inline std::string http(std::string_view body, std::string_view status = "200 OK") {
+  return fmt::format("HTTP/1.1 {}\r\nContent-Length: {}\r\nConnection: close\r\n\r\n{}", status, body.size(),
+                     body);
+}
+
 /// Members that answer one question a connection in plain text, and a target that asks them.
 class TextCluster {
  public:
-  TextCluster(const ProbeKind& kind, std::vector<Words> members)
+  /// `options`: further keys of the target. Throws the first thing that is wrong with them.
+  TextCluster(const ProbeKind& kind, std::vector<Words> members, const std::string& options = "")
       : kind_(kind),
         words_(std::move(members)),
         tasks_(io_.get_executor(), [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }) {
-    for (const auto& words : words_) listen(words);
-    target_ = make();
+    for (std::size_t i = 0; i < words_.size(); ++i) listen();
+    target_ = make(options);
+    auto words = words_.begin();
+    for (auto& listening : listening_) tasks_.spawn("member", serve(listening, *words++));
     look_again();
   }
   ~TextCluster() {
@@ -57,12 +67,24 @@ class TextCluster {
                               std::string_view is = "") const {
     return probes::value(round_, family, label, is);
   }
+  /// All of the last round, in one text.
+  std::string warnings() const {
+    std::string out;
+    for (const auto& warning : round_.facts.warnings) out += warning.text + "\n";
+    return out;
+  }
+  /// Every other target has just found this.
+  void set_other(Facts facts) {
+    Round other;
+    other.facts = std::move(facts);
+    other_ = std::make_shared<const Round>(std::move(other));
+  }
+  SteadyTime now() const { return clock_.steady(); }
 
  private:
-  void listen(const Words& words) {
+  void listen() {
     auto& listening =
         listening_.emplace_back(io_, asio::ip::tcp::endpoint(asio::ip::address_v4::loopback(), 0));
-    tasks_.spawn("member", serve(listening, words));
     names_.push_back("127.0.0.1:" + std::to_string(listening.local_endpoint().port()));
   }
   static Task<void> serve(asio::ip::tcp::acceptor& listening, const Words& words) {
@@ -82,16 +104,17 @@ class TextCluster {
 
   Task<void> measure() { round_ = co_await target_->measure(clock_.steady() + std::chrono::seconds(2)); }
 
-  std::unique_ptr<Target> make() {
+  std::unique_ptr<Target> make(const std::string& options) {
     const config::Kind table{.system = kind_.system, .summary = "", .read = [this](config::Fields& fields) {
                                return std::any(kind_.read(fields));
                              }};
     std::string text = "targets: [{system: " + std::string(kind_.system) + ", name: t, members: [";
     for (const auto& name : names_) text += name + ", ";
-    text += "]}]";
+    text += "], " + options + "}]";
     auto loaded = config::load_text(text, "test.yml", std::span(&table, 1));
     if (!loaded.problems.empty()) throw std::runtime_error(loaded.problems.front().print());
-    auto probe = std::any_cast<ProbeMaker>(loaded.config.targets.at(0).plan)({.net = net_, .clock = clock_});
+    auto probe = std::any_cast<ProbeMaker>(loaded.config.targets.at(0).plan)(
+        {.net = net_, .clock = clock_, .last_round = [this](const TargetId&) { return other_; }});
     if (!probe) throw std::runtime_error(probe.error().message());
     return std::make_unique<Target>(TargetId{.system = std::string(kind_.system), .name = "t"},
                                     std::move(*probe), clock_);
@@ -115,7 +138,18 @@ class TextCluster {
   std::vector<std::string> names_;
   std::unique_ptr<Target> target_;
   Round round_;
+  RoundPtr other_;
   async::TaskGroup tasks_;
 };
+
+/// The first thing that is wrong with these keys of a target; empty: nothing.
+inline std::string problem_with(const ProbeKind& kind, const std::string& options) {
+  try {
+    const TextCluster one(kind, {{}}, options);
+  } catch (const std::runtime_error& problem) {
+    return problem.what();
+  }
+  return "";
+}
 
 }  // namespace qw::probes

@@ -133,5 +133,13 @@ TEST(Zookeeper, SaysWhyItGetsNoAnswer) {
   EXPECT_THAT(three.round().reason, HasSubstr("not ZooKeeper?"));
 }
 
+TEST(Zookeeper, AMemberThatIsDownFromTheStartIsAVoterThatFailed) {
+  Ensemble three({srvr("follower"), srvr("leader"), {}});
+  EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 0);
+  Ensemble four({srvr("follower"), srvr("leader"), {}, {}});
+  EXPECT_EQ(four.value("quorumwatch_quorum_failures_tolerated"), 0) << "a leader has its quorum";
+}
+
 }  // namespace
 }  // namespace qw::probes

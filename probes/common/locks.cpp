@@ -1,0 +1,113 @@
+#include "probes/common/locks.hpp"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "daemon/base/random.hpp"
+#include "daemon/base/shown_name.hpp"
+#include "daemon/base/typed_text.hpp"
+
+namespace qw::probes {
+
+const MetricFamily kLockCanaryAttempts{
+    "quorumwatch_lock_canary_attempts_total", MetricType::counter,
+    "How often the canary has tried to take and give back a lock of its own.", ""};
+const MetricFamily kLockCanaryFailures{
+    "quorumwatch_lock_canary_failures_total", MetricType::counter,
+    "Attempts of the canary that failed or did not end within the round; a missing right is none.", ""};
+const MetricFamily kLockCanarySeconds{"quorumwatch_lock_canary_seconds", MetricType::gauge,
+                                      "How long the last attempt of the canary took; absent when it failed.",
+                                      ""};
+const MetricFamily kLockCanaryUp{"quorumwatch_lock_canary_up", MetricType::gauge,
+                                 "Whether the last attempt of the canary went well.", ""};
+
+void check_lock_names(config::Fields& fields, std::string_view key, const std::vector<std::string>& names) {
+  constexpr std::size_t kMostLocks = 1000, kLongestName = 512;
+  fields.check(key, names.size() <= kMostLocks, "has more than 1000 names: make several targets of them");
+  std::set<std::string_view> seen;
+  for (const auto& name : names) {
+    fields.check(key, !name.empty() && shown_name(name, kLongestName) == name,
+                 "each name is one line of 1 to 512 bytes");
+    fields.check(key, seen.insert(name).second, fmt::format("{} is there twice", quote_typed(name)));
+  }
+}
+
+LockOptions read_lock_options(config::Fields& fields, std::string_view locks) {
+  LockOptions out;
+  fields.optional("locks", &out.names, locks);
+  check_lock_names(fields, "locks", out.names);
+  Nanoseconds interval = std::chrono::seconds(30);
+  const bool canary = fields.object(
+      "lock_canary",
+      "Take and give back a lock of our own, within the time-out of a round. It writes, so it is off unless "
+      "this is there.",
+      [&](config::Fields& inner) {
+        inner.optional("interval", &interval, "Time between two attempts; there is one a round at most.");
+        inner.optional("prefix", &out.canary_prefix, "What the names of its locks begin with.");
+        inner.check("prefix", !out.canary_prefix.empty(), "must not be empty");
+      });
+  if (canary) out.canary_interval = interval;
+  return out;
+}
+
+Task<Result<void>> LockStore::take_and_release(std::string /*name*/, SteadyTime /*deadline*/) {
+  co_return fail(ErrorKind::rejected, "this system is only read");
+}
+
+Task<void> Locks::ask(LockStore& store, const Clock& clock, Facts& into, SteadyTime deadline) {
+  const auto now = clock.steady();
+  const bool due = options_.canary_interval && now >= next_canary_;
+  // The canary must not fail because there are many locks to read.
+  co_await read_all(store, into, due ? now + (deadline - now) / 2 : deadline);
+  if (due) {
+    // Rounds are never exactly on time, and an interval as long as theirs means each of them.
+    next_canary_ = now + *options_.canary_interval / 20 * 19;
+    co_await try_canary(store, clock, deadline);
+  }
+  if (!last_canary_) co_return;
+  const auto& took = *last_canary_;
+  into.readings.push_back({&kLockCanaryAttempts, {}, static_cast<double>(attempts_)});
+  into.readings.push_back({&kLockCanaryFailures, {}, static_cast<double>(failures_)});
+  if (took || took.error().kind() != ErrorKind::rejected)
+    into.readings.push_back({&kLockCanaryUp, {}, took ? 1.0 : 0.0});
+  if (took) into.readings.push_back({&kLockCanarySeconds, {}, seconds(*took)});
+  if (!took)
+    into.warnings.push_back({"", fmt::format("the lock canary cannot write under {}: {}",
+                                             options_.canary_prefix, took.error().message())});
+}
+
+Task<void> Locks::read_all(LockStore& store, Facts& into, SteadyTime deadline) {
+  const auto& names = options_.names;
+  std::size_t unread = names.size();
+  std::string reason;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const auto turn = (first_ + i) % names.size();
+    auto grant = co_await store.read(names[turn], deadline);
+    if (grant) {
+      grant->scope = names[turn];
+      into.grants.push_back(std::move(*grant));
+      --unread;
+      continue;
+    }
+    if (reason.empty()) reason = grant.error().within(names[turn]).message();
+    if (grant.error().kind() != ErrorKind::timeout) continue;
+    first_ = i == 0 ? turn + 1 : turn;
+    break;
+  }
+  if (unread > 0)
+    into.warnings.push_back(
+        {"", fmt::format("{} of {} locks cannot be read: {}", unread, names.size(), reason)});
+}
+
+Task<void> Locks::try_canary(LockStore& store, const Clock& clock, SteadyTime deadline) {
+  const auto began = clock.steady();
+  // With a new name each time it meets neither another daemon nor what its last failure left.
+  const auto done = co_await store.take_and_release(options_.canary_prefix + random_name(), deadline);
+  last_canary_ = done ? Result<Nanoseconds>(clock.steady() - began) : std::unexpected(done.error());
+  if (!done && done.error().kind() == ErrorKind::rejected) co_return;
+  ++attempts_;
+  if (!done) ++failures_;
+}
+
+}  // namespace qw::probes

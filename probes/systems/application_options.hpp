@@ -1,0 +1,40 @@
+#pragma once
+#include <array>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "probes/common/http_member.hpp"
+#include "probes/wire/selection.hpp"
+
+namespace qw::probes {
+
+/// The lock by which an application elects, as another target reads it.
+struct LockReference {
+  TargetId target;
+  std::string scope;
+};
+
+/// The keys of a target of the system `application`.
+struct ApplicationOptions {
+  /// Places in `selectors`, and in what they select.
+  enum Part : std::size_t { leader, only_if, follower, epoch, progress, instance, scope, parts };
+
+  Access access;
+  HttpMember::Token token;
+  std::string path = "/";
+  std::array<wire::Selector, parts> selectors;
+  std::vector<std::string> leader_values = {"true", "1"};
+  std::vector<std::string> only_if_values = {"true", "1"};
+  std::vector<std::string> follower_values = {"true", "1"};
+  bool all_active = false;
+  bool fenced = false;
+  bool silent_standbys = false;
+  Nanoseconds failover_time = std::chrono::seconds(45);
+  Nanoseconds settling = std::chrono::milliseconds(500);
+  std::optional<LockReference> lock;
+};
+
+ApplicationOptions read_application_options(config::Fields& fields);
+
+}  // namespace qw::probes

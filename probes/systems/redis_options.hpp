@@ -1,0 +1,27 @@
+#pragma once
+#include "probes/common/locks.hpp"
+
+namespace qw::probes {
+
+/// The keys of a target of the system `redis`.
+struct RedisOptions {
+  std::vector<std::string> members;
+  std::vector<std::string> sentinels;
+  std::optional<std::string> sentinel_master;
+  std::string username;
+  config::SecretFile password;
+  std::string sentinel_username;
+  config::SecretFile sentinel_password;
+  config::TlsOptions tls;
+  std::string clock_profile = "default";
+  std::string shards = "automatic";
+  LockOptions locks;
+  std::vector<net::HostPort> nodes, sentinel_nodes;  ///< `members` and `sentinels`, read
+  bool finds_members = false;                        ///< there may be none yet
+  bool finds_sentinels = false;
+  bool has_sentinels = false;  ///< which may still have to be found
+};
+
+RedisOptions read_redis_options(config::Fields& fields);
+
+}  // namespace qw::probes

@@ -1,0 +1,133 @@
+#include "probes/wire/selection.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "probes/wire/json_reader.hpp"
+
+namespace qw::wire {
+namespace {
+
+constexpr std::size_t kMostSelected = 4096;
+
+/// 1, 1.0 and 1e+00 are one value.
+std::string number_text(double value) {
+  return fmt::format("{}", value);
+}
+
+const json::value* at_pointer(const json::value& from, std::string_view pointer) {
+  json::error_code missing;
+  return from.find_pointer({pointer.data(), pointer.size()}, missing);
+}
+
+void add_scalar(const json::value* value, std::string_view key, Selection& out) {
+  if (value == nullptr || value->is_null() || value->is_structured() || out.size() > kMostSelected) return;
+  auto& text = out[shown_name(key, kMaxNameBytes)];
+  if (value->is_string()) {
+    text = shown_name(value->get_string(), kMaxNameBytes);
+  } else {
+    text = value->is_double() ? number_text(value->get_double()) : json::serialize(*value);
+  }
+}
+
+Selection select_json(const json::value& root, const std::string& pointer) {
+  Selection out;
+  const auto star = (pointer + "/").find("/*/");
+  const auto* const found = at_pointer(root, pointer.substr(0, star));
+  if (star == std::string::npos || found == nullptr) {
+    add_scalar(found, "", out);
+    return out;
+  }
+  const auto rest = pointer.substr(star + 2);
+  if (const auto* const object = found->if_object()) {
+    for (const auto& field : *object) add_scalar(at_pointer(field.value(), rest), field.key(), out);
+  } else if (const auto* const list = found->if_array()) {
+    for (std::size_t i = 0; i < list->size(); ++i)
+      add_scalar(at_pointer((*list)[i], rest), std::to_string(i), out);
+  }
+  return out;
+}
+
+/// Takes `{a="b",c="d"}` from the front of `rest`; nothing where it has no end.
+std::optional<Selection> take_labels(std::string_view& rest) {
+  Selection out;
+  if (!rest.starts_with('{')) return out;
+  rest.remove_prefix(1);
+  while (out.size() < kMostSelected) {
+    rest.remove_prefix(std::min(rest.find_first_not_of(", "), rest.size()));
+    if (rest.starts_with('}')) {
+      rest.remove_prefix(1);
+      return out;
+    }
+    auto at = rest.find("=\"");
+    if (at == std::string_view::npos) break;
+    auto& value = out[std::string(rest.substr(0, at))];
+    for (at += 2; at < rest.size() && rest[at] != '"'; ++at) {
+      const bool escaped = rest[at] == '\\' && at + 1 < rest.size();
+      if (escaped) ++at;
+      value += escaped && rest[at] == 'n' ? '\n' : rest[at];
+    }
+    if (at == rest.size()) break;
+    rest.remove_prefix(at + 1);
+  }
+  return std::nullopt;
+}
+
+/// What stands for the "*" of a series that is selected; nothing: it is not selected.
+std::optional<std::string> match_labels(Selection labels, const Selector& selector) {
+  std::string key;
+  for (const auto& [name, wanted] : selector.labels) {
+    if (wanted == "*") key = shown_name(labels[name], kMaxNameBytes);
+    if (wanted != "*" && wanted != labels[name]) return std::nullopt;
+  }
+  return key;
+}
+
+Result<Selection> select_metric(std::string_view page, const Selector& selector) {
+  Selection out;
+  while (!page.empty() && out.size() <= kMostSelected) {
+    auto line = page.substr(0, page.find('\n'));
+    page.remove_prefix(std::min(line.size() + 1, page.size()));
+    if (!line.starts_with(selector.metric) || line.find_first_of("{ \t") != selector.metric.size()) continue;
+    line.remove_prefix(selector.metric.size());
+    auto labels = take_labels(line);
+    line = trim(line);
+    if (line.starts_with('+')) line.remove_prefix(1);
+    double value = 0;
+    if (!labels || std::from_chars(line.data(), line.data() + line.size(), value).ec != std::errc())
+      return malformed(selector.metric + ": expected labels and a number");
+    const auto key = match_labels(std::move(*labels), selector);
+    if (key && !out.emplace(*key, number_text(value)).second)
+      return fail(
+          ErrorKind::config,
+          selector.metric + " has several series: choose one by 'labels', or give a label the value \"*\"");
+  }
+  return out;
+}
+
+}  // namespace
+
+std::size_t Selector::stars() const {
+  return static_cast<std::size_t>(
+      std::ranges::count(split(pointer, '/'), "*") +
+      std::ranges::count_if(labels, [](const auto& label) { return label.second == "*"; }));
+}
+
+Result<std::vector<Selection>> select_values(std::string_view body, std::span<const Selector> selectors) {
+  const bool is_json = !selectors.empty() && !selectors.front().pointer.empty();
+  const auto root = is_json ? parse_json(body, kMaxJsonListBytes) : Result<json::value>();
+  if (!root) return std::unexpected(root.error());
+  std::vector<Selection> out;
+  for (const auto& selector : selectors) {
+    Result<Selection> found;
+    if (!selector.empty())
+      found = is_json ? select_json(*root, selector.pointer) : select_metric(body, selector);
+    if (!found) return std::unexpected(found.error());
+    if (found->size() > kMostSelected)
+      return fail(ErrorKind::too_large, "a \"*\" stands for more than 4,096 values");
+    out.push_back(std::move(*found));
+  }
+  return out;
+}
+
+}  // namespace qw::wire

@@ -1,0 +1,20 @@
+// Any text as the answer of an application: no crash, and no scope that is unfit for a label.
+#include <cstdint>
+#include <cstdlib>
+
+#include "daemon/base/text.hpp"
+#include "probes/wire/selection.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  using qw::wire::Selector;
+  for (const auto& selector :
+       {Selector{.pointer = "/*/role"}, Selector{.metric = "up", .labels = {{"name", "*"}}}}) {
+    const auto found = qw::wire::select_values(text, {&selector, 1});
+    if (!found) continue;
+    for (const auto& [scope, value] : found->front()) {
+      if (!qw::is_valid_utf8(scope)) std::abort();
+    }
+  }
+  return 0;
+}

@@ -1,0 +1,60 @@
+#include <gmock/gmock.h>
+
+#include "tests/unit/systems/text_cluster.hpp"
+
+namespace qw::probes {
+
+extern const ProbeKind kKubernetes;
+
+namespace {
+
+using ::testing::HasSubstr;
+
+Words api_server(const std::string& lease_reply) {
+  return {{"GET /version HTTP/1.1", http(R"({"gitVersion":"v1.34.3"})")},
+          {"GET /apis/coordination.k8s.io/v1/namespaces/jobs/leases/one HTTP/1.1", lease_reply}};
+}
+Words with_lease(const std::string& spec) {
+  return api_server(http(R"({"kind":"Lease","metadata":{"uid":"u"},"spec":{)" + spec + "}}",
+                         "200 OK\r\nDate: Sat, 21 Nov 2026 09:33:59 GMT"));
+}
+
+TEST(Kubernetes, ReadsALeaseThroughItsRelease) {
+  TextCluster api(
+      kKubernetes,
+      {with_lease(
+          R"("holderIdentity":"a_12","leaseDurationSeconds":60,"leaseTransitions":3,"renewTime":"2026-11-21T09:33:58.123456Z","preferredHolder":"b")")},
+      "leases: jobs/one");
+  EXPECT_EQ(api.value("quorumwatch_lock_holder", "holder", "a_12"), 1);
+  EXPECT_EQ(api.value("quorumwatch_lock_ttl_seconds", "scope", "jobs/one"), 60);
+  EXPECT_TRUE(api.round().facts.grants.at(0).handing_over);
+  api.member(0) = with_lease(R"("holderIdentity":"","renewTime":null,"leaseTransitions":3)");
+  api.look_again();
+  EXPECT_EQ(api.value("quorumwatch_lock_held"), 0);
+}
+
+TEST(Kubernetes, TheAgeOfALeaseIsByTheServersClock) {
+  const TextCluster api(kKubernetes,
+                        {with_lease(R"("holderIdentity":"a_12","renewTime":"2026-10-21T09:33:58Z")")},
+                        "leases: jobs/one");
+  EXPECT_EQ(api.value("quorumwatch_lock_in_use"), 0);
+}
+
+TEST(Kubernetes, AsksAnotherServerWhereOneCannotRead) {
+  TextCluster api(kKubernetes, {api_server(http("etcd", "500 No")), with_lease(R"("holderIdentity":"a")")},
+                  "leases: jobs/one");
+  EXPECT_FALSE(api.value("quorumwatch_lock_held"));
+  api.look_again();
+  EXPECT_EQ(api.value("quorumwatch_lock_held"), 1);
+}
+
+TEST(Kubernetes, SaysWhatIsWrongWithALease) {
+  EXPECT_THAT(TextCluster(kKubernetes, {api_server(http("", "404 No"))}, "leases: jobs/one").warnings(),
+              HasSubstr("no such Lease"));
+  EXPECT_THAT(problem_with(kKubernetes, "leases: kube-node-lease/node-1"), HasSubstr("heartbeats"));
+  EXPECT_THAT(problem_with(kKubernetes, "leases: ../secrets"), HasSubstr("expected namespace/name"));
+  EXPECT_THAT(problem_with(kKubernetes, "leases: [a/b, a/b]"), HasSubstr("twice"));
+}
+
+}  // namespace
+}  // namespace qw::probes
