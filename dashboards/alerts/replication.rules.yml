@@ -11,7 +11,7 @@ groups:
         annotations:
           summary: A replica has lost its leader.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} receives nothing from its leader for more than a minute. A
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} receives nothing from its leader for more than a minute. A
             fail-over to it would lose what was written since.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
@@ -22,7 +22,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A replica is more than 30 s behind.
-          description: "{{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader."
+          description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader."
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       - alert: QuorumwatchReplicationLagLong
         expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 600
@@ -31,7 +31,7 @@ groups:
         annotations:
           summary: A replica is more than 10 minutes behind.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader; it may
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader; it may
             need to be built anew.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
@@ -41,7 +41,7 @@ groups:
         annotations:
           summary: A deposed leader holds writes that its successor has not.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value | humanize1024 }}B were written by the older of two leaders only. They are
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written by the older of two leaders only. They are
             lost once it follows the newer one: save them first.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 

@@ -8,6 +8,7 @@ configMapGenerator:
   - {name: quorumwatch-dashboard-clock-skew, namespace: quorumwatch, files: [clock-skew.json]}
   - {name: quorumwatch-dashboard-consumer-lag, namespace: quorumwatch, files: [consumer-lag.json]}
   - {name: quorumwatch-dashboard-leader-elections, namespace: quorumwatch, files: [leader-elections.json]}
+  - {name: quorumwatch-dashboard-locks, namespace: quorumwatch, files: [locks.json]}
   - {name: quorumwatch-dashboard-overview, namespace: quorumwatch, files: [overview.json]}
   - {name: quorumwatch-dashboard-replication-lag, namespace: quorumwatch, files: [replication-lag.json]}
   - {name: quorumwatch-dashboard-round-trip, namespace: quorumwatch, files: [round-trip.json]}

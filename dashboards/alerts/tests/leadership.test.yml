@@ -226,3 +226,97 @@ tests:
               description: "etcd corrupt: the alarm CORRUPT is active. NOSPACE: the database has reached its quota; CORRUPT: members hold different data. Nothing can be written until it is disarmed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
               summary: "The cluster has raised an alarm and refuses writes."
+  - name: QuorumwatchSlotsUnserved
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_slots_unserved{system="redis",target="broken"}', values: "5461x20"}
+      - {series: 'quorumwatch_slots_unserved{system="redis",target="fine"}', values: "0 0 5461 0"}
+      - {series: 'quorumwatch_slots_unserved{system="redis",target="unknown"}', values: "5461 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchSlotsUnserved
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: "critical", target: "broken", system: "redis"}
+            exp_annotations:
+              description: "redis broken: 5461 of 16384 slots have no living master; their keys can be neither read nor written."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved"
+              summary: "Slots of a Redis Cluster have no master."
+  - name: QuorumwatchGossipViewsDiffer
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_gossip_disputed_members{system="consul",member="a",target="broken"}', values: "2x20"}
+      - {series: 'quorumwatch_gossip_disputed_members{system="consul",member="a",target="fine"}', values: "0 0 1 1 0"}
+      - {series: 'quorumwatch_gossip_disputed_members{system="consul",member="a",target="unknown"}', values: "2 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchGossipViewsDiffer
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "consul"}
+            exp_annotations:
+              description: "consul broken: 2 nodes are alive for one server and not for another. Their services may not be found, and their locks are lost."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer"
+              summary: "Servers do not agree on which nodes live."
+  - name: QuorumwatchLeaderWithoutLock
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_leader_without_lock{system="application",member="a",scope="jobs",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_leader_without_lock{system="application",member="a",scope="jobs",target="fine"}', values: "0x20"}
+      - {series: 'quorumwatch_leader_without_lock{system="application",member="a",scope="jobs",target="unknown"}', values: "1 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchLeaderWithoutLock
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a", scope: "jobs"}
+            exp_annotations:
+              description: "application broken: a says that it leads and does not hold jobs. Stop it: its work may be done twice."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
+              summary: "An instance leads without its lock."
+  - name: QuorumwatchLeaderStalled
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_leader_stalled_seconds{system="application",member="a",target="broken"}', values: "360x20"}
+      - {series: 'quorumwatch_leader_stalled_seconds{system="application",member="a",target="fine"}', values: "290x20"}
+      - {series: 'quorumwatch_leader_stalled_seconds{system="application",member="a",target="unknown"}', values: "360 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchLeaderStalled
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a"}
+            exp_annotations:
+              description: "application broken: a says that it leads, and its progress has stood still for 6m 0s."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled"
+              summary: "A leader does no work."
+  - name: QuorumwatchLockCanaryFails
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_lock_canary_attempts_total{system="consul",target="broken"}', values: "0+2x20"}
+      - {series: 'quorumwatch_lock_canary_failures_total{system="consul",target="broken"}', values: "0+1x20"}
+      - {series: 'quorumwatch_lock_canary_attempts_total{system="consul",target="fine"}', values: "0+2x20"}
+      - {series: 'quorumwatch_lock_canary_failures_total{system="consul",target="fine"}', values: "0x9 2x10"}
+      - {series: 'quorumwatch_lock_canary_attempts_total{system="consul",target="unknown"}', values: "9 stale"}
+      - {series: 'quorumwatch_lock_canary_failures_total{system="consul",target="unknown"}', values: "9 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchLockCanaryFails
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "consul"}
+            exp_annotations:
+              description: "consul broken: 50% of the attempts to take and give back a lock failed in the last 15 minutes."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
+              summary: "Locks cannot be taken in time."
+  - name: QuorumwatchNoLeader goes by the limit of each scope
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_leader_absent_seconds{system="consul",target="t",scope="quick"}', values: "30x3"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{system="consul",target="t",scope="quick"}', values: "25x3"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="consul",target="t",scope="slow"}', values: "100x3"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{system="consul",target="t",scope="slow"}', values: "150x3"}
+    alert_rule_test:
+      - alertname: QuorumwatchNoLeader
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: "critical", system: "consul", target: "t", scope: "quick"}
+            exp_annotations:
+              description: "consul t quick: nobody has been known to lead for 30s; its work is not done."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
+              summary: "Nobody leads."

@@ -87,8 +87,8 @@ function statusUrl() {
 function annotations() {
   const elections = `increase(${of("quorumwatch_leader_elections_total")}[$__rate_interval]) > 0`;
   return [
-    annotation("Leader changes", "blue", elections, "{{system}} {{target}}: election ({{cause}})"),
-    annotation("Firing alerts", "red", FIRING, "{{alertname}}: {{system}} {{target}} {{member}}{{consumer_group}}"),
+    annotation("Leader changes", "blue", elections, "{{system}} {{target}} {{scope}}: election ({{cause}})"),
+    annotation("Firing alerts", "red", FIRING, "{{alertname}}: {{system}} {{target}} {{scope}} {{member}}{{consumer_group}}"),
   ];
 }
 

@@ -8,14 +8,20 @@ export function of(family: string, more = ""): string {
   return `${family}{${CHOSEN}${more && ","}${more}}`;
 }
 
+/** Shards, partitions and locks stay apart, in the families that have them. */
+function apart(expression: string, by: string[]): string {
+  const scoped = /quorumwatch_(leader|split_brain|quorum_|replication_|lock_(?!canary))/.test(expression);
+  return ["system", "target", ...(scoped ? ["scope"] : []), ...by].join(", ");
+}
+
 /** The largest of each target and of what else is named; `expression` is of one daemon. */
 export function worst(expression: string, ...by: string[]): string {
-  return `max by (${["system", "target", ...by].join(", ")}) (${expression})`;
+  return `max by (${apart(expression, by)}) (${expression})`;
 }
 
 /** The smallest, for what is good when it is large. */
 export function least(expression: string, ...by: string[]): string {
-  return `min by (${["system", "target", ...by].join(", ")}) (${expression})`;
+  return `min by (${apart(expression, by)}) (${expression})`;
 }
 
 /** How often it happened between two points of the graph; `family` is a counter. */
@@ -40,7 +46,7 @@ export function daemons(family: string, more = ""): string {
 }
 
 /** What an alert is about, as far as it is about anything. */
-export const ALERT_LABELS = ["severity", "alertname", "system", "target", "member", "consumer_group", "topic"];
+export const ALERT_LABELS = ["severity", "alertname", "system", "target", "scope", "member", "consumer_group", "topic"];
 
 /** The shipped alerts that fire. The daemon and Prometheus may both say so of one; "|": alerts about no target. */
 export const FIRING =

@@ -4,6 +4,7 @@ import type { Rule } from "../rules";
 import { clockSkew } from "./clock-skew";
 import { consumerLag } from "./consumer-lag";
 import { leaderElections } from "./leader-elections";
+import { locks } from "./locks";
 import { overview } from "./overview";
 import { replicationLag } from "./replication-lag";
 import { roundTrip } from "./round-trip";
@@ -19,5 +20,5 @@ export function boards(rules: Map<string, Rule>): Board[] {
     if (!rule) throw new Error(`no rule is called Quorumwatch${name}`);
     return rule;
   };
-  return [overview, leaderElections, splitBrain, replicationLag, consumerLag, roundTrip, clockSkew, self].map((board) => board(find));
+  return [overview, leaderElections, splitBrain, locks, replicationLag, consumerLag, roundTrip, clockSkew, self].map((board) => board(find));
 }

@@ -4,7 +4,7 @@ import { happened, happenedInAll, least, of, worst } from "../query";
 import type { Find } from "./index";
 
 const CLAIMS: Word[] = [[0, "no", "text"], [1, "leads", "green"]];
-const TARGET = "{{system}} {{target}}";
+const TARGET = "{{system}} {{target}} {{scope}}";
 
 export const leaderElections = (rule: Find): Board => ({
   name: "leader-elections",
@@ -27,9 +27,9 @@ export const leaderElections = (rule: Find): Board => ({
         stat(
           {
             title: "Without a leader", unit: "s", width: 6,
-            is: "Time since somebody was last known to lead, by its own claim or because a majority follows it.",
+            is: "Time since somebody was last known to lead, by its own claim or because a majority follows it. The colour goes by the usual limit, the alert by that of each scope.",
             absent: "nobody of the target answers.",
-            alerts: [rule("NoLeader")],
+            alerts: [rule("NoLeader")], runbooks: [rule("SlotsUnserved")],
           },
           [worst(of("quorumwatch_leader_absent_seconds")), TARGET],
         ),
@@ -63,7 +63,7 @@ export const leaderElections = (rule: Find): Board => ({
             runbooks: [rule("NoLeader")], more: "split-brain",
           },
           CLAIMS,
-          [worst(of("quorumwatch_leader_claim", 'member=~"$member"'), "member"), "{{target}} {{member}}"],
+          [worst(of("quorumwatch_leader_claim", 'member=~"$member"'), "member"), "{{target}} {{scope}} {{member}}"],
         ),
         bars(
           {

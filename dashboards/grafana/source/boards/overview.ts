@@ -37,7 +37,7 @@ export const overview = (rule: Find): Board => ({
             absent: "no chosen target elects anybody, or the daemon has just begun.",
             width: 3, alerts: [rule("UnplannedElections")], more: "leader-elections",
           },
-          [`max(sum by (instance, system, target) (increase(${of("quorumwatch_leader_elections_total", 'cause=~"unplanned|failed"')}[15m])))`, "elections"],
+          [`max(sum by (instance, system, target, scope) (increase(${of("quorumwatch_leader_elections_total", 'cause=~"unplanned|failed"')}[15m])))`, "elections"],
         ),
         stat(
           {
@@ -107,7 +107,7 @@ export const overview = (rule: Find): Board => ({
             is: "The member of each target that says that it leads. Two of one target are two claims; whether both are true is the matter of Two leaders. The target's name leads to its page.",
             absent: "the target has no leader, elects nobody, or does not answer.",
           },
-          ["system", "target", "member"],
+          ["system", "target", "scope", "member"],
           `${worst(of("quorumwatch_leader_claim"), "member")} == 1`,
         ).overrideByName("target", [
           { id: "links", value: [link("Status page", "${status_url:raw}/target/${__data.fields.system:percentencode}/${__data.fields.target:percentencode}", "").targetBlank(true).build()] },
@@ -124,7 +124,7 @@ export const overview = (rule: Find): Board => ({
             absent: "the target elects nobody or does not answer.",
             more: "leader-elections",
           },
-          [happened("quorumwatch_leader_elections_total", "", "cause"), "{{system}} {{target}} {{cause}}"],
+          [happened("quorumwatch_leader_elections_total", "", "cause"), "{{system}} {{target}} {{scope}} {{cause}}"],
         ),
         lines(
           {
@@ -133,7 +133,7 @@ export const overview = (rule: Find): Board => ({
             absent: "the target has neither, or its leader cannot be asked.",
             more: "replication-lag",
           },
-          [worst(of("quorumwatch_replication_lag_seconds")), "{{system}} {{target}} replica"],
+          [worst(of("quorumwatch_replication_lag_seconds")), "{{system}} {{target}} {{scope}} replica"],
           [worst(of("quorumwatch_consumer_lag_seconds")), "{{system}} {{target}} consumers"],
         ),
       ],

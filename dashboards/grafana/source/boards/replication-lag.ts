@@ -5,7 +5,7 @@ import type { Find } from "./index";
 
 const LINK: Word[] = [[0, "DOWN", "red"], [1, "up", "green"]];
 const HERE = 'member=~"$member"';
-const MEMBER = "{{target}} {{member}}";
+const MEMBER = "{{target}} {{scope}} {{member}}";
 
 export const replicationLag = (rule: Find): Board => ({
   name: "replication-lag",
@@ -23,7 +23,7 @@ export const replicationLag = (rule: Find): Board => ({
             absent: "the target has no replicas, or its leader has not been asked yet.",
             alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")],
           },
-          [worst(of("quorumwatch_replication_lag_seconds", HERE)), "{{system}} {{target}}"],
+          [worst(of("quorumwatch_replication_lag_seconds", HERE)), "{{system}} {{target}} {{scope}}"],
         ),
         stat(
           {

@@ -3,7 +3,7 @@ import { NO_YES, type Word, bars, lines, stat, states, verdict } from "../panels
 import { happened, happenedInAll, of, worst } from "../query";
 import type { Find } from "./index";
 
-const TARGET = "{{system}} {{target}}";
+const TARGET = "{{system}} {{target}} {{scope}}";
 const SPLIT: Word[] = [[0, "no", "green"], [1, "SPLIT", "red"]];
 const STALE: Word[] = [[0, "no", "green"], [1, "deposed leader", "orange"]];
 
@@ -83,7 +83,7 @@ export const splitBrain = (rule: Find): Board => ({
             is: "Members that say that they lead, and members proven to lead at the same instant. More claims than proven leaders are a hand-over, or a member that nobody follows.",
             absent: "nobody of the target answers.",
           },
-          [worst(`sum by (instance, system, target) (${of("quorumwatch_leader_claim")})`), `${TARGET} claims`],
+          [worst(`sum by (instance, system, target, scope) (${of("quorumwatch_leader_claim")})`), `${TARGET} claims`],
           [worst(of("quorumwatch_leaders")), `${TARGET} proven`],
         ),
         bars(

@@ -391,7 +391,7 @@ spec:
           annotations:
             summary: Two leaders take writes at the same time.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: two members are proven to lead at the same instant, and nothing keeps the older
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to lead at the same instant, and nothing keeps the older
               one from taking writes. What one of them accepts will be lost.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
@@ -402,7 +402,7 @@ spec:
           annotations:
             summary: Members of one target belong to different clusters.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: members name different cluster identities, so that each side may elect its own
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: members name different cluster identities, so that each side may elect its own
               leader and go its own way.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
@@ -415,7 +415,7 @@ spec:
           annotations:
             summary: A standby belongs to another cluster than its leader.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} of its members belong to another cluster, perhaps the one from before an
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} of its members belong to another cluster, perhaps the one from before an
               upgrade, and get nothing that the leader writes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster
 
@@ -428,18 +428,21 @@ spec:
           annotations:
             summary: A deposed leader does not know that it is deposed.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: an older leader has claimed to lead beside the newer one for more than 30 s. It
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an older leader has claimed to lead beside the newer one for more than 30 s. It
               cannot commit, but clients that stay with it get no answer or an old one.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
-        # The slowest fail-over of the defaults is Redis Sentinel's: 30 s until it believes that the primary is down.
+        # The limit is what a fail-over of this cluster, shard or lock takes by design, and 15 s. Older daemons tell none: 45 s
+        # suit the slowest of the defaults, Redis Sentinel's 30 s.
         - alert: QuorumwatchNoLeader
-          expr: quorumwatch_leader_absent_seconds > 45
+          expr: >-
+            quorumwatch_leader_absent_seconds > quorumwatch_leader_absent_limit_seconds
+            or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds)
           labels: {severity: critical}
           annotations:
             summary: Nobody leads.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: nobody has been known to lead for {{ $value | humanizeDuration }}; writes fail.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: nobody has been known to lead for {{ $value | humanizeDuration }}; {{ if $labels.scope }}its work is not done{{ else }}writes fail{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
         # More than 10 a minute: leadership changes faster than clients can follow.
@@ -449,7 +452,7 @@ spec:
           annotations:
             summary: Leadership changes more than ten times a minute.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} elections in the last minute. Look at the round trips and the disks of
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} elections in the last minute. Look at the round trips and the disks of
               its members before anything else.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
@@ -460,7 +463,7 @@ spec:
           annotations:
             summary: Leaders are lost again and again.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} elections in 15 minutes that nobody asked for.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} elections in 15 minutes that nobody asked for.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
         # An epoch never goes backwards but by a restored backup, a wiped disk or another cluster under the same name.
@@ -470,7 +473,7 @@ spec:
           annotations:
             summary: A member's epoch went backwards.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: an epoch went backwards within the last 30 minutes: a restored backup, a wiped disk
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch went backwards within the last 30 minutes: a restored backup, a wiped disk
               or another cluster.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
 
@@ -481,7 +484,7 @@ spec:
           annotations:
             summary: Too few voters can act together.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: fewer voters are alive and reach each other than a majority needs. Nothing can be
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer voters are alive and reach each other than a majority needs. Nothing can be
               committed, and no Sentinel can fail over.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
@@ -492,7 +495,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: The next failure stops the cluster.
-            description: "{{ $labels.system }} {{ $labels.target }}: no further voter may fail, for more than 5 minutes now."
+            description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: no further voter may fail, for more than 5 minutes now."
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
         - alert: QuorumwatchLeaderViewsDisagree
@@ -501,7 +504,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: Members do not agree on who leads.
-            description: "{{ $labels.system }} {{ $labels.target }}: members name {{ $value }} different leaders in the newest epoch."
+            description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: members name {{ $value }} different leaders in the newest epoch."
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree
 
         # CKQUORUM of every Sentinel that answers, or all of them in tilt, which ends by itself after 30 s. Where too few can
@@ -530,6 +533,64 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the alarm {{ $labels.alarm }} is active. NOSPACE: the database has reached its quota;
               CORRUPT: members hold different data. Nothing can be written until it is disarmed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
+
+        # Slots count from when their master is suspected. A replica takes over within seconds of that, and tries again after a minute.
+        - alert: QuorumwatchSlotsUnserved
+          expr: quorumwatch_slots_unserved > 0
+          for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: Slots of a Redis Cluster have no master.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} of 16384 slots have no living master; their keys can be neither read nor written.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
+
+        # Gossip spreads news within seconds, and Consul's agents exchange all they know every 30 s: this is four times that.
+        - alert: QuorumwatchGossipViewsDiffer
+          expr: max without (member) (quorumwatch_gossip_disputed_members) > 0
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: Servers do not agree on which nodes live.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} nodes are alive for one server and not for another. Their services
+              may not be found, and their locks are lost.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
+
+        # The signal has waited for the lock's time-to-live already, unless two lead: no `for`.
+        - alert: QuorumwatchLeaderWithoutLock
+          expr: quorumwatch_leader_without_lock == 1
+          labels: {severity: critical}
+          annotations:
+            summary: An instance leads without its lock.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} says that it leads and does not hold {{ $labels.scope }}.
+              Stop it: its work may be done twice.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
+
+        # Only where a target names `progress`, whose reference asks for a value that moves within 5 minutes.
+        - alert: QuorumwatchLeaderStalled
+          expr: quorumwatch_leader_stalled_seconds > 300
+          labels: {severity: critical}
+          annotations:
+            summary: A leader does no work.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} says that it leads, and
+              its progress has stood still for {{ $value | humanizeDuration }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled
+
+        # More than 5 %, and three at least: of 30 attempts, an election of the store may cost one or two.
+        - alert: QuorumwatchLockCanaryFails
+          expr: >-
+            increase(quorumwatch_lock_canary_failures_total[15m]) / increase(quorumwatch_lock_canary_attempts_total[15m]) > 0.05
+            and increase(quorumwatch_lock_canary_failures_total[15m]) > 2.5
+          labels: {severity: warning}
+          annotations:
+            summary: Locks cannot be taken in time.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to take and give back a lock failed
+              in the last 15 minutes.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -551,7 +612,7 @@ spec:
           annotations:
             summary: A replica has lost its leader.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} receives nothing from its leader for more than a minute. A
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} receives nothing from its leader for more than a minute. A
               fail-over to it would lose what was written since.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
@@ -562,7 +623,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: A replica is more than 30 s behind.
-            description: "{{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader."
+            description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader."
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         - alert: QuorumwatchReplicationLagLong
           expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 600
@@ -571,7 +632,7 @@ spec:
           annotations:
             summary: A replica is more than 10 minutes behind.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader; it may
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader; it may
               need to be built anew.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
@@ -581,7 +642,7 @@ spec:
           annotations:
             summary: A deposed leader holds writes that its successor has not.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value | humanize1024 }}B were written by the older of two leaders only. They are
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written by the older of two leaders only. They are
               lost once it follows the newer one: save them first.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
