@@ -24,6 +24,20 @@ class Chart(unittest.TestCase):
             done = r.run([r.tool("helm"), "lint", "--strict", "--kube-version", r.KUBERNETES, r.CHART, *r.values_file(values)])
             self.assertEqual(0, done.returncode, f"{values}: {done.stdout}{done.stderr}")
 
+    def test_may_get_the_named_leases_and_no_more(self):
+        targets = [{"system": "kubernetes", "name": "own", "leases": ["kube-system/kube-scheduler", "jobs/a", "jobs/b"]},
+                   {"system": "kubernetes", "name": "one", "leases": "jobs/a"},
+                   {"system": "kubernetes", "name": "other", "members": ["other:6443"], "leases": ["elsewhere/c"]}]
+        done = r.helm("minimal", "--set-json", "config.targets=" + json.dumps(targets))
+        self.assertEqual(0, done.returncode, done.stderr)
+        documents = r.objects(done.stdout)
+        rule = {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": ["get"]}
+        self.assertEqual({"jobs": [{**rule, "resourceNames": ["a", "b"]}], "kube-system": [{**rule, "resourceNames": ["kube-scheduler"]}]},
+                         {role["metadata"]["namespace"]: role["rules"] for role in r.of_kind(documents, "Role")})
+        account = {"kind": "ServiceAccount", "name": r.pod_spec(documents)["serviceAccountName"], "namespace": r.NAMESPACE}
+        self.assertEqual([[account]] * 2, [binding["subjects"] for binding in r.of_kind(documents, "RoleBinding")])
+        self.assertIs(True, r.pod_spec(documents)["automountServiceAccountToken"])
+
     def test_is_the_programs_version(self):
         with open(os.path.join(r.ROOT, "CMakeLists.txt"), encoding="utf-8") as file:
             version = file.read().split("project(quorumwatch VERSION ")[1].split()[0]

@@ -80,7 +80,7 @@ runAsUser: 65532
 
 serviceAccount:
   create: true
-  # Default: the release's name. The daemon asks the API server nothing: there is no Role, and no token is mounted.
+  # Default: the release's name. It has a Role, and its token is mounted, only where a target names Leases.
   name: ""
   annotations: {}
 

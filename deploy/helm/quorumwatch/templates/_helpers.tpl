@@ -118,3 +118,17 @@ httpGet: {path: {{ .path }}, port: http-metrics, scheme: {{ $root.Values.web.sch
 {{- end }}
 {{ toYaml .times }}
 {{- end -}}
+
+{{/* The names of Leases by namespace, of those targets that ask the Pod's own API. Empty where there are none. */}}
+{{- define "quorumwatch.leases" -}}
+{{- $leases := dict -}}
+{{- range .Values.config.targets | default list -}}
+{{- if and (eq (.system | default "") "kubernetes") (not .members) -}}
+{{- range toStrings (.leases | default list) -}}
+{{- if not (regexMatch "^[^/]+/[^/]+$" .) }}{{ fail (printf "leases: %s: expected namespace/name" .) }}{{ end -}}
+{{- $_ := set $leases (dir .) (append (get $leases (dir .) | default list) (base .) | uniq) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- with $leases }}{{ toYaml . }}{{ end -}}
+{{- end -}}

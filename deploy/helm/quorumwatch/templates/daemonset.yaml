@@ -31,7 +31,7 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ include "quorumwatch.serviceAccountName" . }}
-      automountServiceAccountToken: false
+      automountServiceAccountToken: {{ ne (include "quorumwatch.leases" .) "" }}
       enableServiceLinks: false
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:

@@ -1,5 +1,5 @@
 {{- if .Values.serviceAccount.create }}
-# Without a Role and without a token: the daemon asks the API server nothing.
+# It has a Role, and the Pods its token, only where a target names Leases.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
