@@ -42,11 +42,11 @@ def address(shown):
     return f"{shown['nodes']['alertmanager']['address']}:{PORT}"
 
 
-def daemon_config(shown):
+def daemon_config(shown, rules=RULES):
     """Both must give an alert the same labels, or it would page twice."""
     return f"""\
 rules:
-  files: ["{RULES}"]
+  files: ["{rules}"]
   interval: 1s
   scrape_labels: {{job: quorumwatch, instance: {INSTANCE}}}
 alertmanagers: [{{url: "http://{address(shown)}"}}]

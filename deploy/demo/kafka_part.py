@@ -36,15 +36,15 @@ def start():
     for tool in _TOOL_NAMES:
         os.symlink(_TOOL, os.path.join(TOOLS, f"kafka-{tool}.sh"))
     shown = demo.lab("show")
-    _client(shown, "topic", "create", "orders", "payments", "--partitions", "6")
-    _client(shown, "topic", "create", CANARY_TOPIC, "--partitions", "3")
-    _keep(shown, "kafka-producer", "produce", "orders", "--rate", "20")
-    _keep(shown, "kafka-consumer", "consume", "orders", "--group", "shipping", "--members", "2",
+    client(shown, "topic", "create", "orders", "payments", "--partitions", "6")
+    client(shown, "topic", "create", CANARY_TOPIC, "--partitions", "3")
+    keep(shown, "kafka-producer", "produce", "orders", "--rate", "20")
+    keep(shown, "kafka-consumer", "consume", "orders", "--group", "shipping", "--members", "2",
           "--stall-while", _switch("kafka-stall"), "--rejoin-while", _switch("kafka-rebalance"))
-    _keep(shown, "kafka-slow", "consume", "orders", "--group", "analytics", "--slow", "0.08")
-    _keep(shown, "kafka-payments", "produce", "payments", "--rate", "10", "--transactional", "payments",
+    keep(shown, "kafka-slow", "consume", "orders", "--group", "analytics", "--slow", "0.08")
+    keep(shown, "kafka-payments", "produce", "payments", "--rate", "10", "--transactional", "payments",
           "--hold-while", _switch("kafka-open-transaction"))
-    _keep(shown, "kafka-ledger", "consume", "payments", "--group", "ledger")
+    keep(shown, "kafka-ledger", "consume", "payments", "--group", "ledger")
 
 
 def target(shown):
@@ -96,7 +96,7 @@ def open_transaction(shown):
 
 def retention(shown):
     _turn_on(shown, "kafka-retention")
-    _client(shown, "topic", "set", "orders", "retention.ms=2000", "segment.ms=1000")
+    client(shown, "topic", "set", "orders", "retention.ms=2000", "segment.ms=1000")
     return ("The topic orders keeps 2 s of messages now. The group analytics is further behind than that: messages are deleted\n"
             "before it has committed them.")
 
@@ -120,7 +120,7 @@ def heal(shown):
     healed = []
     for name in sorted(os.listdir(SWITCHES)) if os.path.isdir(SWITCHES) else []:
         if name == "kafka-retention":
-            _client(shown, "topic", "set", "orders")
+            client(shown, "topic", "set", "orders")
         os.remove(_switch(name))
         healed.append(f"{name} is undone")
     return healed
@@ -146,11 +146,11 @@ def _command(shown, *arguments):
     return [CLIENT, "--bootstrap", brokers, *arguments]
 
 
-def _client(shown, *arguments):
+def client(shown, *arguments):
     done = subprocess.run(_command(shown, *arguments), capture_output=True, text=True, timeout=60, check=False)
     if done.returncode != 0:
         raise demo.Trouble(done.stderr.strip())
 
 
-def _keep(shown, name, *arguments):
+def keep(shown, name, *arguments):
     demo.lab("run", name, "--", *_command(shown, "--quiet", *arguments))

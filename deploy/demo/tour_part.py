@@ -16,6 +16,9 @@ STOPS = {
     "kafka-rebalance": ("quorumwatch", "kafka/streams", "shipping rebalances all the time", "QuorumwatchRebalanceStorm, some 15 s"),
     "kafka-open-transaction": ("quorumwatch", "kafka/streams", "ledger is blocked by an open transaction", "QuorumwatchConsumerBlocked, 2 min"),
     "kafka-retention": ("quorumwatch", "kafka/streams", "messages are deleted before analytics has read them", "QuorumwatchMessagesLost, at once"),
+    "consul-kill": ("quorumwatch", "consul/discovery", "a new leader in the next term; the lock keeps its holder", "QuorumwatchQuorumAtRisk, 5 min"),
+    "consul-lock-flap": ("quorumwatch", "consul/discovery", "the lock has one holder after the other", "QuorumwatchElectionStorm, 15 s"),
+    "consul-lost-watch": ("quorumwatch", "application/transcode", "two lead, and who of them holds the lock", "QuorumwatchLeaderWithoutLock, at once"),
     "zookeeper-kill": ("quorumwatch", "zookeeper/locks", "a new leader in the next epoch; no further voter may fail", "QuorumwatchQuorumAtRisk, 5 min"),
     "link-loss": ("mesh-1", "nodes/mesh", "one packet in five is lost, and in which direction", "QuorumwatchPacketLoss, seconds"),
     "link-delay": ("mesh-1", "nodes/mesh", "40 ms to node-2, the wire is slow", "QuorumwatchRoundTripSlow, 5 min"),
@@ -31,7 +34,7 @@ def lines(shown):
     page = ""
     for name, (whose, target, seen, alert) in STOPS.items():
         system = target.partition("/")[0]
-        if system in ("kafka", "zookeeper") and not demo.nodes_of(shown, system):
+        if system in ("consul", "kafka", "zookeeper") and not demo.nodes_of(shown, system):
             continue
         if page != (page := f"{demo.url(shown, whose)}/target/{target}"):
             yield page

@@ -112,6 +112,7 @@ COMMANDS = [
     (r"deploy/demo/run( --list)?$", Elsewhere("tests/fresh", "deploy/demo/run >/tmp/demo.log")),
     (r"deploy/demo/break --list$", Run()),
     (r"deploy/demo/break etcd-partition$", Elsewhere("tests/e2e/demo_test.py", '"break"), "etcd-partition"]')),
+    (r"deploy/demo/incident$", Elsewhere("tests/e2e/incident_test.py", '"incident"), "--no-build"]')),
     (r"deploy/demo/heal$", Elsewhere("tests/fresh", "deploy/demo/heal")),
     (r"tests/run$", Elsewhere("tests/fresh", "inside tests/run")),
     (r"tests/run (fast|deep)$", ByHand("this is what runs the tests")),

@@ -65,11 +65,11 @@ def run_all(work):
 
 
 def check_tour():
-    """It names every break."""
+    """It names every break of the parts that run."""
     said = demo_test.output([os.path.join(DEMO, "tour")])
     listed = demo_test.output([os.path.join(DEMO, "break"), "--list"])
     return [f"deploy/demo/tour does not name {line.split()[0]}" for line in listed.splitlines()
-            if not re.search(rf"^ *deploy/demo/break {line.split()[0]} ", said, re.M)]
+            if "run --consul" not in line and not re.search(rf"^ *deploy/demo/break {line.split()[0]} ", said, re.M)]
 
 
 def check_variables(given, work):

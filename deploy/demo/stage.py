@@ -1,0 +1,135 @@
+"""What `run` and `incident` share: the build, a lab that ends with them, and the daemon in it."""
+import collections
+import contextlib
+import os
+import re
+import shutil
+import signal
+import subprocess
+import time
+
+import demo
+
+
+class _Stop(Exception):
+    pass
+
+
+@contextlib.contextmanager
+def own_lab(with_build):
+    """What is started within is removed at its end, or by Ctrl-C."""
+    if os.geteuid() != 0:
+        raise demo.Trouble("needs root, to install packages and to make network namespaces")
+    take_folder()
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, _stop)
+    try:
+        if with_build:
+            build()
+        if not os.access(os.path.join(demo.BUILD, "quorumwatch"), os.X_OK):
+            raise demo.Trouble(f"no {demo.BUILD}/quorumwatch: run without --no-build")
+        yield
+    except _Stop:
+        print("\ndemo: removing everything", flush=True)
+    finally:
+        signal.signal(signal.SIGINT, signal.SIG_IGN)
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)
+        demo.lab("down", "--remove")
+
+
+def _stop(*_):
+    raise _Stop()
+
+
+def take_folder():
+    """Another terminal's demo is not ended under its user's hands, and no folder is emptied that a demo did not make."""
+    try:
+        demo.lab("show")
+    except demo.Trouble:
+        pass
+    else:
+        raise demo.Trouble("a demo is running already; end it with Ctrl-C where it runs")
+    if os.path.isdir(demo.FOLDER) and os.listdir(demo.FOLDER):
+        if not os.path.exists(os.path.join(demo.FOLDER, "keeper.log")):
+            raise demo.Trouble(f"{demo.FOLDER} is not empty and no demo's: move it away")
+        shutil.rmtree(demo.FOLDER)
+
+
+def build():
+    step("packages")
+    must([os.path.join(demo.ROOT, "tests", "packages"), "demo"])
+    step("building the daemon (4 to 7 minutes on two cores the first time)")
+    must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
+    compile_all(["ninja", "-C", demo.BUILD, "quorumwatch", "delayline"])
+
+
+def must(command):
+    if subprocess.run(command, cwd=demo.ROOT, check=False).returncode != 0:
+        raise demo.Trouble(f"{' '.join(command)} failed")
+
+
+def compile_all(command):
+    """Says each 10 s how far it is and how long it will take; what the compiler says is shown if it fails."""
+    started = told = time.monotonic()
+    said = collections.deque(maxlen=60)
+    ninja = subprocess.Popen(command, cwd=demo.ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    try:
+        for line in ninja.stdout:
+            said.append(line)
+            at = re.match(r"\[(\d+)/(\d+)\]", line)
+            if at and time.monotonic() - told >= 10:
+                told = time.monotonic()
+                done, of = int(at[1]), int(at[2])
+                left = (told - started) / done * (of - done) / 60
+                step(f"built {done} of {of} files" + (f", about {left:.0f} min to go" if left > 1.5 else ""))
+    except _Stop:
+        ninja.terminate()
+        raise
+    finally:
+        ninja.wait()
+    if ninja.returncode != 0:
+        raise demo.Trouble(f"{' '.join(command)} failed:\n{''.join(said)}")
+
+
+def start_daemon(configuration):
+    path = os.path.join(demo.FOLDER, "quorumwatch.yml")
+    write(path, configuration)
+    demo.lab("run", "quorumwatch", "--", os.path.join(demo.BUILD, "quorumwatch"), "run", f"--config.file={path}",
+             f"--web.listen-address=0.0.0.0:{demo.DAEMON_PORT}", f"--storage.path={demo.STATE}")
+    wait_for("quorumwatch")
+
+
+def wait_for(part):
+    def ready():
+        shown = demo.lab("show")
+        if shown["nodes"][part]["state"] != "running":
+            raise demo.Trouble(f"{part} has ended:\n{last_words(shown['nodes'][part])}")
+        return demo.fetch(demo.url(shown, part) + "/-/ready") is not None
+
+    demo.until(ready, 30, f"{part} to be ready")
+
+
+def watch(pages):
+    """Until Ctrl-C. Servers may die, that is what the demo is for; the daemon and Alertmanager may not."""
+    while True:
+        time.sleep(1)
+        for page in pages.new():
+            print(f"page: {page}", flush=True)
+        shown = demo.lab("show")
+        for part in ("quorumwatch", "alertmanager"):
+            if shown["nodes"][part]["state"] == "dead":
+                raise demo.Trouble(f"{part} has ended:\n{last_words(shown['nodes'][part])}")
+
+
+def last_words(node):
+    with open(node["log"], encoding="utf-8", errors="replace") as file:
+        return file.read()[-2000:]
+
+
+def step(what):
+    print(f"demo: {what}", flush=True)
+
+
+def write(path, text):
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(text)

@@ -1,0 +1,82 @@
+#!/usr/bin/python3
+"""Plays deploy/demo/incident: its alerts arrive at Alertmanager in their order, and the page, the report and the dashboard of locks tell of them.
+
+    QW_BUILD_DIR=build/release tests/e2e/incident_test.py
+"""
+import json
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.parse
+
+sys.dont_write_bytecode = True
+_HERE = os.path.dirname(os.path.realpath(__file__))
+sys.path[:0] = [_HERE, os.path.join(_HERE, "..", "dashboards")]
+
+import dashboards  # noqa: E402  (the path has to be set first)
+from demo_test import DEMO, LAB, SKIPPED, ended_within, output, page_is_clean, until  # noqa: E402
+
+ALERTS = ["QuorumwatchElectionStorm", "QuorumwatchLockCanaryFails", "QuorumwatchConsumerLagging", "QuorumwatchLeaderWithoutLock"]
+
+
+def main():
+    if os.geteuid() != 0:
+        print("NOT TESTED: the incident needs root, for network namespaces")
+        return 1 if os.environ.get("CI") else SKIPPED
+    with tempfile.TemporaryDirectory(prefix="qw-incident-") as parent:
+        folder = os.environ["QW_DEMO_DIR"] = os.path.join(parent, "demo")
+        process = subprocess.Popen([os.path.join(DEMO, "incident"), "--no-build"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                   text=True, start_new_session=True)
+        try:
+            check_pages(played(process))
+            check_report(pathlib.Path(folder + "-incident.md").read_text(encoding="utf-8"))
+            check_daemon(json.loads(output([LAB, "--dir", folder, "show"])))
+        finally:
+            if process.poll() is None:
+                os.killpg(process.pid, signal.SIGINT)
+                ended_within(process, 60)
+    return 0
+
+
+def played(process):
+    """What it prints until its report is written. It gives up by itself where an alert takes more than a minute."""
+    said = ""
+    for line in process.stdout:
+        print(line, end="", flush=True)
+        said += line
+        if "the report is in" in line:
+            return said
+    raise AssertionError("the incident ended before its report")
+
+
+def check_pages(said):
+    fired = list(dict.fromkeys(re.findall(r"FIRING +\w+ +(\w+):", said)))
+    assert [name for name in fired if name in ALERTS] == ALERTS, fired
+    assert "QuorumwatchElectionStorm: consul discovery service/transcode/leader:" in said
+
+
+def check_report(report):
+    first = report.partition("## What to do first")[2].partition("\n## ")[0]
+    assert all(name in first for name in ALERTS) and "Stop it" in first and "Runbook: " in first, report
+    assert "it leads without the lock, which 10." in report.partition("## Timeline")[2], report
+
+
+def check_daemon(shown):
+    def get(path):
+        return output(["curl", "-sS", "--max-time", "10", f"http://{shown['nodes']['quorumwatch']['address']}:10979{path}"])
+
+    page_is_clean(shown)
+    for words in (*ALERTS, "QuorumwatchSplitBrain", "service/transcode/leader", "give the session a lock delay"):
+        until(lambda words=words: words in get("/"), 10, f"the page to say {words}")
+    for query in dashboards.queries("locks", dashboards.load()["locks"]):
+        asked = {"query": query.filled({"__rate_interval": "15s"}), "start": time.time() - 200, "end": time.time(), "step": 2}
+        assert json.loads(get("/api/v1/query_range?" + urllib.parse.urlencode(asked)))["data"]["result"], f"{query} shows nothing"
+
+
+if __name__ == "__main__":
+    sys.exit(main())
