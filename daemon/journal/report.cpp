@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
-#include <set>
+#include <map>
 #include <span>
 #include <tuple>
 
@@ -15,6 +15,7 @@
 #include "daemon/journal/event_json.hpp"
 #include "daemon/journal/excerpt.hpp"
 #include "daemon/journal/incidents.hpp"
+#include "daemon/journal/open_events.hpp"
 
 namespace qw::journal {
 namespace {
@@ -22,6 +23,8 @@ namespace {
 /// A report that nobody can read helps nobody. Of each part the newest lines are told, and how many there are
 /// besides.
 constexpr std::size_t kMostLines = 2000;
+/// What flaps would bury all else.
+constexpr std::size_t kMostRepeats = 3;
 constexpr std::string_view kAskForLess = "ask for a shorter time, or for one target";
 
 std::string date_time(WallTime time) {
@@ -157,12 +160,19 @@ class Report {
         return std::pair(one.ended != nullptr, -static_cast<int>(one.began->severity));
       });
       line("| severity | what | from (UTC) | lasted | now |\n|---|---|---|---|---|");
+      std::map<About, std::size_t> told;
+      std::size_t repeats = 0;
       for (const auto& one : rows) {
+        if (++told[about(*one.began)] > kMostRepeats) {
+          ++repeats;
+          continue;
+        }
         const auto until = one.ended ? one.ended->at : options_.to;
         line("| {} | {} | {} | {}{} | {} |", name(one.began->severity), sentence(*one.began),
              date_time(one.began->at), spoken(until - one.began->at), one.ended ? "" : " so far",
              state_of(one));
       }
+      if (repeats > 0) line("\n{} further times of the same are left to the timeline.", repeats);
       out_ += '\n';
     }
     const auto count = [&](Kind kind, std::string_view what) {
@@ -186,17 +196,18 @@ class Report {
     }
     if (firing.empty()) return;
     // Data is lost for as long as two lead, whatever began it.
-    std::set<TargetId> split;
+    std::map<TargetId, WallTime> split;
     for (const auto& [began, ended] : incidents_) {
       if (began->kind == Kind::split_brain && began->severity == Severity::critical && !ended)
-        split.insert(began->target);
+        split.emplace(began->target, began->at);
     }
-    sort_stably(firing, [&](const Event* one) {
-      return std::pair(-static_cast<int>(one->severity), !split.contains(one->target));
+    sort_stably(firing, [&split](const Event* one) {
+      const auto since = split.find(one->target);
+      return std::pair(-static_cast<int>(one->severity), since == split.end() || one->at < since->second);
     });
     line("## What to do first\n");
     line(
-        "The alerts that fire still: critical ones first, and among them those of a target with two "
+        "The alerts that fire still: critical ones first, and among them those that came with two "
         "leaders.\n");
     for (std::size_t i = 0; i < firing.size() && i < kMostSteps; ++i) {
       const auto& event = *firing[i];
@@ -220,7 +231,13 @@ class Report {
     line("An order in time, not a cause. Of other targets too, as far as the journal tells of them.\n");
     if (found.left_out > 0)
       line("{} earlier losses of a leader or a quorum are left out: {}.\n", found.left_out, kAskForLess);
+    std::map<About, std::size_t> told;
     for (const auto& [effect, before] : found.list) {
+      const auto times = ++told[about(*effect)];
+      if (times == kMostRepeats + 1)
+        line("* **{}** {}: the same again, and from here on in the timeline only", time_of_day(effect->at),
+             whom(*effect));
+      if (times > kMostRepeats) continue;
       line("* **{}** {}", time_of_day(effect->at), sentence(*effect));
       for (const auto& one : before) {
         if (one.before == Nanoseconds(0)) {

@@ -6,29 +6,47 @@
 
 namespace qw::status {
 
-void write_warnings(const View& view, const TargetId* target, Html& html) {
-  RowList lines(html, {.rows = 12, .bytes = 6'000});
-  std::size_t total = 0;
+namespace {
+
+struct Advice {
+  const TargetId* target;
+  std::string_view subject, text;
+};
+
+/// What probes warn of, and settings that signals find a risk.
+std::vector<Advice> find_advice(const View& view, const TargetId* target) {
+  std::vector<Advice> out;
   for (const auto& round : view.snapshot->rounds) {
-    if (target == nullptr || round->target == *target) total += round->facts.warnings.size();
+    for (const auto& warning : round->facts.warnings)
+      out.push_back({&round->target, warning.member, warning.text});
   }
-  if (total == 0) return;
+  for (const auto& one : view.conditions) {
+    if (one.kind == journal::Kind::target && one.severity == journal::Severity::info && one.what != "warned")
+      out.push_back({&one.target, one.subject, one.text});
+  }
+  if (target != nullptr) std::erase_if(out, [target](const Advice& one) { return *one.target != *target; });
+  return out;
+}
+
+}  // namespace
+
+void write_warnings(const View& view, const TargetId* target, Html& html) {
+  const auto all = find_advice(view, target);
+  if (all.empty()) return;
   html.leaf("h3", {{"class", "soft"}}, "To put right");
+  RowList lines(html, {.rows = 12, .bytes = 6'000});
   {
     const auto list = html.in("ul", {{"class", "just"}});
-    for (const auto& round : view.snapshot->rounds) {
-      if (target != nullptr && round->target != *target) continue;
-      for (const auto& warning : round->facts.warnings) {
-        const auto write = [&](Html& row) {
-          const auto item = row.in("li");
-          if (target == nullptr) write_target(row, round->target);
-          row.text(fmt::format(" {}{}{}", warning.member, warning.member.empty() ? "" : ": ", warning.text));
-        };
-        if (!lines.add(write)) break;
-      }
+    for (const auto& one : all) {
+      const auto write = [&](Html& row) {
+        const auto item = row.in("li");
+        if (target == nullptr) write_target(row, *one.target);
+        row.text(fmt::format(" {}{}{}", one.subject, one.subject.empty() ? "" : ": ", one.text));
+      };
+      if (!lines.add(write)) break;
     }
   }
-  lines.finish(html, total);
+  lines.finish(html, all.size());
 }
 
 }  // namespace qw::status

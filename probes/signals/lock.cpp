@@ -54,6 +54,7 @@ void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
     if (const auto changes = count_changes(grant); changes > 0) {
       elections_.add(explain(grant), 1, grant.asked.received);
       elections_.add(ElectionCause::unknown, changes - 1, grant.asked.received);
+      if (hold_) hold_->succeeded = true;
     }
     in_use_ = in_use_ || grant.renewed != last_->renewed || grant.tenure != last_->tenure;
   }
@@ -82,7 +83,7 @@ std::uint64_t Lock::count_changes(const Grant& grant) {
 // lost.
 ElectionCause Lock::explain(const Grant& next) const {
   using enum ElectionCause;
-  if (!hold_ || !in_use_) return unknown;
+  if (!hold_ || hold_->succeeded || !in_use_) return unknown;
   const auto& old = *hold_;
   if (old.given_back || old.grant.handing_over || next.released) return planned;
   const auto earliest = old.lasts.value_or(old.grant.asked.sent) + old.grant.delay.value_or(Nanoseconds{});
@@ -95,7 +96,7 @@ void Lock::follow_hold(const Grant& grant) {
     if (hold_) hold_->given_back |= grant.released || grant.asked.received < hold_->lasts;
     return;
   }
-  const bool goes_on = hold_ && last_->tenure == grant.tenure;
+  const bool goes_on = hold_ && !hold_->succeeded && last_->tenure == grant.tenure;
   if (!goes_on) hold_ = Hold();
   auto& hold = *hold_;
   hold.ttl = grant.ttl ? grant.ttl : std::max(hold.ttl, grant.left);

@@ -27,6 +27,7 @@ class Lock {
     SteadyTime renewed_by;            ///< the last renewal was no later than this
     std::optional<SteadyTime> lasts;  ///< it cannot run out before this
     bool given_back = false;
+    bool succeeded = false;  ///< by a holder that no look met
 
     Nanoseconds unrenewed() const;
     /// Of a record that outlives its holder: it is seen to have stood still for its time-to-live.

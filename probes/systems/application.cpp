@@ -162,6 +162,8 @@ class Application final : public MemberProbe<HttpMember, Said> {
   }
 
   void finish(Facts& facts, bool second_look) override {
+    // Web frameworks cache their Date, and its whole seconds could never prove a clock right.
+    facts.clocks.clear();
     same_.join(facts);
     // Where no claim is unknown, a follower may hear from another follower.
     if (std::ranges::find(facts.claims, Claim::unknown, &LeadershipClaim::claim) == facts.claims.end()) {
@@ -223,7 +225,8 @@ const ProbeKind kApplication{
         "whether it holds its lock.",
     .asks = "GET of one path of every instance, which answers in JSON or with Prometheus metrics.",
     .cannot_see =
-        "Why a leader changed, and leaders that come and go between two looks: the target that reads its "
+        "Clocks. Why a leader changed, and leaders that come and go between two looks: the target that reads "
+        "its "
         "lock counts those. The lock is compared by a running daemon, and not by `once`.",
     .metrics = kFamilies,
     .read = read,

@@ -78,6 +78,9 @@ class Kubernetes final : public MemberProbe<HttpMember, std::string> {
   }
   Facts read(std::span<const Answer<std::string>> /*answers*/) override { return {}; }
 
+  /// Most addresses of an API lead to several machines, so that their Date is of no one clock.
+  void finish(Facts& facts, bool /*second_look*/) override { facts.clocks.clear(); }
+
   bool asks_cluster() const override { return true; }
   Task<void> ask_cluster(std::span<const Answer<std::string>> answers, Facts& into,
                          SteadyTime deadline) override {

@@ -47,7 +47,9 @@ class Recipes(Pasting):
             self.addCleanup(server.shutdown)
             addresses[printed] = f"127.0.0.1:{server.server_port}"
         self.configure(recipe, addresses)
-        return self.once()
+        one = self.once()
+        self.assertEqual(one.clocks(), {}, "a Date would leave each clock unproved for ever")
+        return one
 
     def test_spring(self):
         leader, other = ({"leaderElection": {"leaderId": "billing-1", "role": "leader", "isLeader": leads}} for leads in (True, False))

@@ -211,5 +211,23 @@ TEST(OpenEvents, KnowWhatBeganAndDidNotEnd) {
                                                        "began stopped billing on orders"));
 }
 
+TEST(Report, BeginsWithTwoLeadersAndDoesNotBuryThemUnderWhatFlaps) {
+  Story story;
+  story.add(0, Kind::alert, Change::began, Severity::critical, kEtcd, "Storm", "firing", "it fires",
+            {{"alertname", "Storm"}});
+  for (int second = 0; second < 20; second += 2) {
+    story.add(second, Kind::election, Change::began, Severity::warning, kEtcd, "", "no_leader",
+              "nobody leads");
+    story.ends(second + 1, Kind::election, kEtcd, "", "no_leader", "a leads");
+  }
+  story.add(30, Kind::split_brain, Change::began, Severity::critical, kEtcd, "", "unfenced", "two lead");
+  story.add(31, Kind::alert, Change::began, Severity::critical, kEtcd, "Split", "firing", "it fires",
+            {{"alertname", "Split"}, {"description", "Stop one."}});
+  const auto report = write_report(story.events, options(0, 40));
+  EXPECT_THAT(part(report, "What to do first"),
+              HasSubstr("1. **Split** (critical): Stop one.\n2. **Storm**"));
+  EXPECT_THAT(part(report, "Summary"), HasSubstr("7 further times of the same"));
+}
+
 }  // namespace
 }  // namespace qw::journal

@@ -115,6 +115,13 @@ TEST_F(LockTest, CountsChangesBetweenLooksAndNoResetOfTheToken) {
   EXPECT_EQ(story_.value("leader_elections_recent{scope=l,window=1m}"), 49);
 }
 
+TEST_F(LockTest, NobodyKnowsWhyAHolderWentThatNoLookMet) {
+  see(0, session("a", 1));
+  see(5, session("", 2));
+  see(10, session("a", 3));
+  EXPECT_EQ(causes(), (Causes{1, 0, 1}));
+}
+
 TEST_F(LockTest, ItsDelayIsNoAbsence) {
   see(0, session("a", 1));
   see(10, session("", 1));

@@ -38,6 +38,7 @@ TEST(Kubernetes, TheAgeOfALeaseIsByTheServersClock) {
                         {with_lease(R"("holderIdentity":"a_12","renewTime":"2026-10-21T09:33:58Z")")},
                         "leases: jobs/one");
   EXPECT_EQ(api.value("quorumwatch_lock_in_use"), 0);
+  EXPECT_FALSE(api.value("quorumwatch_clock_state"));
 }
 
 TEST(Kubernetes, AsksAnotherServerWhereOneCannotRead) {
