@@ -123,14 +123,16 @@ class Finder {
     add_evidence(evidence, "quorumwatch_quorum_members", voters);
     add_evidence(evidence, "quorumwatch_quorum_failures_tolerated", spare);
     const double majority = static_cast<double>(static_cast<std::uint64_t>(voters) / 2 + 1);
-    const auto together = fmt::format("{:.0f} of {:.0f} voters can act together", majority + spare, voters);
+    const auto together = fmt::format("{:.0f} of {:.0f} voters can act together",
+                                      row_.needed.value_or(majority) + spare, voters);
     if (spare < 0) {
-      out_.holds({.kind = Kind::quorum,
-                  .severity = Severity::critical,
-                  .what = "lost",
-                  .subject = scope_,
-                  .text = together + ", which is no majority",
-                  .evidence = evidence});
+      out_.holds(
+          {.kind = Kind::quorum,
+           .severity = Severity::critical,
+           .what = "lost",
+           .subject = scope_,
+           .text = together + (row_.needed ? ", which is less than their quorum" : ", which is no majority"),
+           .evidence = evidence});
     } else {
       out_.fine(Kind::quorum, "lost", scope_, together, evidence);
     }

@@ -5,6 +5,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/journal/event_json.hpp"
 #include "daemon/journal/finders.hpp"
+#include "daemon/model/fact_members.hpp"
 
 namespace qw::journal {
 
@@ -21,7 +22,14 @@ void find_silent_members(const Round& round, Findings& out) {
                .text = "it does not answer: " + sanitize(one.error.message(), kMaxText),
                .evidence = {{"reason", std::string(name(one.error.kind()))}}});
   }
-  out.fine_except(Kind::target, "member_silent", silent, "it answers again");
+  if (out.open_subjects("member_silent").empty()) return;
+  std::set<std::string> heard;
+  for (const auto& member : members_in(round.facts)) heard.insert(subject_of(member));
+  for (const auto& member : out.open_subjects("member_silent")) {
+    if (!silent.contains(member))
+      out.fine(Kind::target, "member_silent", member,
+               heard.contains(member) ? "it answers again" : "it is no longer missed");
+  }
 }
 
 void find_warnings(const Round& round, Findings& out) {

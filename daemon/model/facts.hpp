@@ -76,6 +76,8 @@ struct Membership {
   unsigned learners = 0;
   /// How many of the voters `member` has itself heard from lately, itself among them; nothing: not told.
   std::optional<unsigned> heard_from = std::nullopt;
+  /// How many must agree, where that is a setting (Sentinel); a majority must all the same.
+  unsigned quorum = 0;
   std::string scope = {};
 };
 

@@ -29,6 +29,7 @@ constexpr Source kSources[] = {
     {"quorumwatch_lock_in_use", "", "", &LeadershipRow::in_use},
     {"quorumwatch_lock_delayed", "", "", &LeadershipRow::delayed},
     {"quorumwatch_quorum_members", "", "", &LeadershipRow::voters},
+    {"quorumwatch_quorum_needed_members", "", "", &LeadershipRow::needed},
     {"quorumwatch_quorum_failures_tolerated", "", "", &LeadershipRow::failures_tolerated},
     {"quorumwatch_leader_elections_total", "cause", "planned", &LeadershipRow::planned},
     {"quorumwatch_leader_elections_total", "cause", "unplanned", &LeadershipRow::unplanned},

@@ -19,7 +19,7 @@ struct LeadershipRow {
   std::optional<double> leaders, views;  ///< proven at one instant; different leaders that are named
   std::optional<double> epoch, absent_seconds, absent_limit_seconds;
   std::optional<double> held, in_use, delayed;  ///< of a lock: 0 or 1
-  std::optional<double> voters, failures_tolerated;
+  std::optional<double> voters, needed, failures_tolerated;
   /// Elections since the process started, by cause.
   std::optional<double> planned, unplanned, unknown_cause, failed;
   std::optional<double> epoch_regressions;

@@ -148,6 +148,7 @@ void fields(auto& io, Is<Membership> auto& x) {
   io("voters", x.voters);
   io("learners", x.learners);
   io("heard_from", x.heard_from);
+  io("quorum", x.quorum);
   io.text("scope", x.scope, Text::scope);
 }
 

@@ -157,9 +157,18 @@ void write_cards(Html& html, const std::vector<Trouble>& troubles, WallTime now)
   cards.finish(html, troubles.size(), " targets in trouble");
 }
 
+/// Where a probe warns, something may be wrong that it cannot see. `target` null: any.
+std::string all_clear(const View& view, const TargetId* target) {
+  const bool warned = std::ranges::any_of(view.snapshot->rounds, [target](const auto& round) {
+    return (target == nullptr || round->target == *target) && !round->facts.warnings.empty();
+  });
+  if (warned) return "No trouble is seen, but something is to be put right.";
+  return target == nullptr ? "Nothing is wrong." : "Nothing is wrong with it.";
+}
+
 std::string headline(const std::vector<Trouble>& troubles, const View& view) {
   if (view.snapshot->rounds.empty() && troubles.empty()) return "No target has been asked yet.";
-  if (troubles.empty()) return "Nothing is wrong.";
+  if (troubles.empty()) return all_clear(view, nullptr);
   const auto critical = std::ranges::count(troubles, Severity::critical, &Trouble::severity);
   const auto targets = count(troubles.size(), "target");
   return fmt::format("{} {} in trouble{}.", targets, troubles.size() == 1 ? "is" : "are",
@@ -212,7 +221,7 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
   {
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
     html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
-    html.text(fine ? "Nothing is wrong with it." : "It is in trouble.");
+    html.text(fine ? all_clear(view, &target) : "It is in trouble.");
   }
   write_warnings(view, &target, html);
   if (fine) return;

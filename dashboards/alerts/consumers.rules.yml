@@ -55,8 +55,12 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} reads {{ $labels.topic }} more slowly than it is
             written, for 10 minutes now.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
+      # A job that is no member commits with its checkpoints: while it keeps their pace, the lag of its commits is none.
       - alert: QuorumwatchConsumerLagging
-        expr: max without (instance, node, pod) (quorumwatch_consumer_lag_seconds) > 600
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_consumer_lag_seconds) > 600
+          unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
+          and on (system, target, consumer_group) quorumwatch_consumer_members == 0)
         for: 5m
         labels: {severity: warning}
         annotations:

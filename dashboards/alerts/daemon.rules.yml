@@ -14,13 +14,15 @@ groups:
             one answers.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
       # A quarter of the rounds, whatever the interval: one member that fails in half of them is told as well. A target of which
-      # nobody answers is QuorumwatchTargetDown's, but not one whose rounds fail now and then.
+      # nobody answers is QuorumwatchTargetDown's, but not one whose rounds fail now and then. An outage that is over stays in the
+      # window for 5 minutes, and must not fire then.
       - alert: QuorumwatchMemberUnanswered
         expr: >-
           max without (instance, node, pod) (
           sum without (reason) (increase(quorumwatch_probe_members_unanswered_total[5m]))
           / increase(quorumwatch_probe_rounds_total[5m])) > 0.25
           unless on (system, target) max_over_time(quorumwatch_probe_success[5m]) == 0
+          unless on (system, target) sum by (system, target) (increase(quorumwatch_probe_members_unanswered_total[2m])) == 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -133,6 +133,12 @@ LagSummary summarize(const Group& group, const Consumer& consumer, std::uint32_t
         static_cast<double>(most) * static_cast<double>(known + sum.unknown) / static_cast<double>(messages);
   }
   add_rates(consumer, sum);
+  // What lay in a partition without a commit when we first looked may wait, or may have been passed over on
+  // purpose (auto.offset.reset=latest). The lag of the others stands, as a lower bound.
+  for (const auto& place : consumer.places) {
+    if (known == 0 || place.has_commit || place.lag > 0) continue;
+    if (const auto* log = log_of(consumer, place); log && log->end > log->start) ++sum.unknown;
+  }
   return sum;
 }
 

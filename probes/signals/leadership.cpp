@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "probes/signals/elections.hpp"
+#include "probes/signals/quorum.hpp"
 #include "probes/signals/roster.hpp"
 #include "probes/signals/split_brain.hpp"
 #include "probes/signals/standing.hpp"
@@ -29,6 +30,9 @@ constexpr MetricFamily kRegressions{"quorumwatch_leader_epoch_regressions_total"
                                     "scope"};
 constexpr MetricFamily kQuorumMembers{"quorumwatch_quorum_members", gauge,
                                       "Members with a vote, by the leader's own configuration.", "scope"};
+constexpr MetricFamily kNeeded{
+    "quorumwatch_quorum_needed_members", gauge,
+    "Voters that must act together, where they are set to more than a majority; else absent.", "scope"};
 constexpr MetricFamily kTolerated{
     "quorumwatch_quorum_failures_tolerated", gauge,
     "How many more voters may fail before the quorum is lost, by what they hear from each other; negative: "
@@ -62,9 +66,9 @@ constexpr MetricFamily kDiverged{
     "scope"};
 
 constexpr const MetricFamily* kFamilies[] = {
-    &kLeaders,     &kClaim,      &kEpoch,      &kElections,   &kRecent,        &kAbsent,
-    &kAbsentLimit, &kStalled,    &kViews,      &kRegressions, &kQuorumMembers, &kTolerated,
-    &kTwoMembers,  &kSplitBrain, &kLeftBehind, &kOverlap,     &kOverlaps,      &kDiverged};
+    &kLeaders,    &kClaim,      &kEpoch,       &kElections,     &kRecent,  &kAbsent,    &kAbsentLimit,
+    &kStalled,    &kViews,      &kRegressions, &kQuorumMembers, &kNeeded,  &kTolerated, &kTwoMembers,
+    &kSplitBrain, &kLeftBehind, &kOverlap,     &kOverlaps,      &kDiverged};
 
 }  // namespace
 
@@ -172,6 +176,8 @@ void Leadership::State::report_elections(SteadyTime now, ScopeSamples& out) cons
 void Leadership::State::report_quorum(const Standing& standing, ScopeSamples& out) const {
   if (standing.voters == 0) return;
   out.add(kQuorumMembers, standing.voters);
+  if (const auto needed = count_needed(roster, standing.voters); needed > majority(standing.voters))
+    out.add(kNeeded, needed);
   if (standing.failures_tolerated) out.add(kTolerated, *standing.failures_tolerated);
   if (standing.failures_tolerated.value_or(0) < 0) out.note(Trouble::failing);
   out.add(kTwoMembers, standing.voters == 2 ? 1 : 0);

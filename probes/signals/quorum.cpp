@@ -56,6 +56,16 @@ std::optional<unsigned> count_heard(const Roster& roster, const std::string* lea
 
 }  // namespace
 
+/// The voter that asks for the fewest can begin a fail-over.
+unsigned count_needed(const Roster& roster, unsigned voters) {
+  std::optional<unsigned> fewest;
+  for (const auto& member : roster.members()) {
+    if (member.answered && member.quorum > 0)
+      fewest = std::min(member.quorum, fewest.value_or(member.quorum));
+  }
+  return std::max(majority(voters), fewest.value_or(0));
+}
+
 unsigned count_voters(const Roster& roster, const Member* leader) {
   const auto& members = roster.members();
   if (leader && leader->voters > 0) return leader->voters;
@@ -74,21 +84,21 @@ unsigned count_voters(const Roster& roster, const Member* leader) {
 std::optional<int> failures_tolerated(const Roster& roster, unsigned voters, const std::string* leader,
                                       Nanoseconds notice) {
   const auto turnout = count_turnout(roster, leader, notice);
-  const auto beyond_majority = [voters](unsigned together) {
-    return static_cast<int>(together) - static_cast<int>(majority(voters));
+  const auto beyond_quorum = [needed = count_needed(roster, voters)](unsigned together) {
+    return static_cast<int>(together) - static_cast<int>(needed);
   };
   if (const auto heard = count_heard(roster, leader)) {
     // Those that answer us are taken to be among the heard ones. Whoever is heard besides lives, though it
     // does not answer us or is not asked.
     const unsigned willing = turnout.willing + turnout.reticent;
     const unsigned met = willing + turnout.idle + turnout.missed;
-    return beyond_majority(std::min(willing, *heard) + (*heard > met ? *heard - met : 0));
+    return beyond_quorum(std::min(willing, *heard) + (*heard > met ? *heard - met : 0));
   }
   if (turnout.reticent > 0) return std::nullopt;
   // Whoever follows a member that nobody asks belongs to a cluster of which we do not know who else votes.
   if (leader && !roster.find(*leader)) return std::nullopt;
   const unsigned not_asked = voters > turnout.asked ? voters - turnout.asked : 0;
-  const int at_most = beyond_majority(turnout.willing + not_asked);
+  const int at_most = beyond_quorum(turnout.willing + not_asked);
   return not_asked > 0 && at_most >= 0 ? std::nullopt : std::optional(at_most);
 }
 

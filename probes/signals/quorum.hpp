@@ -17,6 +17,9 @@ constexpr unsigned majority(unsigned voters) {
 /// vote. 0: nobody votes here, or nobody says.
 unsigned count_voters(const Roster& roster, const Member* leader);
 
+/// How many of the `voters` must act together: a majority, or more where they are set so.
+unsigned count_needed(const Roster& roster, unsigned voters);
+
 /// How many of the `voters` may fail before no majority is left; negative: none is left. `leader` is whom the
 /// members follow (null: nobody), `notice` how long they take at most to notice that one of them is gone.
 /// Nothing: it cannot be known.

@@ -54,6 +54,7 @@ Member& Roster::miss(const Unanswered& unanswered) {
 void Roster::hear(const Membership& membership) {
   auto& member = look_up(membership.member);
   member.voters = membership.voters;
+  member.quorum = membership.quorum;
   member.heard_from = membership.heard_from;
 }
 

@@ -18,6 +18,7 @@ struct Member {
   bool answered = false;  ///< the last question of this round was answered, so `said` is of this round
   unsigned looks = 0;     ///< how often it was asked in this round
   unsigned voters = 0;    ///< how many voters its own configuration counts; 0: it never said
+  unsigned quorum = 0;    ///< as in Membership
   std::optional<unsigned> heard_from;  ///< how many of them it hears from, by what it said in this round
 
   std::optional<Reign> reign;     ///< the last one, ended or not

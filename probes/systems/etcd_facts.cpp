@@ -137,6 +137,15 @@ Facts EtcdCluster::read(std::vector<EtcdAnswer> answers, bool second_look) {
     const auto has_list = [](const EtcdAnswer& answer) { return answer.members.value.has_value(); };
     const auto told = std::ranges::find_if(good, has_list);
     if (told != good.end()) warn_of_members(*told->members.value, good, facts);
+    const auto knows_more = [this](const EtcdAnswer& answer) {
+      return answer.vars.value && answer.vars.value->progress.size() > size();
+    };
+    if (told == good.end() && std::ranges::any_of(good, knows_more)) {
+      facts.warnings.push_back(
+          {"",
+           "the leader has more members than are configured, and each counts as a voter: add them to "
+           "'members'; 'peer_port' tells who they are and who only learns"});
+    }
     if (good.empty() && !not_asked_.empty()) {
       facts.warnings.push_back(
           {.member = "", .text = "the cluster also had members that are not configured: " + not_asked_});

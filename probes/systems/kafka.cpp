@@ -100,6 +100,7 @@ class Kafka final : public Probe {
       add_own_readings(facts);
       brokers_.add_warnings(facts);
       rights_.add_warnings(facts);
+      reassignments_.add_warnings(facts);
       named_controller_.add_warnings(facts);
     }
     co_return facts;
@@ -149,11 +150,13 @@ class Kafka final : public Probe {
   /// What we know ourselves, and would know of a cluster that is gone too: it must not pass for an answer
   /// (truth rule 1). The canary counts on meanwhile.
   void add_own_readings(Facts& facts) {
-    // Who tells something has a round trip, but for a bootstrap address and for a broker that has just come
-    // back.
-    const bool answered = !facts.round_trips.empty() || cluster_.is_fresh() ||
-                          std::ranges::any_of(brokers_.all(), &KafkaBroker::well);
-    if (!answered) return;
+    // Who tells something has a round trip, but for a broker that has just come back. A bootstrap address
+    // alone is no answer: it tells of brokers, and nothing of groups or offsets.
+    if (facts.round_trips.empty() && std::ranges::none_of(brokers_.all(), &KafkaBroker::well)) {
+      facts.readings.clear();
+      facts.topics.clear();
+      return;
+    }
     brokers_.add_readings(cluster_, facts);
     if (!canary_) return;
     for (auto& reading : canary_->readings()) facts.readings.push_back(std::move(reading));

@@ -81,6 +81,9 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
     facts.unanswered.push_back({outcome.member, outcome.asked, outcome.said.error()});
   }
   learn(outcomes);
+  const auto primaries = std::ranges::count_if(outcomes, [this](const auto& one) {
+    return one.said && !one.said->in_recovery && same_.stands_for(one.member) == one.member;
+  });
   for (const auto& outcome : outcomes) {
     if (!outcome.said) continue;
     const PostgresSaid& said = *outcome.said;
@@ -89,6 +92,11 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
     add_senders(said, facts);
     readings_.add(said, hides_history(said), facts);
     if (said.told_all) add_warnings(said, facts);
+    if (primaries > 1 && hides_history(said)) {
+      facts.warnings.push_back(
+          {said.member, "where its timeline left the other primary's is hidden: ALTER ROLE " + said.user +
+                            " REPLICATION, and admit it to replication in pg_hba.conf"});
+    }
     facts.round_trips.push_back({.member = said.member,
                                  .method = "postgres",
                                  .asked = said.pinged,

@@ -25,6 +25,11 @@ void add_warnings(const PostgresSaid& said, Facts& into) {
                     "FUNCTION pg_control_system(), pg_control_recovery(), pg_control_checkpoint() TO {}",
                     said.user));
   }
+  for (const auto part : said.hidden) {
+    if (part != "identity" && said.may_read_statistics)
+      warn(fmt::format("the question for its {} fails: its log says why, and what to grant to {}", part,
+                       said.user));
+  }
   if (said.pooled) {
     warn("a pooler such as PgBouncer answers at this address: name the server's own address and port");
   }

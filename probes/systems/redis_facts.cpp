@@ -179,6 +179,7 @@ void FactWriter::add_membership(const RedisSentinelSaid& sentinel) {
   membership.asked = sentinel.informed;
   membership.lineage = "sentinel:" + master->name;
   membership.voters = static_cast<unsigned>(std::min<std::uint64_t>(*master->other_sentinels, 10'000)) + 1;
+  membership.quorum = static_cast<unsigned>(std::min<std::uint64_t>(master->quorum.value_or(0), 10'000));
   if (sentinel.quorum) membership.heard_from = sentinel.quorum->heard;
   into_.memberships.push_back(std::move(membership));
 }

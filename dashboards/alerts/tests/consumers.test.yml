@@ -248,3 +248,11 @@ tests:
               description: "kafka broken: for more than 5 minutes the daemon's own messages have been refused, or not come back. Other clients may fare the same."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails"
               summary: "The canary can no longer produce or consume."
+  - name: QuorumwatchConsumerLagging is quiet between the checkpoints of a job
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="k",consumer_group="flink",topic="t"}', values: "0+60x30"}
+      - {series: 'quorumwatch_consumer_status{system="kafka",target="k",consumer_group="flink",topic="t",status="ok"}', values: "1x30"}
+      - {series: 'quorumwatch_consumer_members{system="kafka",target="k",consumer_group="flink"}', values: "0x30"}
+    alert_rule_test:
+      - {alertname: QuorumwatchConsumerLagging, eval_time: 25m, exp_alerts: []}

@@ -236,3 +236,10 @@ tests:
               description: "kafka broken: 2 of the daemons that come first for it do not answer this one. They are gone, or cut off and ask it, too; the status page names them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent"
               summary: "Daemons do not answer each other."
+  - name: QuorumwatchMemberUnanswered does not fire after all are back
+    interval: 10s
+    input_series:
+      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="back"}', values: "0+1x80"}
+      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="back",reason="refused"}', values: "0x29 0+3x13 39x40"}
+    alert_rule_test:
+      - {alertname: QuorumwatchMemberUnanswered, eval_time: 11m, exp_alerts: []}

@@ -292,5 +292,14 @@ TEST_F(Steady, MembersThatReadOnWhileTheyRebalanceAreJudgedByThat) {
   EXPECT_LE(until("stalled", 0), 3) << "it is not hidden";
 }
 
+TEST_F(Steady, WhatLayInAPartitionWithoutACommitBeforeWeLookedIsUnknown) {
+  story.log("t", 1);
+  story.write("t", 1, 500);
+  story.group("g").assigned["t"] = {0, 1};
+  intervals(30);
+  EXPECT_EQ(story.of("partitions_unknown"), 1);
+  EXPECT_EQ(story.status(), "ok") << "it may have begun at the end on purpose";
+}
+
 }  // namespace
 }  // namespace qw::signals

@@ -218,5 +218,17 @@ TEST(Quorum, OfWitnessesIsTheLargestGroupThatHearEachOther) {
   }
 }
 
+TEST(Quorum, ThatIsSetAboveTheMajorityToleratesLess) {
+  Story story(redis());
+  auto look = Look(0, 2).leads("primary").without_vote();
+  for (const auto* sentinel : {"s1", "s2", "s3"}) {
+    look.witnesses(sentinel, "primary", 1).counts_voters(sentinel, 3, 3).facts().memberships.back().quorum =
+        3;
+  }
+  story.round({look});
+  EXPECT_EQ(story.value("quorum_failures_tolerated"), 0);
+  EXPECT_EQ(story.value("quorum_needed_members"), 3);
+}
+
 }  // namespace
 }  // namespace qw::signals

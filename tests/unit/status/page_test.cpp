@@ -172,12 +172,12 @@ TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
   EXPECT_HAS(html, "role=\"status\" aria-live=\"polite\"");
 }
 
-TEST(WrongNow, SaysWhatAPersonShouldPutRightThoughNothingIsWrong) {
+TEST(WrongNow, SaysWhatAPersonShouldPutRightAndGivesNoAllClear) {
   Maker postgres("postgres", "orders");
   postgres.round.facts.warnings = {{.member = "a:1", .text = "columns are hidden"}};
   const auto view = view_of({etcd(), postgres.make()});
   const auto text = text_of(section(view, "part-wrong"));
-  EXPECT_HAS(text, "Nothing is wrong.");
+  EXPECT_HAS(text, "No trouble is seen, but something is to be put right.");
   EXPECT_HAS(text, "orders a:1: columns are hidden");
   EXPECT_HAS_NOT(text_of(section(view_of({etcd()}), "part-wrong")), "To put right");
   EXPECT_HAS(text_of(target_page(view, *view.snapshot->rounds[1])), "a:1: columns are hidden");

@@ -502,7 +502,8 @@ TEST_F(EtcdProbe, WhereTheGatewayIsClosedOnlyWhatItTellsIsMissingAndAWarningSays
     EXPECT_EQ(facts.memberships[0].voters, 3U);
     EXPECT_THAT(facts.readings, IsEmpty()) << "no alarm is known not to be active";
     EXPECT_THAT(texts(facts), ElementsAre(AllOf(StartsWith("its alarms, version and cluster are not known"),
-                                                HasSubstr(one.cure))));
+                                                HasSubstr(one.cure)),
+                                          HasSubstr("more members than are configured")));
     probe_.reset();
   }
 }

@@ -442,6 +442,8 @@ TEST_F(KafkaRound, AReplicaOnItsWayToAnotherBrokerIsNotMissed) {
   EXPECT_EQ(missed(), 1);
   partition.adding.clear();
   EXPECT_EQ(missed(), 1);
+  broker(2).error[Api::list_partition_reassignments] = 31;  // CLUSTER_AUTHORIZATION_FAILED
+  EXPECT_THAT(ask().warnings.at(0).text, HasSubstr("allow Describe on the cluster"));
 }
 
 TEST_F(KafkaRound, AControllerThatIsFrozenDoesNotHoldUpTheRound) {
@@ -487,6 +489,17 @@ TEST_F(KafkaRound, AnAddressThatNobodyConfiguredIsToldAsAdvertised) {
   ask();
   EXPECT_THAT(silent_in(ask(), broker(2).address())->error.message(), ::testing::Not(HasSubstr("advertises")))
       << "it has been reached there";
+}
+
+TEST_F(KafkaRound, ABootstrapAddressAloneIsNoAnswer) {
+  topic("orders", {2});
+  broker(2).drops = {Api::api_versions};
+  watch();
+  cluster_.alive.erase(1);
+  const Facts facts = ask();
+  EXPECT_EQ(facts.unanswered.size(), 1U);
+  EXPECT_TRUE(facts.readings.empty() && facts.topics.empty() && facts.round_trips.empty() &&
+              facts.claims.empty());
 }
 
 TEST_F(KafkaRound, ABrokerThatTheClusterHasLostIsStillAsked) {

@@ -167,6 +167,8 @@ TEST_F(PostgresClusterTest, ForksComeFromTheHistoryOfTheTimelineThatLeads) {
   EXPECT_FALSE(cluster_.wants_history(*newer.said, now_ + 1s)) << "not in every round";
   EXPECT_TRUE(cluster_.wants_history(*newer.said, now_ + 1min));
   EXPECT_EQ(reading_of(look({newer}), "quorumwatch_postgres_hidden", "10.0.0.2:5432", "history"), 1);
+  EXPECT_TRUE(look({newer}).warnings.empty()) << "nobody misses it";
+  EXPECT_TRUE(look({said(0, primary_rows()), newer}).warnings.at(0).text.contains("REPLICATION"));
 
   cluster_.learn_history(*newer.said, now_,
                          std::vector<wire::TimelineSwitch>{{1, 0x3000000}, {2, 0x3800000}});

@@ -144,7 +144,7 @@ export const consumerLag = (rule: Find): Board => ({
         bars(
           {
             title: "Rebalances", unit: "short",
-            is: "Rebalances of the group, those between two looks included. Nobody reads while one lasts.",
+            is: "Rebalances of the group, those between two looks included. Unless its members read on meanwhile, nobody reads while one lasts.",
             absent: "the coordinator of the group cannot be asked.",
             runbooks: [rule("RebalanceStorm")],
           },
