@@ -28,7 +28,7 @@ struct Grant {
   std::optional<Nanoseconds> delay = std::nullopt;
   /// The last renewal by the holder's clock, where a record outlives its holder. Only its changes count.
   std::optional<WallTime> renewed = std::nullopt;
-  /// How long ago that was by the keeper's clock. Two clocks are in it: it tells hours, and not seconds.
+  /// How long ago that was by the keeper's clock. Two clocks are in it: it raises no alert.
   std::optional<Nanoseconds> age = std::nullopt;
   bool released = false;      ///< the holder before gave it back
   bool handing_over = false;  ///< this holder was told to let it run out

@@ -143,7 +143,7 @@ Millis longest_range(const Expr& expr) {
 
 bool is_duration(std::string_view metric) {
   return metric.ends_with("_seconds") && !metric.ends_with("_timestamp_seconds") &&
-         !metric.ends_with("_time_seconds");
+         !metric.ends_with("_time_seconds") && !metric.ends_with("_limit_seconds");
 }
 
 Millis longest_threshold(const Expr& expr) {
@@ -157,6 +157,9 @@ Millis longest_threshold(const Expr& expr) {
     const bool lasts =
         std::ranges::any_of(selectors, [](const RuleSelector& one) { return is_duration(one.name()); });
     if (number && lasts && number->value > longest) longest = std::min(number->value, kDay);
+    // A limit that is a series of its own may be any length.
+    const auto is_limit = [](const RuleSelector& one) { return one.name().ends_with("_limit_seconds"); };
+    if (lasts && std::ranges::any_of(selectors_of(limit), is_limit)) longest = kDay;
   };
   visit(expr, [&compare](const Expr& node) {
     const auto* binary = std::get_if<promql::Binary>(&node.node);

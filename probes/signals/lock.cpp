@@ -105,6 +105,10 @@ void Lock::follow_hold(const Grant& grant) {
     hold.renewed_by = grant.asked.received + *grant.left - *hold.ttl;
   } else if (!goes_on || !grant.renewed || grant.renewed != hold.grant.renewed) {
     hold.renewed_by = grant.asked.received;
+    // One that looks long expired at first sight has to show a renewal, or a restart would end its absence. A
+    // holder whose clock is wrong shows one well within the limit.
+    if (!last_ && hold.ttl && grant.age > 2 * *hold.ttl)
+      hold.renewed_by = grant.asked.sent - *hold.ttl - Nanoseconds(1);
     // The renewal came after the look before.
     if (grant.renewed && last_ && hold.ttl) hold.lasts = last_->asked.sent + *hold.ttl;
   }

@@ -396,5 +396,11 @@ TEST(AlertStates, LetGoForgetsTheAlertsOfOneTargetAlone) {
   EXPECT_TRUE(story.result());
 }
 
+TEST(AlertStates, ALimitThatIsASeriesMayBeAnyLengthAndHasNotLastedItself) {
+  EXPECT_EQ(longest_threshold(*rule("absent_seconds > absent_limit_seconds or absent_seconds > 45")->expr),
+            86'400 * kSecond);
+  EXPECT_FALSE(is_duration("absent_limit_seconds"));
+}
+
 }  // namespace
 }  // namespace qw::rules

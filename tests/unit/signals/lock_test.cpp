@@ -97,6 +97,15 @@ TEST_F(LockTest, ALeaseOfLastMonthIsNotInUseUntilItMoves) {
   EXPECT_EQ(of("lock_held"), 1);
 }
 
+TEST_F(LockTest, ALeaseThatExpiredBeforeWeStartedIsAbsentFromTheFirstLook) {
+  auto old = lease("a", 3, 100);
+  old.age = 10min;
+  see(0, old);
+  EXPECT_EQ(of("lock_held"), 0);
+  see(5, old);
+  EXPECT_NEAR(*of("leader_absent_seconds"), 5, 0.01);
+}
+
 TEST_F(LockTest, ATokenThatRisesWithEachRenewalCountsNothing) {
   see(0, lease("a", 3, 100));
   see(5, lease("a", 5, 104));
