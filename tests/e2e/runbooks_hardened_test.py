@@ -1,0 +1,193 @@
+#!/usr/bin/python3
+"""The runbooks where nothing is as in the demo: TLS, logins and client certificates, secrets as credentials, settings of one's own.
+Set up as dashboards/runbooks/VARIABLES.md says. Kafka's tools, a JVM a command, are left to runbooks_test.py, as are clocks and the network.
+
+    QW_BUILD_DIR=build/release tests/e2e/runbooks_hardened_test.py
+"""
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+HERE = os.path.dirname(os.path.realpath(__file__))
+sys.path[:0] = [HERE, os.path.join(HERE, "..", "lint")]
+
+import labs  # noqa: E402  (the path has to be set first)
+import runbook_pages  # noqa: E402
+import web_config_test  # noqa: E402
+
+BUILD = os.path.realpath(os.environ.get("QW_BUILD_DIR", "build/release"))
+PAGES = runbook_pages.pages()
+PASSWORD = "hardened-password"
+PATIENCE = 60
+NOT_HERE = re.compile(r"\$(KAFKA|ZOOKEEPER|CLOCK_|ON_|PEER|ALERTMANAGER)")
+# A line, with the body of its loop.
+COMMAND = re.compile(r"^\S.*(?:\n(?: |done|fi$|else).*)*", re.M)
+# curl, redis-cli and loops end with 0 when they are turned away.
+REFUSED = re.compile(r"unauthorized|NOAUTH|WRONGPASS|^(curl|psql|error):|could not connect", re.I | re.M)
+# Their pages say that they change a cluster that is well.
+ON_PURPOSE = {"QuorumwatchElectionMarginLow", "QuorumwatchElectionStorm", "QuorumwatchUnplannedElections"}
+ETCD_LEADER = "etcdctl endpoint status | grep ', true, false,' | cut -d, -f1"
+STATE = """
+etcdctl get key --rev "$REVISION"
+etcdctl member list
+for n in $REDIS_NODES; do $REDIS_CLI -u "redis://$n" role | head -n 1; done
+$REDIS_CLI -u "redis://$SENTINELS" sentinel master mymaster | grep -A 1 -E '^(ip|down-after-milliseconds|failover-state|config-epoch)$'
+for n in $PG_NODES; do psql -h "$n" -XAtc "select pg_is_in_recovery()" -c "select name || '=' || setting from pg_settings"; done
+"""
+
+
+class Hardened(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.home = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="qw-hardened-")))
+        cls.addClassCleanup(cls.lab, "down")
+        cls.lab("up", "etcd", "--members", "2", "--client-cert", "--election-timeout", "3000")
+        cls.lab("up", "redis", "--replicas", "1", "--sentinels", "2", "--down-after", "30000", "--tls", "--password", PASSWORD,
+                "--sentinel-password", PASSWORD)
+        cls.lab("up", "postgres", "--sync", "--tls", "--password", PASSWORD, "--set", "wal_keep_size=16384")
+        nodes = cls.lab("show")["nodes"]
+        at = {name: f"{node['address']}:{node['port']}" for name, node in nodes.items()}
+        primary, standby = nodes["postgres-1"]["address"], nodes["postgres-2"]["address"]
+        ca, cert, key = (f"{cls.home}/lab/certs/{name}" for name in ("ca.crt", "client.crt", "client.key"))
+        cls.given = {
+            "PATH": f"{BUILD}:{os.environ['PATH']}", "HOME": str(cls.home), "CURL_CA_BUNDLE": ca, "CREDENTIALS_DIRECTORY": f"{cls.home}/credentials",
+            "QUORUMWATCH_URL": f"https://127.0.0.1:{web_config_test.free_port()}", "QUORUMWATCH_CONFIG": "quorumwatch.yml",
+            "QUORUMWATCH_RULES": os.path.dirname(runbook_pages.RULES), "QUORUMWATCH_STATE": "state", "QUORUMWATCH_LOG": "cat log",
+            "TARGET": "redis/own",
+            "ETCDCTL_ENDPOINTS": f"https://{at['etcd-1']},https://{at['etcd-2']}", "ETCDCTL_CACERT": ca, "ETCDCTL_CERT": cert, "ETCDCTL_KEY": key,
+            "ETCD_MEMBER": f"https://{at['etcd-1']}", "ETCD_GOOD": f"https://{at['etcd-2']}",
+            "ETCD_CURL": f"curl -sS -m 20 --cacert {ca} --cert {cert} --key {key}", "ETCDCTL_DIAL_TIMEOUT": "20s", "ETCDCTL_COMMAND_TIMEOUT": "20s",
+            "REDIS_CLI": f"redis-cli --tls --cacert {ca}", "REDISCLI_AUTH": PASSWORD, "REDIS_NODES": f"{at['redis-1']} {at['redis-2']}",
+            "SENTINELS": at["sentinel-1"], "SENTINEL_MASTER": "mymaster",
+            "PG_NODES": f"{standby} {primary}", "PG_PRIMARY": f"host={standby},{primary} target_session_attrs=read-write", "PG_STANDBY": standby,
+            "PGUSER": "postgres", "PGDATABASE": "postgres", "PGSSLMODE": "verify-full", "PGSSLROOTCERT": ca,
+            # Left over from the last alert: those who were to go then lead now.
+            "REDIS_MEMBER": at["redis-1"], "REDIS_OLD": at["redis-1"], "PG_OLD": primary, "PG_NEW": standby,
+        }
+        cls.start_daemon(at)
+
+    @classmethod
+    def start_daemon(cls, at):
+        login = "password_file: 'credential:password', tls: {ca_file: lab/certs/ca.crt}"
+        cls.write("credentials/password", PASSWORD)
+        cls.write(".netrc", f"machine 127.0.0.1 login oncall password {PASSWORD}\n")
+        cls.write("web.yml", "tls_server_config: {cert_file: lab/certs/server.crt, key_file: lab/certs/server.key}\n"
+                             f"basic_auth_users: {{oncall: '{web_config_test.bcrypt(PASSWORD)}'}}\n")
+        cls.write("quorumwatch.yml", f"""
+defaults: {{interval: 10s, timeout: 10s}}
+rules: {{files: ["{runbook_pages.RULES}"]}}
+targets:
+  - {{system: redis, name: own, members: ["{at['redis-1']}", "{at['redis-2']}"], {login}}}
+""")
+        (cls.home / "state").mkdir()
+        with open(cls.home / "log", "w", encoding="utf-8") as log:
+            daemon = subprocess.Popen(["quorumwatch", "run", "--config.file=quorumwatch.yml", "--web.config.file=web.yml", "--storage.path=state",
+                                       "--web.listen-address=" + cls.given["QUORUMWATCH_URL"].removeprefix("https://")],
+                                      cwd=cls.home, env=cls.given, stderr=log)
+        cls.addClassCleanup(daemon.wait)
+        cls.addClassCleanup(daemon.kill)
+        cls.given["QUORUMWATCH_RELOAD"] = f"kill -HUP {daemon.pid}"
+        labs.until(lambda: cls.paste('curl -nfsS "$QUORUMWATCH_URL/-/ready"').returncode == 0, PATIENCE, (cls.home / "log").read_text)
+
+    @classmethod
+    def lab(cls, *words):
+        return labs.lab(str(cls.home / "lab"), *words)
+
+    @classmethod
+    def write(cls, name, text, mode=0o600):
+        path = cls.home / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(text)
+        path.chmod(mode)
+
+    @classmethod
+    def paste(cls, text, **variables):
+        """As into a terminal, where a line that fails does not stop the next."""
+        return subprocess.run(["sh", "-c", text], cwd=cls.home, env=cls.given | variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True, timeout=PATIENCE, check=False)
+
+    def said(self, text, **variables):
+        done = self.paste("set -eu\n" + text, **variables)
+        self.assertEqual(done.returncode, 0, f"{text}\n{done.stdout}")
+        self.assertNotRegex(done.stdout, REFUSED, text)
+        return done.stdout.strip()
+
+    def repair(self, alert, **variables):
+        """What the first repair of its page prints."""
+        return self.paste(next(block.text for block in PAGES["Quorumwatch" + alert].blocks if block.kind == "fix"), **variables).stdout
+
+    def test_commands_that_look_get_an_answer(self):
+        self.assertRegex(self.paste('curl -sS "$QUORUMWATCH_URL/-/ready"').stdout, REFUSED)
+        commands = {part: block for page in PAGES.values() for block in page.blocks if block.kind == "look"
+                    for part in COMMAND.findall(block.text) if not NOT_HERE.search(part)}
+        self.assertEqual({block.page for block in commands.values()}, set(PAGES))
+        for command, block in commands.items():
+            with self.subTest(block.where()):
+                self.assertRegex(self.said(command), block.page if "/explain?" in command else ".")
+
+    def test_repairs_leave_a_healthy_cluster_as_it_is(self):
+        revision = json.loads(self.said("etcdctl put key old -w json; etcdctl put key new >/dev/null"))["header"]["revision"]
+        before = self.said(STATE, REVISION=str(revision)).splitlines()
+        for block in (block for page in PAGES.values() for block in page.blocks):
+            if block.kind == "fix" and block.page not in ON_PURPOSE and not NOT_HERE.search(block.text):
+                printed = self.paste(block.text).stdout
+                self.assertEqual(self.said(STATE, REVISION=str(revision)).splitlines(), before, f"{block.where()}\n{printed}")
+
+    def test_a_primary_that_cannot_be_asked_is_neither_deposed_nor_followed(self):
+        self.write("half-cli", f'#!/bin/sh\n[ "$1" != -h ] && exec {self.given["REDIS_CLI"]} "$@"\n', 0o700)
+        for alert in ("NoLeader", "SplitBrain", "ReplicationLinkDown"):
+            self.assertIn("nothing was done", self.repair(alert, REDIS_CLI="./half-cli"), alert)
+
+    def test_the_time_out_of_sentinels_grows(self):
+        self.assertIn("was 30000", self.repair("ElectionMarginLow"))
+        self.assertIn("was 60000", self.repair("ElectionMarginLow"))
+
+    def test_the_leader_goes_to_the_chosen_member_whoever_leads(self):
+        for good in self.given["ETCDCTL_ENDPOINTS"].split(","):
+            printed = self.repair("ElectionStorm", ETCD_GOOD=good)
+            labs.until(lambda good=good: self.said(ETCD_LEADER) == good, PATIENCE, printed)
+
+    def test_an_alarm_for_space_is_disarmed(self):
+        self.said("""$ETCD_CURL "$ETCD_MEMBER/v3/maintenance/alarm" -d '{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": "1"}'""")
+        self.assertIn("NOSPACE", self.said("etcdctl alarm list"))
+        printed = self.repair("AlarmActive")
+        self.assertEqual(printed.count("Finished defragmenting"), 2, printed)
+        self.assertEqual(self.said("etcdctl alarm list"), "")
+
+    def test_a_commit_that_hangs_is_let_go(self):
+        self.addCleanup(self.wait_for_standby, "*")
+        self.wait_for_standby("gone")
+        self.paste("""psql "$PG_PRIMARY" -Xc "insert into lab values ('hangs')" >/dev/null 2>&1 &""")
+        labs.until(lambda: self.sql("select pid from pg_stat_activity where wait_event = 'SyncRep'"), PATIENCE, "no commit hangs")
+        printed = self.repair("CommitsHang")
+        self.assertIn("gone", printed)
+        labs.until(lambda: self.sql("select line from lab") == "hangs", PATIENCE, printed)
+
+    def sql(self, text):
+        return self.said('psql "$PG_PRIMARY" -XAtc "$SQL"', SQL=text)
+
+    def wait_for_standby(self, name):
+        self.sql(f"alter system set synchronous_standby_names = '{name}'")
+        self.sql("select pg_reload_conf()")
+        labs.until(lambda: self.sql("show synchronous_standby_names") == name, PATIENCE, "the setting is not loaded")
+
+    def test_retention_is_never_shortened(self):
+        """With a stand-in for Kafka's tool; runbooks_test.py holds that the real one's answer is understood."""
+        self.write("bin/kafka-configs.sh", '#!/bin/sh\ncase "$*" in *--alter*) echo "$*" ;; *) [ "$NOW" ] && echo "  retention.ms=$NOW x" ;; esac\n', 0o700)
+        for now, expected in (("2592000000", ["5184000000"]), ("-1", []), (str(2**63 - 1), []), ("", [])):
+            printed = self.repair("RetentionOvertakes", NOW=now, PATH=f"{self.home}/bin:{self.given['PATH']}")
+            self.assertEqual(re.findall(r"--add-config retention.ms=(\S*)", printed), expected, printed)
+
+
+if __name__ == "__main__":
+    if os.geteuid() != 0:
+        print("NOT TESTED: the lab needs root, for network namespaces")
+        sys.exit(1 if os.environ.get("CI") else 77)
+    unittest.main(verbosity=2)
