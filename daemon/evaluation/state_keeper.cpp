@@ -60,8 +60,9 @@ Task<void> StateKeeper::run() {
     }
     const bool gathered = co_await async::sleep_until(parts_.clock.steady() + kSaveAfter);
     if (!gathered) co_return;
+    const auto before = saved_;
     co_await save();
-    if (!save_) continue;
+    if (saved_ != before || !save_) continue;
     const bool retry = co_await async::sleep_until(parts_.clock.steady() + kRetryAfter);
     if (!retry) co_return;
   }

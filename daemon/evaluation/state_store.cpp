@@ -79,6 +79,8 @@ rules::Millis boot_time() {
 }
 
 Result<void> StateStore::save(const rules::SavedState& state) const {
+  const std::scoped_lock lock(last_->mutex);
+  if (state.at < last_->at) return {};
   const auto temporary = file() + ".tmp";
   const auto written = write_synced(temporary, rules::encode_state(state));
   if (!written) {
@@ -86,6 +88,7 @@ Result<void> StateStore::save(const rules::SavedState& state) const {
     return written;
   }
   if (::rename(temporary.c_str(), file().c_str()) != 0) return failed("rename", temporary, errno);
+  last_->at = state.at;
   return sync_folder(folder_);
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 #include <cstdint>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 
@@ -13,7 +15,7 @@ const std::string& boot_id();
 /// Milliseconds since that boot, sleep included.
 rules::Millis boot_time();
 
-/// The state of alerts on disk. Both calls block: they run on a worker. One at a time.
+/// The state of alerts on disk. Both calls block: they run on a worker.
 class StateStore {
  public:
   /// `folder` must be there; empty: nothing is kept.
@@ -23,7 +25,8 @@ class StateStore {
   std::string file() const { return folder_ + "/alerts.state"; }
 
   /// Whatever happens, even a power cut, the file is then the old state or the new one: temporary file,
-  /// fsync, rename, fsync of the folder.
+  /// fsync, rename, fsync of the folder. Copies take turns, and a state older than the saved one is dropped:
+  /// at a stop, the last save may meet one that is still under way.
   Result<void> save(const rules::SavedState& state) const;
 
   struct Loaded {
@@ -34,7 +37,12 @@ class StateStore {
   Result<Loaded> load() const;
 
  private:
+  struct Written {
+    std::mutex mutex;
+    rules::Millis at = 0;
+  };
   std::string folder_;
+  std::shared_ptr<Written> last_ = std::make_shared<Written>();
 };
 
 }  // namespace qw

@@ -135,6 +135,7 @@ TEST(StateStore, SetsAsideWhatIsDamaged) {
   rules::SavedState state;
   state.at = 7;
   ASSERT_TRUE(store.save(state));
+  ASSERT_TRUE(StateStore(store).save(rules::SavedState())) << "an older one, whose worker was slow";
   const auto read = store.load();
   ASSERT_TRUE(read);
   EXPECT_EQ(*read->state, state);
