@@ -1,6 +1,7 @@
 #include "probes/signals/scopes.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 
 #include "daemon/base/stable_sort.hpp"
@@ -26,12 +27,12 @@ bool has_groups(const Facts& facts) {
          std::ranges::any_of(facts.positions, scoped);
 }
 
-std::map<std::string_view, Facts> part_by_scope(const Facts& facts) {
-  std::map<std::string_view, Facts> out;
-  for (const auto& one : facts.claims) out[one.scope].claims.push_back(one);
-  for (const auto& one : facts.memberships) out[one.scope].memberships.push_back(one);
-  for (const auto& one : facts.positions) out[one.scope].positions.push_back(one);
-  return out;
+/// Copies into the room that `out` has from the group before, and empties `places`.
+template <class Fact>
+void take_out(const std::vector<Fact>& all, std::vector<std::size_t>& places, std::vector<Fact>& out) {
+  out.resize(places.size());
+  for (std::size_t i = 0; i < places.size(); ++i) out[i] = all[places[i]];
+  places.clear();
 }
 
 /// The most that any clock is proven to be ahead or behind.
@@ -49,6 +50,12 @@ void Scopes::Group::begin() {
   replication.begin();
   leadership.begin();
   heard = false;
+}
+
+void Scopes::Group::take_share(const Facts& all, Facts& part) {
+  take_out(all.claims, claims, part.claims);
+  take_out(all.memberships, memberships, part.memberships);
+  take_out(all.positions, positions, part.positions);
 }
 
 void Scopes::Group::observe(const Facts& facts) {
@@ -90,19 +97,35 @@ void Scopes::observe(const Facts& facts) {
   for (const auto& grant : facts.grants) locks_[grant.scope].observe(grant, clock_error);
 }
 
-void Scopes::observe_groups(const Facts& facts) {
-  auto parts = part_by_scope(facts);
-  for (const auto& [name, part] : parts) {
-    if (name.empty()) continue;
-    if (groups_.size() < kMostJudged || groups_.contains(name)) {
-      groups_[std::string(name)].heard = true;
-    } else if (first_look_) {
-      ++unjudged_;
+void Scopes::share_out(const Facts& facts) {
+  std::unordered_map<std::string_view, Group*> by_name(groups_.size() + 1);  // null: it is not judged
+  by_name[""] = &whole_;
+  for (auto& [name, group] : groups_) by_name[name] = &group;
+  const auto share = [&](const auto& all, std::vector<std::size_t> Group::* places) {
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      const auto [entry, is_new] = by_name.try_emplace(all[i].scope);
+      auto*& group = entry->second;
+      if (is_new && groups_.size() < kMostJudged) group = &groups_[all[i].scope];
+      if (group) {
+        group->heard = true;
+        (group->*places).push_back(i);
+      } else if (is_new && first_look_) {
+        ++unjudged_;
+      }
     }
-  }
+  };
+  share(facts.claims, &Group::claims);
+  share(facts.memberships, &Group::memberships);
+  share(facts.positions, &Group::positions);
+}
+
+void Scopes::observe_groups(const Facts& facts) {
+  share_out(facts);
+  Facts part;
+  part.traits = facts.traits;
   for (auto& [name, group] : groups_) {
-    auto& part = parts[name];
-    part.traits = facts.traits;
+    group.take_share(facts, part);
+    part.unanswered.clear();
     for (const auto& one : facts.unanswered) {
       if (one.scope == name || group.members.contains(one.member)) part.unanswered.push_back(one);
     }
@@ -110,10 +133,9 @@ void Scopes::observe_groups(const Facts& facts) {
     // A member that answers and says nothing of this scope has left it.
     if (first_look_) group.keep_only(members_in(part));
   }
-  auto& rest = parts[""];
-  rest.traits = facts.traits;
-  rest.unanswered = facts.unanswered;
-  whole_.observe(rest);
+  whole_.take_share(facts, part);
+  part.unanswered = facts.unanswered;
+  whole_.observe(part);
 }
 
 void Scopes::keep_only(const MemberNames& members) {

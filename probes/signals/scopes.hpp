@@ -36,12 +36,16 @@ class Scopes {
     MemberNames members;
     bool heard = false;  ///< a member spoke of it in this round
     SteadyTime last_heard;
+    std::vector<std::size_t> claims, memberships, positions;  ///< where its facts stand in the current look
 
     void begin();
+    void take_share(const Facts& all, Facts& part);
     void observe(const Facts& facts);
     void keep_only(MemberNames those);
     ScopeSamples report(std::string_view name, SteadyTime now);
   };
+  /// Tells each group, also a new one, which facts are its own.
+  void share_out(const Facts& facts);
   void observe_groups(const Facts& facts);
 
   Group whole_;  ///< what has no scope

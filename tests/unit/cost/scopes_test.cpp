@@ -17,6 +17,7 @@ Nanoseconds cost_of_groups(std::size_t targets) {
     for (auto& one : group.positions) one.scope = scope;
     facts.append(std::move(group));
   }
+  const std::vector<Facts> own(targets, facts);
   std::vector<Judgement> judgements(targets);
   std::vector<Samples> samples(targets, Samples("system", "target"));
   auto least = Nanoseconds::max();
@@ -24,7 +25,8 @@ Nanoseconds cost_of_groups(std::size_t targets) {
     const auto before = test::cpu_time();
     for (std::size_t i = 0; i < targets; ++i) {
       judgements[i].begin();
-      judgements[i].observe(facts);
+      judgements[i].observe(own[i]);
+      judgements[i].keep_only(members_in(own[i]));
       EXPECT_TRUE(judgements[i].ask_again().empty());
       judgements[i].report(at(3), samples[i]);
       samples[i].take();
