@@ -66,6 +66,7 @@ struct StoreIndex::Impl {
   struct Selector {
     std::optional<std::uint64_t> version;  ///< of the store's tracks
     std::vector<Found> found;
+    bool used = false;  ///< since forget_unused() last ran
   };
 
   /// Good until the store's tracks change, or another selector is looked for.
@@ -74,6 +75,7 @@ struct StoreIndex::Impl {
   /// What is left to ask the store once the added labels are taken care of; nothing when they do not match.
   std::optional<std::vector<store::Matcher>> for_store(std::span<const store::Matcher> matchers) const;
   void sweep();
+  void forget_unused();
 
   const store::Store& store;
   Labels added;
@@ -81,6 +83,7 @@ struct StoreIndex::Impl {
   /// With the series itself, so that its address stays its own.
   std::unordered_map<const Series*, std::pair<SeriesPtr, SeriesLabelsPtr>> labels;
   std::uint64_t swept = 0;
+  std::size_t room = kNewSelectors;  ///< At so many selectors the unused are forgotten.
 };
 
 Labels with_name(const Series& series, const Labels& added) {
@@ -115,8 +118,9 @@ std::size_t StoreIndex::labels() const {
 
 std::vector<StoreIndex::Impl::Found>& StoreIndex::Impl::find(std::span<const store::Matcher> matchers) {
   auto key = key_of(matchers);
-  if (selectors.size() >= kMaxSelectors && !selectors.contains(key)) selectors.clear();
+  if (selectors.size() >= room && !selectors.contains(key)) forget_unused();
   auto& selector = selectors[std::move(key)];
+  selector.used = true;
   const auto version = store.tracks_version(matchers);
   if (selector.version == version) return selector.found;
   selector.version = version;
@@ -127,6 +131,13 @@ std::vector<StoreIndex::Impl::Found>& StoreIndex::Impl::find(std::span<const sto
   }
   if (swept != store.tracks_version()) sweep();
   return selector.found;
+}
+
+void StoreIndex::Impl::forget_unused() {
+  std::erase_if(selectors, [](const auto& entry) { return !entry.second.used; });
+  if (selectors.size() + kNewSelectors > kMaxSelectors) selectors.clear();
+  for (auto& [key, selector] : selectors) selector.used = false;
+  room = selectors.size() + kNewSelectors;
 }
 
 /// Forgets the labels of series that are gone, now and then: when they are as many as those that are left.

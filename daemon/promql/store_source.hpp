@@ -34,8 +34,10 @@ class StoreIndex {
   std::size_t selectors() const;
   std::size_t labels() const;
 
-  /// At so many selectors all are forgotten, so that no one can grow the daemon.
-  static constexpr std::size_t kMaxSelectors = 4096;
+  /// After so many new selectors, those that nobody has used meanwhile are forgotten.
+  static constexpr std::size_t kNewSelectors = 4096;
+  /// At so many selectors in use all are forgotten, so that no one can grow the daemon.
+  static constexpr std::size_t kMaxSelectors = 8 * kNewSelectors;
 
  private:
   friend class StoreSource;

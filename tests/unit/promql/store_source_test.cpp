@@ -185,7 +185,7 @@ TEST_F(StoreSourceTest, GatheredTellsWhatIsMissing) {
 TEST_F(StoreSourceTest, SelectorsAndLabelsOfTheGoneAreForgotten) {
   publish(seconds(1), 1);
   for (std::size_t i = 0; i < StoreIndex::kMaxSelectors + 10; ++i) look("m" + std::to_string(i), 0, 1);
-  EXPECT_LE(index_.selectors(), StoreIndex::kMaxSelectors);
+  EXPECT_LE(index_.selectors(), 2 * StoreIndex::kNewSelectors);
   for (int i = 2; i < 500; ++i) {
     samples_.add(kClaim, 1, {{"member", std::to_string(i)}});
     auto round = std::make_shared<Round>();
@@ -197,6 +197,14 @@ TEST_F(StoreSourceTest, SelectorsAndLabelsOfTheGoneAreForgotten) {
   }
   EXPECT_LE(store_.series(), 2U) << "the last one and the one that has just ended";
   EXPECT_LE(index_.labels(), 130U);
+}
+
+TEST_F(StoreSourceTest, TheSelectorsOfManyRulesStayKnown) {
+  publish(seconds(1), 1);
+  for (int evaluation = 0; evaluation < 3; ++evaluation) {
+    for (int i = 0; i < 7000; ++i) look("m" + std::to_string(i), 0, 1);
+  }
+  EXPECT_EQ(index_.selectors(), 7000U);
 }
 
 }  // namespace
