@@ -151,7 +151,7 @@ class Keeper:
 
 def run(lab_id, folder, options, ready):
     """The keeper's main: `ready` is a descriptor that gets one line, empty or a complaint."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGINT, lambda *_: None)  # Servers would inherit SIG_IGN, and a JVM keeps it.
     keeper = Keeper(lab_id, folder, options.owner, options.temporary)
 
     def end(*_):
