@@ -212,7 +212,8 @@ class Report {
     for (std::size_t i = 0; i < firing.size() && i < kMostSteps; ++i) {
       const auto& event = *firing[i];
       const auto description = evidence_named(event, "description");
-      line("{}. **{}** ({}): {}", i + 1, escape_markdown(evidence_named(event, "alertname")),
+      const auto alert = evidence_named(event, "alertname");
+      line("{}. **{}** ({}): {}", i + 1, escape_markdown(alert.empty() ? event.subject : alert),
            name(event.severity), description.empty() ? sentence(event) : escape_markdown(description));
       if (const auto runbook = evidence_named(event, "runbook_url"); !runbook.empty())
         line("   Runbook: {}", escape_markdown(runbook));
