@@ -548,7 +548,8 @@ TEST_F(EtcdProbe, HealthTellsTheAlarmsWhereNoStatusDoes) {
   };
   const auto full = probe_with({"GET /health?exclude=NOSPACE"});
   EXPECT_THAT(active_alarms(full), ElementsAre(name(0) + " NOSPACE"));
-  EXPECT_THAT(texts(full), ElementsAre(StartsWith(name(0) + ": its version and cluster are not known")));
+  EXPECT_THAT(texts(full), ElementsAre(StartsWith(name(0) + ": its version and cluster are not known"),
+                                       HasSubstr("more members")));
   EXPECT_THAT(active_alarms(ask()), SizeIs(1)) << "it stays known";
   EXPECT_EQ(servers_[0]->count("GET /health"), 1U) << "and is not asked for in each round";
   EXPECT_THAT(active_alarms(probe_with({"GET /health?exclude=NOSPACE&exclude=CORRUPT"})), SizeIs(2));
@@ -833,7 +834,7 @@ TEST_F(EtcdProbeWithUsers, AMissingRoleIsSaidAndNoReasonToLogInAgain) {
   for (int round = 0; round < 3; ++round) {
     const Facts facts = ask();
     EXPECT_THAT(facts.claims, SizeIs(2));
-    EXPECT_THAT(texts(facts), ElementsAre(HasSubstr("lacks the role root")));
+    EXPECT_THAT(texts(facts), ElementsAre(HasSubstr("lacks the role root"), HasSubstr("more members")));
   }
   EXPECT_EQ(logins(), 1U);
 }
@@ -846,7 +847,8 @@ TEST_F(EtcdProbeWithUsers, AWrongPasswordIsSaidAndNotTriedAgainAtOnce) {
     EXPECT_THAT(facts.claims, SizeIs(2)) << "/debug/vars wants no user";
     EXPECT_THAT(texts(facts), ElementsAre(AllOf(HasSubstr("authenticate as monitor: "),
                                                 HasSubstr("invalid user ID or password"),
-                                                ::testing::Not(HasSubstr("secret")))));
+                                                ::testing::Not(HasSubstr("secret"))),
+                                          HasSubstr("more members")));
   }
   EXPECT_EQ(logins(), 1U);
 }
@@ -855,7 +857,7 @@ TEST_F(EtcdProbeWithUsers, WithoutAUserTheRefusalIsSaid) {
   make();
   const Facts facts = ask();
   EXPECT_THAT(facts.claims, SizeIs(2));
-  EXPECT_THAT(texts(facts), ElementsAre(HasSubstr("user name is empty")));
+  EXPECT_THAT(texts(facts), ElementsAre(HasSubstr("user name is empty"), HasSubstr("more members")));
   EXPECT_EQ(logins(), 0U);
 }
 

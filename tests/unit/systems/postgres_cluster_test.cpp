@@ -168,7 +168,6 @@ TEST_F(PostgresClusterTest, ForksComeFromTheHistoryOfTheTimelineThatLeads) {
   EXPECT_TRUE(cluster_.wants_history(*newer.said, now_ + 1min));
   EXPECT_EQ(reading_of(look({newer}), "quorumwatch_postgres_hidden", "10.0.0.2:5432", "history"), 1);
   EXPECT_TRUE(look({newer}).warnings.empty()) << "nobody misses it";
-  EXPECT_TRUE(look({said(0, primary_rows()), newer}).warnings.at(0).text.contains("REPLICATION"));
 
   cluster_.learn_history(*newer.said, now_,
                          std::vector<wire::TimelineSwitch>{{1, 0x3000000}, {2, 0x3800000}});
@@ -179,6 +178,11 @@ TEST_F(PostgresClusterTest, ForksComeFromTheHistoryOfTheTimelineThatLeads) {
   fork = &*position_of(both, "10.0.0.2:5432", "10.0.0.2:5432")->forked_from;
   EXPECT_EQ(fork->lineage, "7710639032056344760/1") << "the other leader's, two timelines back";
   EXPECT_EQ(fork->position, 0x3000000u);
+}
+
+TEST_F(PostgresClusterTest, AHiddenHistoryIsToldWhileTwoLead) {
+  const auto newer = said(1, primary_rows("000000030000000000000004", "0/4000000"));
+  EXPECT_TRUE(look({said(0, primary_rows()), newer}).warnings.at(0).text.contains("REPLICATION"));
 }
 
 TEST_F(PostgresClusterTest, OnlyAPrimaryThatWasToldToEndHandsOver) {
