@@ -6,14 +6,15 @@
 #include <array>
 #include <string_view>
 
+#include "daemon/base/ascii.hpp"
 #include "daemon/base/text.hpp"
 
 namespace qw::config {
 namespace {
 
-constexpr std::array<std::string_view, 10> kActions{"replace",   "keep",      "drop",      "keepequal",
+constexpr std::array<std::string_view, 11> kActions{"replace",   "keep",      "drop",      "keepequal",
                                                     "dropequal", "labeldrop", "labelkeep", "labelmap",
-                                                    "lowercase", "uppercase"};
+                                                    "lowercase", "uppercase", "hashmod"};
 
 bool is_http_url(std::string_view url) {
   return url.starts_with("http://") || url.starts_with("https://");
@@ -32,11 +33,19 @@ void http_fields(Fields& fields, HttpOptions& options, std::string_view what) {
   fields.optional("bearer_token_file", &options.bearer_token, "Sent as `Authorization: Bearer ...`.");
   fields.check("bearer_token_file", options.username.empty() || options.bearer_token.source.empty(),
                "either username or bearer_token_file, not both");
+  fields.optional("headers", &options.headers, "Further headers, such as Mimir's X-Scope-OrgID; no secrets.");
+  for (const auto& [name, value] : options.headers) {
+    const bool word = !name.empty() && std::ranges::all_of(name, [](char c) {
+      return is_alphanumeric(c) || c == '-' || c == '_';
+    });
+    fields.check("headers", word && sanitize(value, value.size()) == value,
+                 "each has one word as its name and one line as its value");
+  }
 }
 
 bool needs_target(std::string_view action) {
   return action == "replace" || action == "lowercase" || action == "uppercase" || action == "keepequal" ||
-         action == "dropequal";
+         action == "dropequal" || action == "hashmod";
 }
 
 void relabel_fields(Fields& fields, RelabelOptions& options) {
@@ -53,6 +62,9 @@ void relabel_fields(Fields& fields, RelabelOptions& options) {
   fields.check("action", !needs_target(options.action) || !options.target_label.empty(),
                fmt::format("{} needs target_label", options.action));
   fields.optional("replacement", &options.replacement, "Its value; `$1` is what the first group matched.");
+  fields.optional("modulus", &options.modulus, "How many values hashmod makes.");
+  fields.check("action", options.action != "hashmod" || options.modulus > 0U,
+               "hashmod needs a modulus above 0");
 }
 
 void alerting_section(Fields& fields, AlertingOptions& options) {

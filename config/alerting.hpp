@@ -17,6 +17,7 @@ struct HttpOptions {
   std::string username;
   SecretFile password;
   SecretFile bearer_token;
+  std::map<std::string, std::string> headers;
 };
 
 /// One step of Prometheus' alert relabelling.
@@ -27,6 +28,7 @@ struct RelabelOptions {
   std::string regex = "(.*)";
   std::string target_label;
   std::string replacement = "$1";
+  std::optional<std::uint64_t> modulus;
 };
 
 /// The keys `alertmanagers` and `alerting` of the file.

@@ -18,6 +18,7 @@ Result<notify::HttpEndpoint> endpoint(const config::HttpOptions& options) {
   made.username = options.username;
   made.password = options.password.value;
   made.bearer_token = options.bearer_token.value;
+  made.further.assign(options.headers.begin(), options.headers.end());
   made.timeout = options.timeout;
   if (!made.url.tls()) return made;
   auto tls = options.tls;
@@ -38,7 +39,8 @@ Result<notify::RelabelRule> relabel_rule(const config::RelabelOptions& options) 
                              .separator = options.separator,
                              .regex = std::move(*regex),
                              .target_label = options.target_label,
-                             .replacement = options.replacement};
+                             .replacement = options.replacement,
+                             .modulus = options.modulus.value_or(1)};
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "daemon/net/digest.hpp"
 
 #include <openssl/crypto.h>
+#include <openssl/evp.h>
 #include <openssl/sha.h>
 
 namespace qw::net {
@@ -9,6 +10,14 @@ Sha256 sha256(std::string_view bytes) {
   Sha256 digest;
   SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), digest.data());
   return digest;
+}
+
+std::uint64_t md5_number(std::string_view bytes) {
+  std::array<std::uint8_t, 16> digest{};
+  EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_md5(), nullptr);
+  std::uint64_t number = 0;
+  for (const auto byte : digest) number = number << 8U | byte;
+  return number;
 }
 
 bool equal_in_constant_time(std::string_view a, std::string_view b) {

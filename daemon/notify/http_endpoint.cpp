@@ -7,9 +7,13 @@
 namespace qw::notify {
 
 std::vector<std::pair<std::string, std::string>> HttpEndpoint::headers() const {
-  if (!bearer_token.empty()) return {{"Authorization", fmt::format("Bearer {}", bearer_token.reveal())}};
-  if (username.empty()) return {};
-  return {{"Authorization", "Basic " + net::base64(fmt::format("{}:{}", username, password.reveal()))}};
+  auto out = further;
+  if (!bearer_token.empty()) {
+    out.emplace_back("Authorization", fmt::format("Bearer {}", bearer_token.reveal()));
+  } else if (!username.empty()) {
+    out.emplace_back("Authorization", net::basic_login(username, password.reveal()));
+  }
+  return out;
 }
 
 }  // namespace qw::notify

@@ -19,8 +19,9 @@ struct HttpEndpoint {
   Secret password;
   Secret bearer_token;  ///< empty: none
   Nanoseconds timeout = std::chrono::seconds(5);
+  std::vector<std::pair<std::string, std::string>> further = {};  ///< headers
 
-  /// The Authorization header, when there is one.
+  /// The further ones, and Authorization when there is one.
   std::vector<std::pair<std::string, std::string>> headers() const;
 };
 

@@ -6,6 +6,7 @@
 
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/net/digest.hpp"
 
 namespace qw::notify {
 namespace {
@@ -58,6 +59,9 @@ bool apply(const RelabelRule& rule, Labels& labels) {
     case Action::replace:
       replace(rule, labels);
       break;
+    case Action::hashmod:
+      labels.set(rule.target_label, std::to_string(net::md5_number(joined(rule, labels)) % rule.modulus));
+      break;
     case Action::labeldrop:
       keep_if(labels, [&](const Labels::Pair& pair) { return !rule.regex.matches(pair.first); });
       break;
@@ -80,12 +84,13 @@ bool apply(const RelabelRule& rule, Labels& labels) {
 }  // namespace
 
 std::optional<Action> relabel_action(std::string_view word) {
-  static constexpr std::array<std::pair<std::string_view, Action>, 10> kActions{{
+  static constexpr std::array<std::pair<std::string_view, Action>, 11> kActions{{
       {"replace", Action::replace},
       {"keep", Action::keep},
       {"drop", Action::drop},
       {"keepequal", Action::keepequal},
       {"dropequal", Action::dropequal},
+      {"hashmod", Action::hashmod},
       {"labeldrop", Action::labeldrop},
       {"labelkeep", Action::labelkeep},
       {"labelmap", Action::labelmap},

@@ -15,6 +15,7 @@ struct RelabelRule {
     drop,
     keepequal,
     dropequal,
+    hashmod,
     labeldrop,
     labelkeep,
     labelmap,
@@ -28,6 +29,7 @@ struct RelabelRule {
                   ///< so on)
   std::string target_label;  ///< what is set or compared; may hold $1 in replace
   std::string replacement = "$1";
+  std::uint64_t modulus = 1;  ///< never 0 for hashmod
 };
 
 /// Nothing for a word that is no action.

@@ -24,7 +24,7 @@ HttpMember::Token HttpMember::Token::bearer(const Secret& token) {
 }
 
 HttpMember::Token HttpMember::Token::basic(std::string_view username, const Secret& password) {
-  return {"Authorization", Secret("Basic " + net::base64(fmt::format("{}:{}", username, password.reveal())))};
+  return {"Authorization", Secret(net::basic_login(username, password.reveal()))};
 }
 
 HttpMember::HttpMember(const ProbeContext& context, const net::HostPort& to,

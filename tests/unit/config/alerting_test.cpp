@@ -57,7 +57,7 @@ TEST(Alerting, TellsEveryProblemAtItsPlace) {
   EXPECT_EQ(problems(R"(alerting:
   mode: shadow
   external_labels: {a-b: x, c: [1]}
-  relabel: [{action: replace}, {action: keep, regex: "("}, {action: hashmod}]
+  relabel: [{action: replace}, {action: keep, regex: "("}, {action: shuffle}]
   resend_interval: 10m
   watchdg: true
 )"),
@@ -67,7 +67,7 @@ TEST(Alerting, TellsEveryProblemAtItsPlace) {
             "/tmp/quorumwatch.yml:5:54: alerting.relabel[1].regex: missing ): (\n"
             "/tmp/quorumwatch.yml:5:69: alerting.relabel[2].action: expected one of replace, keep, drop, "
             "keepequal, dropequal, labeldrop, labelkeep, "
-            "labelmap, lowercase, uppercase, got 'hashmod'\n"
+            "labelmap, lowercase, uppercase, hashmod, got 'shuffle'\n"
             "/tmp/quorumwatch.yml:6:20: alerting.resend_interval: must lie between 1s and 2m\n"
             "/tmp/quorumwatch.yml:7:3: alerting: unknown key 'watchdg'; did you mean 'watchdog'?\n");
   EXPECT_NE(problems("alerting: {external_labels: {a-b: x}}").find("'a-b' is not the name of a label"),

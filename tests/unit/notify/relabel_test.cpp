@@ -65,7 +65,13 @@ TEST(Relabel, WorksOnNames) {
 
 TEST(Relabel, KnowsItsActions) {
   EXPECT_EQ(relabel_action("labelmap"), Action::labelmap);
-  EXPECT_EQ(relabel_action("hashmod"), std::nullopt);
+  EXPECT_EQ(relabel_action("hash"), std::nullopt);
+}
+
+TEST(Relabel, SharesOutByTheEndOfAnMd5) {
+  auto step = rule(Action::hashmod, {"name"}, "(.*)", "shard");
+  step.modulus = 1000;
+  EXPECT_EQ(after(step, {{"name", "baz"}})->get("shard"), "976");
 }
 
 }  // namespace
