@@ -76,6 +76,12 @@ std::vector<const Entry*> MappingKeys::unknown() const {
 void MappingKeys::finish(Problems& problems, std::string_view path) const {
   for (const Entry* entry : unknown()) {
     if (problems.full()) return;
+    // In braces "password:secret" is one key.
+    if (const auto colon = entry->key.find(':'); colon != std::string::npos) {
+      problems.add(entry->place, path,
+                   fmt::format("a blank is missing after {}", quote(entry->key.substr(0, colon + 1))));
+      continue;
+    }
     problems.add(entry->place, path, fmt::format("unknown key {}; {}", quote(entry->key), cure(entry->key)));
   }
 }

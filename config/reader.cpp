@@ -96,7 +96,9 @@ void Reader::missing(std::string_view key) {
   troubled_.emplace(key);
   // A typing error is one mistake, not a missing key and an unknown one.
   std::vector<std::string_view> others;
-  for (const Entry* entry : keys_.unknown()) others.push_back(entry->key);
+  for (const Entry* entry : keys_.unknown()) {
+    if (!entry->key.contains(':')) others.push_back(entry->key);
+  }
   const auto typed = nearest(key, others);
   if (!typed) return reading_.problems.add(place(), path_, fmt::format("missing key '{}'", key));
   reading_.problems.add(keys_.ask(*typed)->place, path_,

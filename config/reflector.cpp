@@ -64,7 +64,8 @@ void section(Fields& fields, ReflectorOptions& options) {
 
 void reflector_fields(Fields& fields, ReflectorOptions& options) {
   fields.object("reflector",
-                "Answers the round trip packets of other nodes, an answer never larger than its question.",
+                "Answers the round trip packets of other nodes, an answer never larger than its question. So "
+                "senders of TWAMP Light need a padding of 27 bytes or more.",
                 [&](Fields& keys) { section(keys, options); });
 }
 

@@ -68,6 +68,11 @@ void section(Fields& fields, RulesOptions& options) {
                options.external_url.empty() || options.external_url.starts_with("http://") ||
                    options.external_url.starts_with("https://"),
                "expected an address such as http://host:port");
+  // Every alert carries it, so a login in it would go to everybody who is paged.
+  auto& url = options.external_url;
+  const auto host = url.find("//") + 2;
+  if (const auto at = url.rfind('@', url.find('/', host)); at != std::string::npos && at >= host)
+    url.erase(host, at + 1 - host);
 }
 
 }  // namespace

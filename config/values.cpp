@@ -38,6 +38,9 @@ std::optional<std::uint64_t> parse_size(std::string_view text) {
   return *number * unit->bytes;
 }
 
+constexpr const char* kNotRepeated =
+    "there is no such file (what is written here is not repeated, as it may be the secret itself)";
+
 // One overload a type of FieldRef. Each leaves the default alone when the text is not what it expects.
 class ValueReader {
  public:
@@ -106,6 +109,9 @@ class ValueReader {
     const auto hash = hash_file(value->value);
     if (hash) {
       mix(reading_.outside, *hash);
+    } else if ((path_.ends_with("key_file") || path_.ends_with("token_file")) &&
+               may_be_the_secret(value->value)) {
+      problem(kNotRepeated);
     } else {
       problem(hash.error().message());
     }
@@ -119,10 +125,7 @@ class ValueReader {
     const auto path = secret_path(node_.text, reading_.file);
     if (!path.empty()) note_file(path);
     auto secret = read_secret(node_.text, reading_.file);
-    if (!secret && may_be_the_secret(path)) {
-      return problem(
-          "there is no such file (what is written here is not repeated, as it may be the secret itself)");
-    }
+    if (!secret && may_be_the_secret(path)) return problem(kNotRepeated);
     if (!secret) return problem(secret.error().message());
     mix(reading_.outside, stable_hash(secret->reveal()));
     value->value = std::move(*secret);

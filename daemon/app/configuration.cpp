@@ -45,6 +45,23 @@ std::string page_url(const config::Config& config, std::string own) {
   return url;
 }
 
+/// `next` was read from the same text as `before`, so each of its problems is that of a file. The part that
+/// names the file stays as it was, and does not keep the others from their new secrets.
+void keep_unreadable(config::Loaded& next, const config::Config& before) {
+  const auto keep = [&next](const std::string& path, auto& part, const auto& old) {
+    if (std::ranges::any_of(next.problems, [&](const auto& one) { return one.path.starts_with(path); }))
+      part = old;
+  };
+  auto& config = next.config;
+  for (std::size_t i = 0; i < config.targets.size(); ++i)
+    keep(fmt::format("targets[{}]", i), config.targets[i], before.targets.at(i));
+  auto& alertmanagers = config.alerting.alertmanagers;
+  for (std::size_t i = 0; i < alertmanagers.size(); ++i)
+    keep(fmt::format("alertmanagers[{}]", i), alertmanagers[i], before.alerting.alertmanagers.at(i));
+  keep("alerting", config.alerting.prometheus, before.alerting.prometheus);
+  keep("placement", config.placement, before.placement);
+}
+
 }  // namespace
 
 Configuration::Configuration(Parts parts, Files files) : parts_(parts), files_(std::move(files)) {}
@@ -138,8 +155,9 @@ Task<void> Configuration::renew_secrets() {
         });
     Result<void> taken;
     if (look->loaded) {
-      std::shared_ptr<members::Targets> found;
-      if (look->loaded->problems.empty()) found = co_await parts_.targets.find_members(look->loaded->config);
+      if (before != taken_) continue;
+      keep_unreadable(*look->loaded, config_);
+      auto found = co_await parts_.targets.find_members(look->loaded->config);
       if (before != taken_) continue;  // which has read them too
       taken = take_secrets(std::move(*look->loaded), std::move(found));
     }
@@ -161,17 +179,20 @@ Task<void> Configuration::renew_secrets() {
 }
 
 Result<void> Configuration::take_secrets(config::Loaded next, std::shared_ptr<members::Targets> found) {
-  if (!next.problems.empty())
-    return fail(ErrorKind::config, join(next.problems, [](const auto& one) { return one.print(); }));
   auto notify = notify_options(next.config.alerting, host_name());
-  if (!notify) return std::unexpected(notify.error());
+  if (notify) {
+    notify->alert_names = parts_.notifier.alert_names();
+    notify->url = url();
+    parts_.notifier.configure(std::move(*notify));
+    config_.alerting = next.config.alerting;
+  }
   if (const auto errors = parts_.targets.replace(next.config); !errors.empty())
     return std::unexpected(errors.front());
-  notify->alert_names = parts_.notifier.alert_names();
-  notify->url = url();
-  parts_.notifier.configure(std::move(*notify));
   config_ = std::move(next.config);
   parts_.targets.adopt(config_, std::move(found));
+  if (!next.problems.empty())
+    return fail(ErrorKind::config, join(next.problems, [](const auto& one) { return one.print(); }));
+  if (!notify) return std::unexpected(notify.error());
   return {};
 }
 

@@ -56,8 +56,11 @@ std::string table(std::string_view title, std::string_view words, std::vector<Me
   std::string out =
       fmt::format("\n## {}\n\n{}\n\n| metric | type | labels | meaning |\n|---|---|---|---|\n", title, words);
   for (const auto& family : families) {
-    out += fmt::format("| `{}` | {} | {} | {} |\n", family.name, name(family.type), code_words(family.labels),
-                       cell(family.help));
+    auto labels = code_words(family.labels);
+    if (name(family.type) == "histogram" && !labels.contains("`le`"))
+      labels += labels.empty() ? "`le`" : ", `le`";
+    out +=
+        fmt::format("| `{}` | {} | {} | {} |\n", family.name, name(family.type), labels, cell(family.help));
   }
   return out;
 }

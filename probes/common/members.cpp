@@ -10,6 +10,8 @@ namespace {
 constexpr std::size_t kMaxMembers = 64;
 
 Result<net::HostPort> parse_member(std::string_view text, std::uint16_t default_port, bool http) {
+  if (text.contains(','))
+    return fail(ErrorKind::config, "expected one address; for several, write a list: [a:1, b:1]");
   if (http) {
     // A system that has no port of its own has that of the scheme.
     if (default_port == 80 && text.starts_with("https://")) default_port = 443;

@@ -144,7 +144,7 @@ const ProbeKind kHost{
     .system = "host",
     .summary = "This machine itself",
     .measures =
-        "Its clock as the kernel and chronyd see it, steps and suspensions; how much TCP sends again "
+        "Its clock as the kernel and chronyd see it, steps and suspensions; TCP retransmissions "
         "to each peer, split by the configured systems' ports.",
     .asks =
         "The kernel (adjtimex, sock_diag) and chronyd on loopback where one answers; no permission needed.",

@@ -1,7 +1,11 @@
 #include "probes/network/clocks_address.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <array>
+
+#include "daemon/base/letters.hpp"
+#include "daemon/base/text.hpp"
 
 namespace qw::probes {
 namespace {
@@ -17,6 +21,18 @@ constexpr std::array kSchemes{
 
 bool is_http(ClockScheme scheme) {
   return scheme == ClockScheme::http || scheme == ClockScheme::https;
+}
+
+/// The name is a label on every page. A query that may log in gives way to a short hash, which keeps two
+/// apart.
+std::string without_login(std::string_view url) {
+  const auto mark = std::min(url.find('?'), url.size());
+  const auto query = lower_case(url.substr(mark));
+  for (const auto* word : {"auth", "key", "pass", "secret", "sig", "token"}) {
+    if (query.contains(word))
+      return fmt::format("{}?hidden-{:04x}", url.substr(0, mark), stable_hash(url) & 0xFFFFU);
+  }
+  return std::string(url);
 }
 
 }  // namespace
@@ -38,7 +54,7 @@ Result<ClockAddress> ClockAddress::parse(std::string_view text) {
   const auto path = rest.substr(slash);
   if (!is_http(scheme->scheme) && path.size() > 1)
     return fail(ErrorKind::config, "ntp and chrony have no path");
-  return ClockAddress{.name = std::string(text),
+  return ClockAddress{.name = without_login(text),
                       .scheme = scheme->scheme,
                       .at = std::move(*at),
                       .path = path.empty() ? "/" : std::string(path)};

@@ -148,6 +148,8 @@ Task<Result<void>> RedisConnection::read_answers(std::size_t replies, RedisExcha
     reader.feed(std::string_view(chunk.data(), *got));
     while (into.answers.size() < replies) {
       auto value = reader.next();
+      if (!value && into.answers.empty() && (chunk[0] == 'H' || chunk[0] == '<'))
+        co_return std::unexpected(value.error().within("a web server seems to listen at this port"));
       if (!value) co_return std::unexpected(value.error());
       if (!*value) break;
       into.answers.emplace_back(std::move(**value), now, wall);

@@ -221,5 +221,58 @@ TEST_F(Restarts, RuleFilesThatAreNotThereAreToldAndRefusedByCheck) {
       alertmanager_.comes([&] { return http(address, "GET", "/").body.contains("no rule is loaded by"); }));
 }
 
+TEST_F(Restarts, ASecretThatIsGoneKeepsNoOtherFromBeingRenewed) {
+  folder_.write("token", "first");
+  const auto password = folder_.write("password", "of redis");
+  alertmanager_.token = "second";
+  auto daemon = start(folder_.write(
+      "q.yml",
+      fmt::format(
+          "targets: [{{system: redis, name: r, members: '127.0.0.1:{}', password_file: password}}]\n"
+          "alerting: {{resend_interval: 1s}}\nalertmanagers: [{{url: '{}', bearer_token_file: token}}]\n",
+          closed_, alertmanager_.url)));
+  ASSERT_NE(daemon->address(), "") << daemon->output();
+  std::filesystem::remove(password);
+  folder_.write("token", "second");
+  EXPECT_TRUE(alertmanager_.comes([&] { return !alertmanager_.heard.empty(); })) << daemon->output();
+  EXPECT_TRUE(daemon->wait_for("targets[0].password_file"));
+}
+
+TEST_F(Restarts, NoMessageRepeatsASecretThatStandsInTheWrongPlace) {
+  Child check(
+      {"check", folder_.write("q.yml",
+                              "targets:\n- {system: redis, name: a, members: a, password:hunter2}\n"
+                              "- {system: redis, name: b, members: 'a:1,b:1', tls: {key_file: hunter2}}\n")});
+  EXPECT_EQ(check.wait_exit(), 2);
+  EXPECT_THAT(check.output(), testing::Not(HasSubstr("hunter2")));
+  EXPECT_THAT(check.output(), HasSubstr("a blank is missing after 'password:'"));
+  EXPECT_THAT(check.output(), HasSubstr("write a list"));
+}
+
+TEST_F(Restarts, NoPageOrLinkRepeatsASecretInAUrl) {
+  folder_.write(
+      "r.yml",
+      "groups: [{name: g, rules: [{alert: A, expr: vector(1), annotations: {at: '{{ $externalURL }}'}}]}]");
+  auto daemon = start(folder_.write(
+      "q.yml",
+      fmt::format("targets: [{{system: clocks, name: c, interval: 1s, members: "
+                  "'http://127.0.0.1:{}/?token=hunter2'}}]\n"
+                  "rules: {{files: r.yml, interval: 200ms, external_url: 'http://me:hunter2@monitor'}}\n",
+                  closed_)));
+  const auto address = daemon->address();
+  ASSERT_NE(address, "") << daemon->output();
+  EXPECT_TRUE(alertmanager_.comes(
+      [&] { return http(address, "GET", "/api/v1/alerts").body.contains("http://monitor"); }));
+  EXPECT_TRUE(alertmanager_.comes(
+      [&] { return http(address, "GET", "/api/v1/targets").body.contains("/?hidden-"); }));
+  EXPECT_THAT(http(address, "GET", "/api/v1/targets").body, testing::Not(HasSubstr("hunter2")));
+}
+
+TEST_F(Restarts, AnAlertmanagerGetsTheHeadersThatAreNamed) {
+  alertmanager_.token = "tenant";
+  auto daemon = start(write(80, ", headers: {Authorization: Bearer tenant}"));
+  EXPECT_TRUE(alertmanager_.comes([&] { return !alertmanager_.heard.empty(); })) << daemon->output();
+}
+
 }  // namespace
 }  // namespace qw
