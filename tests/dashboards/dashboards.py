@@ -68,7 +68,7 @@ class Metric:
 
 # What Prometheus itself adds to every series.
 SCRAPED = {"job", "instance"}
-ALERTS = {"alertname", "alertstate", "severity", "system", "target", "member", "consumer_group", "topic"}
+ALERTS = {"alertname", "alertstate", "severity", "system", "target", "scope", "member", "consumer_group", "topic"}
 
 
 def metrics():

@@ -175,8 +175,8 @@ export const leaderElections = (rule: Find): Board => ({
             absent: "the target elects nobody, or neither it nor the configuration says.",
             runbooks: [rule("ElectionMarginLow"), rule("HeartbeatMarginLow")],
           },
-          [least(of("quorumwatch_election_timeout_seconds")), `${TARGET} time-out`],
-          [worst(of("quorumwatch_heartbeat_interval_seconds")), `${TARGET} heartbeat`],
+          [least(of("quorumwatch_election_timeout_seconds")), `{{system}} {{target}} time-out`],
+          [worst(of("quorumwatch_heartbeat_interval_seconds")), `{{system}} {{target}} heartbeat`],
         ),
         table(
           {

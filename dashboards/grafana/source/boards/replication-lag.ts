@@ -6,6 +6,7 @@ import type { Find } from "./index";
 const LINK: Word[] = [[0, "DOWN", "red"], [1, "up", "green"]];
 const HERE = 'member=~"$member"';
 const MEMBER = "{{target}} {{scope}} {{member}}";
+const SERVER = "{{target}} {{member}}";
 
 export const replicationLag = (rule: Find): Board => ({
   name: "replication-lag",
@@ -94,7 +95,7 @@ export const replicationLag = (rule: Find): Board => ({
             absent: "there is no slot, or the role may not see them.",
             alerts: [rule("SlotHoldsLog")], runbooks: [rule("SlotLost")],
           },
-          [worst(of("quorumwatch_postgres_slot_retained_bytes", HERE), "member", "slot"), `${MEMBER} {{slot}}`],
+          [worst(of("quorumwatch_postgres_slot_retained_bytes", HERE), "member", "slot"), `${SERVER} {{slot}}`],
         ),
         states(
           {
@@ -106,7 +107,7 @@ export const replicationLag = (rule: Find): Board => ({
           [[0, "idle", "orange"], [1, "used", "green"], [2, "LOST", "red"]],
           [
             worst(`2 * (${of("quorumwatch_postgres_slot_lost", HERE)} == 1) or ${of("quorumwatch_postgres_slot_active", HERE)}`, "member", "slot"),
-            `${MEMBER} {{slot}}`,
+            `${SERVER} {{slot}}`,
           ],
         ),
         lines(
@@ -116,8 +117,8 @@ export const replicationLag = (rule: Find): Board => ({
             absent: "commits wait for nobody: no synchronous standby is asked for.",
             alerts: [rule("CommitsHang")],
           },
-          [least(of("quorumwatch_postgres_synchronous_standbys", HERE), "member"), `${MEMBER} standbys`],
-          [worst(of("quorumwatch_postgres_commits_hanging", HERE), "member"), `${MEMBER} HANGING`],
+          [least(of("quorumwatch_postgres_synchronous_standbys", HERE), "member"), `${SERVER} standbys`],
+          [worst(of("quorumwatch_postgres_commits_hanging", HERE), "member"), `${SERVER} HANGING`],
         ).noValue("none asked for"),
         states(
           {
@@ -126,7 +127,7 @@ export const replicationLag = (rule: Find): Board => ({
             absent: "the member is no standby, or does not answer.",
           },
           [[0, "goes on", "green"], [1, "paused", "orange"]],
-          [worst(of("quorumwatch_postgres_replay_paused", HERE), "member"), MEMBER],
+          [worst(of("quorumwatch_postgres_replay_paused", HERE), "member"), SERVER],
         ),
       ],
     },
