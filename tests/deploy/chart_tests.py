@@ -38,6 +38,12 @@ class Chart(unittest.TestCase):
         self.assertEqual([[account]] * 2, [binding["subjects"] for binding in r.of_kind(documents, "RoleBinding")])
         self.assertIs(True, r.pod_spec(documents)["automountServiceAccountToken"])
 
+    def test_the_platform_may_hand_out_the_user(self):
+        done = r.helm("minimal", "--set", "runAsUser=null")
+        self.assertEqual(0, done.returncode, done.stderr)
+        context = r.pod_spec(r.objects(done.stdout))["securityContext"]
+        self.assertEqual((True, set()), (context["runAsNonRoot"], {"runAsUser", "runAsGroup", "fsGroup"} & set(context)))
+
     def test_is_the_programs_version(self):
         with open(os.path.join(r.ROOT, "CMakeLists.txt"), encoding="utf-8") as file:
             version = file.read().split("project(quorumwatch VERSION ")[1].split()[0]

@@ -76,6 +76,7 @@ hostNetwork: false
 ping: true
 
 # User, group and the group of mounted files.
+# null where the platform hands out the user, as OpenShift does.
 runAsUser: 65532
 
 serviceAccount:

@@ -47,14 +47,16 @@ spec:
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       securityContext:
         runAsNonRoot: true
+        {{- if .Values.runAsUser }}
         runAsUser: {{ int64 .Values.runAsUser }}
         runAsGroup: {{ int64 .Values.runAsUser }}
         fsGroup: {{ int64 .Values.runAsUser }}
+        {{- end }}
         seccompProfile: {type: RuntimeDefault}
         {{- if and .Values.ping (not .Values.hostNetwork) }}
         sysctls:
           # Echo requests without a capability, for this group alone.
-          - {name: net.ipv4.ping_group_range, value: "{{ int64 .Values.runAsUser }} {{ int64 .Values.runAsUser }}"}
+          - {name: net.ipv4.ping_group_range, value: "{{ int64 .Values.runAsUser }} {{ int64 (.Values.runAsUser | default 2147483647) }}"}
         {{- end }}
       containers:
         - name: quorumwatch
