@@ -65,6 +65,16 @@ groups:
             postgres {{ $labels.target }}: slot {{ $labels.slot }} of {{ $labels.member }} has lost log that it needs; its receiver must be
             built anew.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
+      # Only what pg_monitor cures: some hosted services grant the other parts to nobody. 15 minutes are enough to set a role up.
+      - alert: QuorumwatchReplicationHidden
+        expr: max without (instance, node, pod, member, part) (quorumwatch_postgres_hidden{part=~"receiver|senders"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The monitor's role may not see replication.
+          description: >-
+            postgres {{ $labels.target }}: the monitor's role lacks pg_monitor, so broken links and commits that hang may go unnoticed.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
       # An unused slot keeps log until the disk is full; 10 GiB is past any restart.
       - alert: QuorumwatchSlotHoldsLog
         expr: max without (instance, node, pod) (quorumwatch_postgres_slot_retained_bytes) > 10737418240 and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0

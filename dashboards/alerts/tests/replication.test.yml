@@ -77,6 +77,22 @@ tests:
               description: "postgres broken: 3 commits of db1:5432 wait for synchronous standbys that are not there or do not answer."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
               summary: "Commits wait for synchronous standbys in vain."
+  - name: QuorumwatchReplicationHidden
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_postgres_hidden{system="postgres",target="broken",member="db1:5432",part="senders"}', values: "1x20"}
+      - {series: 'quorumwatch_postgres_hidden{system="postgres",target="broken",member="db2:5432",part="receiver"}', values: "1x20"}
+      - {series: 'quorumwatch_postgres_hidden{system="postgres",target="fine",member="db1:5432",part="history"}', values: "1x20"}
+      - {series: 'quorumwatch_postgres_hidden{system="postgres",target="unknown",member="db1:5432",part="senders"}', values: "1x9 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchReplicationHidden
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "postgres", target: "broken"}
+            exp_annotations:
+              description: "postgres broken: the monitor's role lacks pg_monitor, so broken links and commits that hang may go unnoticed."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden"
+              summary: "The monitor's role may not see replication."
   - name: QuorumwatchSlotLost
     interval: 1m
     input_series:

@@ -115,7 +115,7 @@ export const replicationLag = (rule: Find): Board => ({
             title: "Synchronous commits", unit: "short", decimals: 0,
             is: "Streaming standbys that count as synchronous, and commits of the primary that wait for them in vain.",
             absent: "commits wait for nobody: no synchronous standby is asked for.",
-            alerts: [rule("CommitsHang")],
+            alerts: [rule("CommitsHang")], runbooks: [rule("ReplicationHidden")],
           },
           [least(of("quorumwatch_postgres_synchronous_standbys", HERE), "member"), `${SERVER} standbys`],
           [worst(of("quorumwatch_postgres_commits_hanging", HERE), "member"), `${SERVER} HANGING`],
