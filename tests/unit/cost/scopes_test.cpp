@@ -26,7 +26,6 @@ Nanoseconds cost_of_groups(std::size_t targets) {
     for (std::size_t i = 0; i < targets; ++i) {
       judgements[i].begin();
       judgements[i].observe(own[i]);
-      judgements[i].keep_only(members_in(own[i]));
       EXPECT_TRUE(judgements[i].ask_again().empty());
       judgements[i].report(at(3), samples[i]);
       samples[i].take();
