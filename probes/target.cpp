@@ -106,8 +106,12 @@ std::span<const MetricFamily* const> target_families() {
   return kFamilies;
 }
 
-Target::Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock)
-    : id_(std::move(id)), probe_(std::move(probe)), clock_(clock), samples_(id_.system, id_.name) {}
+Target::Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock, EarlierAbsences earlier)
+    : id_(std::move(id)),
+      probe_(std::move(probe)),
+      clock_(clock),
+      earlier_(std::move(earlier)),
+      samples_(id_.system, id_.name) {}
 
 Task<Round> Target::measure(SteadyTime deadline) {
   Round round;
@@ -228,7 +232,15 @@ Task<void> Target::send_trains(Round& round, SteadyTime deadline) {
   }
 }
 
+void Target::resume_absences() {
+  const auto absences = earlier_(id_);
+  if (!absences) return;
+  for (const auto& [scope, since] : *absences) judgement_.resume_absence(scope, since);
+  earlier_ = nullptr;
+}
+
 void Target::finish(Round& round) {
+  if (round.success && earlier_) resume_absences();
   samples_.add(kProbeSuccess, round.success ? 1 : 0);
   keep_one_each(round.facts.warnings);
   const bool judged = round.success || !round.facts.unanswered.empty();

@@ -1,5 +1,8 @@
 #pragma once
+#include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,10 +16,13 @@ namespace qw::probes {
 /// Families that every target reports, whatever its kind, for the metric reference.
 std::span<const MetricFamily* const> target_families();
 
+/// By scope, since when a target had no leader before a restart or reload. Nothing: it is not known yet.
+using EarlierAbsences = std::function<std::optional<std::map<std::string, SteadyTime>>(const TargetId&)>;
+
 /// A probe and the signals that judge what it finds: one measure() is one round, second looks included.
 class Target {
  public:
-  Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock);
+  Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock, EarlierAbsences earlier = {});
 
   /// Asks everybody, lets the signals ask again at once where they must (at most kMaxLooks looks, all before
   /// `deadline`), and returns the whole round. Never fails: what went wrong is in the round.
@@ -41,11 +47,13 @@ class Target {
   Task<void> look_for_offsets(Round& round, SteadyTime deadline);
   Task<void> send_trains(Round& round, SteadyTime deadline);
   void begin(Round& round);
+  void resume_absences();
   void finish(Round& round);
 
   TargetId id_;
   std::unique_ptr<Probe> probe_;
   const Clock& clock_;
+  EarlierAbsences earlier_;  ///< empty once it has answered
   signals::Judgement judgement_;
   Samples samples_;
   std::uint64_t rounds_ = 0;

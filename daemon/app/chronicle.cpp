@@ -25,6 +25,8 @@ constexpr Nanoseconds kPatience = std::chrono::seconds(5);
 constexpr std::size_t kMostSilent = 5;
 /// Rules have evaluated, and what they evaluate has been measured, long before.
 constexpr Nanoseconds kAlertsSettle = std::chrono::minutes(2);
+/// An absence that nobody has seen for longer may be another one than that of now.
+constexpr Nanoseconds kSameAbsence = std::chrono::minutes(5);
 
 journal::Journal::Options options_of(const std::string& folder) {
   journal::Journal::Options options;
@@ -94,6 +96,16 @@ bool Chronicle::on_round(const Round& round) {
   const bool news = watch_.changes() != before;
   if (news) tell_news_();
   return news;
+}
+
+std::optional<std::map<std::string, SteadyTime>> Chronicle::absences(const TargetId& target) const {
+  if (early_) return std::nullopt;
+  const auto now = clock_.wall();
+  std::map<std::string, SteadyTime> out;
+  for (const auto& [scope, since] : watch_.absences(target, now - kSameAbsence)) {
+    if (since < now) out[scope] = clock_.steady() - (now - since);
+  }
+  return out;
 }
 
 void Chronicle::record(std::vector<Event> events) {

@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -47,6 +48,8 @@ class Chronicle {
 
   /// Whether something began, ended or happened in it.
   bool on_round(const Round& round);
+  /// As probes::EarlierAbsences.
+  std::optional<std::map<std::string, SteadyTime>> absences(const TargetId& target) const;
   /// `why`: for the end of what was wrong with it.
   void on_removed(const TargetId& target, std::string_view why);
   /// A target that one daemon at a time asks was taken or let go.

@@ -30,10 +30,11 @@ TargetId id_of(const config::TargetConfig& target) {
 }
 
 Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& target,
-                                                    const probes::ProbeContext& context) {
+                                                    const probes::ProbeContext& context,
+                                                    const probes::EarlierAbsences& earlier) {
   auto probe = make_probe(target.plan, context);
   if (!probe) return std::unexpected(probe.error());
-  return std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock);
+  return std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock, earlier);
 }
 
 probes::PortSystems port_systems(const config::Config& config) {
@@ -44,7 +45,8 @@ probes::PortSystems port_systems(const config::Config& config) {
   return systems;
 }
 
-std::vector<schedule::Entry> make_entries(const config::Config& config, const probes::ProbeContext& context) {
+std::vector<schedule::Entry> make_entries(const config::Config& config, const probes::ProbeContext& context,
+                                          const probes::EarlierAbsences& earlier) {
   std::vector<schedule::Entry> entries;
   entries.reserve(config.targets.size());
   for (const auto& target : config.targets) {
@@ -52,7 +54,7 @@ std::vector<schedule::Entry> make_entries(const config::Config& config, const pr
                        .fingerprint = target.fingerprint,
                        .interval = target.common.interval,
                        .timeout = target.common.timeout,
-                       .make = [target, context] { return make_target(target, context); },
+                       .make = [target, context, earlier] { return make_target(target, context, earlier); },
                        // Whoever has other members or secrets is asked by another probe, and is the same.
                        .members_fingerprint = target.members_fingerprint ^ target.secrets_fingerprint,
                        .make_probe = [plan = target.plan, context] { return make_probe(plan, context); }});

@@ -17,11 +17,13 @@ TargetId id_of(const config::TargetConfig& target);
 
 /// The probe and the signals of one configured target. Errors name what could not be read ("ca_file: ...").
 Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& target,
-                                                    const probes::ProbeContext& context);
+                                                    const probes::ProbeContext& context,
+                                                    const probes::EarlierAbsences& earlier = {});
 
 /// Which system is asked at which TCP port; where two share one, the first in the file has it.
 probes::PortSystems port_systems(const config::Config& config);
 
-std::vector<schedule::Entry> make_entries(const config::Config& config, const probes::ProbeContext& context);
+std::vector<schedule::Entry> make_entries(const config::Config& config, const probes::ProbeContext& context,
+                                          const probes::EarlierAbsences& earlier = {});
 
 }  // namespace qw

@@ -60,7 +60,9 @@ void WatchedTargets::adopt(config::Config& config, std::shared_ptr<members::Targ
 
 /// Runs the targets that are asked by this daemon, all or nothing.
 std::vector<Error> WatchedTargets::schedule(const config::Config& config) {
-  auto entries = make_entries(config, context());
+  auto entries = make_entries(config, context(), [&chronicle = parts_.chronicle](const TargetId& id) {
+    return chronicle.absences(id);
+  });
   std::erase_if(entries, [this](const schedule::Entry& entry) { return !placement_.asks(entry.id); });
   return scheduler_.replace(std::move(entries));
 }

@@ -31,6 +31,9 @@ class Judgement {
   std::vector<OffsetQuestion> ask_offsets();
   /// Packets to send at once, to tell a loss from chance. Empty when nothing is suspicious.
   std::vector<TrainQuestion> ask_trains() const;
+  /// Earlier signals knew no leader of the scope since then; any that these have seen overrules it. Before
+  /// report().
+  void resume_absence(std::string_view scope, SteadyTime since) { scopes_.resume_absence(scope, since); }
   /// Forgets all members but these: the others are no longer members. After the first look of a round.
   void keep_only(const MemberNames& members);
   /// What the round comes to. `now`: the end of the round.

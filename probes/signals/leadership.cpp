@@ -113,6 +113,10 @@ void Leadership::observe(const Facts& facts) {
   for (const auto& unanswered : facts.unanswered) s.elections.miss(s.roster.miss(unanswered));
 }
 
+void Leadership::resume_absence(SteadyTime since) {
+  state_->last_led = since;
+}
+
 void Leadership::keep_only(const MemberNames& members) {
   state_->roster.keep_only(members);
 }

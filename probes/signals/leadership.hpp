@@ -24,6 +24,8 @@ class Leadership {
 
   void begin();
   void observe(const Facts& facts);
+  /// As Judgement::resume_absence().
+  void resume_absence(SteadyTime since);
   /// Others are members no more.
   void keep_only(const MemberNames& members);
   std::vector<std::string> ask_again() const;

@@ -15,6 +15,8 @@ class Lock {
   void begin() { heard_ = false; }
   /// `clock_error`: how far the clocks of the keepers are proven to be off at least.
   void observe(const Grant& grant, Nanoseconds clock_error);
+  /// As Judgement::resume_absence().
+  void resume_absence(SteadyTime since) { first_asked_ = since; }
   void report(SteadyTime now, ScopeSamples& out);
 
   static std::span<const MetricFamily* const> families();

@@ -138,6 +138,13 @@ void Scopes::observe_groups(const Facts& facts) {
   whole_.observe(part);
 }
 
+void Scopes::resume_absence(std::string_view scope, SteadyTime since) {
+  if (scope.empty()) whole_.leadership.resume_absence(since);
+  if (const auto group = groups_.find(scope); group != groups_.end())
+    group->second.leadership.resume_absence(since);
+  if (const auto lock = locks_.find(scope); lock != locks_.end()) lock->second.resume_absence(since);
+}
+
 void Scopes::keep_only(const MemberNames& members) {
   whole_.keep_only(members);
 }

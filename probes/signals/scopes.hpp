@@ -20,6 +20,8 @@ class Scopes {
 
   void begin();
   void observe(const Facts& facts);
+  /// As Judgement::resume_absence().
+  void resume_absence(std::string_view scope, SteadyTime since);
   /// Others are members no more.
   void keep_only(const MemberNames& members);
   /// As Judgement::ask_again(), for the first scope that has a doubt.

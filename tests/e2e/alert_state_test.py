@@ -138,6 +138,10 @@ class AlertState(unittest.TestCase):
     def metric(self, name):
         return next(float(line.split()[-1]) for line in self.get("/metrics").splitlines() if line.startswith(name + " "))
 
+    def absent_seconds(self):
+        lines = self.get("/metrics").splitlines()
+        return max((float(line.split()[-1]) for line in lines if line.startswith("quorumwatch_leader_absent_seconds{")), default=0)
+
     def until(self, holds, within=10):
         deadline = time.monotonic() + within
         while not holds():
@@ -289,7 +293,7 @@ class AlertState(unittest.TestCase):
         choice = random.Random(5)
         for number in range(RESTARTS):
             how = ("stop", "kill", "reload", "away", "hangup")[number % 5 if number < 5 else choice.randrange(5)]
-            before = len(self.alertmanager.taken)
+            before, absent = len(self.alertmanager.taken), self.absent_seconds()
             if how in ("reload", "hangup"):
                 # A target with another time-out is made anew.
                 configure(choice.randrange(200, 390))
@@ -314,6 +318,8 @@ class AlertState(unittest.TestCase):
                 self.addCleanup(self.alertmanager.close)
             if how not in ("reload", "hangup"):
                 self.until(lambda since=before: {alert["labels"]["alertname"] for _, alert in self.alertmanager.taken[since:]} >= set(KINDS))
+            self.until(self.absent_seconds)
+            self.assertGreater(self.absent_seconds(), absent - 1, f"nobody leads since the same time after {how}")
             for name in KINDS:
                 with self.subTest(how=how, number=number, name=name):
                     self.assertEqual([], self.alertmanager.ended(name))
