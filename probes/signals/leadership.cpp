@@ -84,6 +84,7 @@ struct Leadership::State {
   /// The members follow a leader that is none of them (a standby cluster), and none has led since. That they
   /// do not hear from it then says nothing about whether it leads.
   bool led_elsewhere = false;
+  bool led_by_stranger = false;
 
   void note_where_it_is_led(const Standing& standing);
   void report_leader(const Standing& standing, SteadyTime now, ScopeSamples& out);
@@ -130,12 +131,17 @@ void Leadership::report(SteadyTime now, const Replication& replication, ScopeSam
   const auto standing = find_standing(s.roster, s.traits);
   // Nobody of this target has ever said anything about leading: hosts and clocks have no leader to lose.
   if (!s.concerned) return;
+  s.led_by_stranger = standing.led_by_stranger;
   s.elections.count(s.roster, s.traits, now);
   s.split_brain.judge(s.roster, s.traits, replication, now);
   s.report_leader(standing, now, out);
   s.report_elections(now, out);
   s.report_quorum(standing, out);
   s.report_split_brain(standing, out);
+}
+
+bool Leadership::is_led_by_stranger() const {
+  return state_->led_by_stranger;
 }
 
 void Leadership::State::note_where_it_is_led(const Standing& standing) {

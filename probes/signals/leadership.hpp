@@ -31,6 +31,8 @@ class Leadership {
   std::vector<std::string> ask_again() const;
   /// `replication` says how far two histories have diverged.
   void report(SteadyTime now, const Replication& replication, ScopeSamples& out);
+  /// As of the last report(): the members hear from a leader that nobody asks.
+  bool is_led_by_stranger() const;
 
   static std::span<const MetricFamily* const> families();
 

@@ -159,6 +159,11 @@ void Replication::keep_only(const MemberNames& members) {
   state_->next = 0;
 }
 
+void Replication::forget_leaders() {
+  state_->histories.clear();
+  for (auto& member : state_->members) member.complete_until.reset();
+}
+
 void Replication::report(SteadyTime now, ScopeSamples& out) {
   state_->follow_leaders();
   for (auto& member : state_->members) {

@@ -25,6 +25,8 @@ class Replication {
   /// Others are members no more.
   void keep_only(const MemberNames& members);
   void report(SteadyTime now, ScopeSamples& out);
+  /// The log goes on where nobody looks, so what earlier leaders wrote measures no lag any more.
+  void forget_leaders();
 
   /// What `member` has that the history of `survivor` has not, going by their last positions; nothing where
   /// the positions do not say. Of two leaders: what is lost when `survivor` stays.

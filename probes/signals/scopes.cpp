@@ -72,6 +72,7 @@ void Scopes::Group::keep_only(MemberNames those) {
 ScopeSamples Scopes::Group::report(std::string_view name, SteadyTime now) {
   ScopeSamples out(name);
   leadership.report(now, replication, out);
+  if (leadership.is_led_by_stranger()) replication.forget_leaders();
   replication.report(now, out);
   if (heard) last_heard = now;
   return out;

@@ -162,7 +162,9 @@ Standing find_standing(const Roster& roster, const Traits& traits) {
   // A majority without a leader knows better than one follower that has not noticed yet.
   out.led = followed || (heard && out.leaders != 0U);
   out.led_elsewhere = is_led_elsewhere(roster);
-  if (!followed) followed = find_heard_stranger(roster);
+  const auto* stranger = out.leader ? nullptr : find_heard_stranger(roster);
+  out.led_by_stranger = stranger != nullptr;
+  if (!followed) followed = stranger;
   // What is gone is told to be gone after one time-out, or after two where it had just been heard.
   out.failures_tolerated = failures_tolerated(roster, out.voters, followed, 2 * traits.failure_detection);
   return out;

@@ -19,6 +19,8 @@ struct Standing {
   /// All that could lead say that they do not, and somebody follows a leader that is no member: a standby
   /// cluster.
   bool led_elsewhere = false;
+  /// No member leads, and one hears from a leader that nobody asks.
+  bool led_by_stranger = false;
   /// How many different leaders the members name in the newest epoch in which they name any.
   std::optional<unsigned> views;
 

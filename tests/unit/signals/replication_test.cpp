@@ -355,5 +355,21 @@ TEST(Replication, WhoIsKeptBehindOnPurposeLagsByWhatIsBeyondThat) {
   EXPECT_NEAR(*story.value(kLag), 99, 1.1) << "it does not go on applying";
 }
 
+TEST(Replication, IsUnknownOnceALeaderThatNobodyAsksHasTakenOver) {
+  Story story(redis());
+  story.round({Look(0, 2)
+                   .leads("a")
+                   .follows("b", "a")
+                   .stands("a", Role::leader, "log", 9)
+                   .stands("b", Role::replica, "log", 9)});
+  EXPECT_EQ(story.value("replication_lag_seconds{member=b}"), 0);
+  story.round(
+      {Look(60'000, 60'002).silent("a").follows("b", "a").hearing().stands("b", Role::replica, "log", 9)});
+  EXPECT_GT(story.value("replication_lag_seconds{member=b}"), 59);
+  story.round(
+      {Look(65'000, 65'002).silent("a").follows("b", "z").hearing().stands("b", Role::replica, "log", 10)});
+  EXPECT_FALSE(story.value("replication_lag_seconds{member=b}"));
+}
+
 }  // namespace
 }  // namespace qw::signals
