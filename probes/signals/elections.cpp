@@ -90,7 +90,7 @@ void Elections::watch_line(const Member& member, std::uint64_t epoch) {
   if (line->fresh) {
     line->epoch = epoch;
     line->holder = *leader;
-  } else if (epoch > line->epoch) {
+  } else if (epoch > line->epoch || (line->unexplained && *leader != line->holder)) {
     const auto same = [&](const Found& found) { return found.epoch == epoch && found.lineage == lineage; };
     if (std::ranges::none_of(found_, same)) found_.push_back({lineage, epoch, *leader});
   }
@@ -119,7 +119,9 @@ unsigned Elections::count_epochs(Line& line, const Roster& roster, const Traits&
   }
   if (newest) {
     // A leader may draw a new epoch for other reasons: a shard does for the slots that it takes over.
-    if (traits.shared_epochs && elected == 1 && newest->holder == line.holder) elected = 0;
+    // But a Sentinel tells the new epoch before it names the successor, who is counted then.
+    line.unexplained = traits.shared_epochs && elected == 1 && newest->holder == line.holder;
+    if (line.unexplained) elected = 0;
     const Change change{.from = line.holder,
                         .to = newest->holder,
                         .epoch = newest->epoch,

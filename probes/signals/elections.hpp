@@ -36,7 +36,8 @@ class Elections {
     std::string holder;                 ///< who leads in it
     std::optional<SteadyTime> claimed;  ///< when the holder was last asked and said so at once
     unsigned heard = 0;                 ///< claims of this lineage in this round
-    bool fresh = true;  ///< not counted from yet: the newest epoch of its first round is the base
+    bool fresh = true;         ///< not counted from yet: the newest epoch of its first round is the base
+    bool unexplained = false;  ///< the epoch has risen, and no other leader has been named in it
   };
   /// An epoch with a leader that was not known before this round.
   struct Found {

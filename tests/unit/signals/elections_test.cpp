@@ -175,6 +175,18 @@ TEST(Elections, EpochsThatOthersDrewAreNoFailedElections) {
   EXPECT_EQ(story.elections("failed") + story.elections("unplanned"), 0);
 }
 
+TEST(Elections, ASharedEpochThatIsToldBeforeItsLeaderIsOneElection) {
+  auto traits = redis();
+  traits.shared_epochs = true;
+  Story story(traits);
+  story.round({Look(0, 1).witnesses("s1", "r1", 3).witnesses("s2", "r1", 3)});
+  story.round({Look(5000, 5001).witnesses("s1", "r1", 7).witnesses("s2", "r1", 3)});
+  story.round({Look(10000, 10001).witnesses("s1", "r1", 7).witnesses("s2", "r2", 7)});
+  story.round({Look(15000, 15001).witnesses("s1", "r1", 7).witnesses("s2", "r2", 7)});
+  story.round({Look(20000, 20001).witnesses("s1", "r2", 7).witnesses("s2", "r2", 7)});
+  EXPECT_THAT(story.elections(), ElementsAre(0, 0, 1, 0));
+}
+
 TEST(Elections, WithoutEpochsAreChangesOfTheSoleLeadersTenure) {
   Story story(redis());
   const auto sole = [](double t, std::string_view leader, std::string_view token) {
