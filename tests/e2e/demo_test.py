@@ -132,10 +132,14 @@ def pages_without_prometheus(shown, folder):
 def is_played_again(folder, shown):
     """What was raised comes out of the recording again, and one that is to be sent names nobody."""
     daemon, state = os.path.join(demo_build(), "quorumwatch"), f"--storage.path={folder}/state"
-    played = output([daemon, "replay", state, "--since=30m", f"--config.file={folder}/quorumwatch.yml"])
-    splits = [line for line in played.splitlines() if line.startswith("  QuorumwatchSplitBrain ") and " kind=" in line]
-    assert len(splits) >= 3, played
-    assert not [line for line in splits if line.endswith(" no")], played
+
+    def all_splits():
+        played = output([daemon, "replay", state, "--since=30m", f"--config.file={folder}/quorumwatch.yml"])
+        found = [line for line in played.splitlines() if line.startswith("  QuorumwatchSplitBrain ") and " kind=" in line]
+        return len(found) >= 3 and not [line for line in found if line.endswith(" no")]
+
+    # The last split was a moment ago, and the daemon writes its recording every few seconds.
+    until(all_splits, 30, "three splits in the recording, each raised then")
     sent = subprocess.run([daemon, "record", state, "--since=30m", "--anonymous"], capture_output=True, check=True)
     told = gzip.decompress(sent.stdout).decode()
     names = {node["address"] for node in shown["nodes"].values() if "address" in node} | {"control-plane", "sessions", "shipping", "ledger"}
