@@ -92,7 +92,8 @@ bool is_out_of_descriptors(const error_code& error) {
 }
 
 std::string http_date() {
-  const std::time_t now = std::time(nullptr);
+  // std::time() lags by a tick of the kernel, and whoever compares clocks by this date takes that for skew.
+  const std::time_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
   std::tm parts{};
   ::gmtime_r(&now, &parts);
   std::array<char, 64> text;

@@ -20,6 +20,8 @@
 #include <future>
 #include <mutex>
 #include <thread>
+
+#include "daemon/base/http_date.hpp"
 #include "tests/sanitized.hpp"
 
 namespace qw::net {
@@ -249,6 +251,26 @@ TEST(HttpServer, HandsTheRequestOverAndTheReplyBack) {
   for (const auto* header : {"X-Content-Type-Options: nosniff\r\n", "X-Extra: yes\r\n",
                              "Date: ", "Content-Type: text/plain; charset=utf-8\r\n"}) {
     EXPECT_NE(reply.find(header), std::string::npos) << header << "not in\n" << reply;
+  }
+}
+
+TEST(HttpServer, DatesNoReplyBeforeItsRequestAsASecondBegins) {
+  const auto second = [] {
+    return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  };
+  const Running server;
+  RawClient client(server.port);
+  const auto first = second();
+  for (auto asked = first; asked < first + std::chrono::seconds(2);) {
+    asked = second();
+    ASSERT_TRUE(client.send("GET / HTTP/1.1\r\nHost: x\r\n\r\n"));
+    const auto reply = client.read_reply();
+    const auto begin = reply.find("Date: ");
+    ASSERT_NE(begin, std::string::npos) << reply;
+    const auto line = reply.substr(begin, reply.find('\r', begin) - begin);
+    const auto date = parse_http_date(line.substr(line.find(' ') + 1));
+    // The clock may have been set back meanwhile.
+    ASSERT_TRUE(date && *date >= std::min(asked, second())) << line;
   }
 }
 
