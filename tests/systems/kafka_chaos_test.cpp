@@ -203,7 +203,8 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   EXPECT_GT(havoc.deeds(), rounds / 50);
   EXPECT_GT(dark, rounds / 10);
   EXPECT_EQ(async::live_tasks(), coroutines);
-  EXPECT_LE(open_descriptors(), descriptors + 2);
+  // Each broker that was asked about reassignments keeps a second connection (KafkaBroker::aside).
+  EXPECT_LE(open_descriptors(), descriptors + lab.nodes("kafka").size());
   EXPECT_LT(heap_in_use(), heap + kMostGrowth);
   fmt::print(
       "{} rounds, {} deeds, {} rounds with somebody silent, {} whole, longest {:.0f} ms, heap {:+.1f} KB\n",
