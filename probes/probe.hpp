@@ -68,6 +68,9 @@ using PortSystems = std::map<std::uint16_t, std::string>;
 /// When this daemon's own reflector last answered a packet from an address; nothing: never, or there is none.
 using LastHeard = std::function<std::optional<SteadyTime>(const asio::ip::address&)>;
 
+/// Asks a system that answers on its own host only, by a deadline.
+using LocalWord = std::function<Task<Result<std::string>>(SteadyTime)>;
+
 /// What every probe may use; all of it outlives the probe.
 struct ProbeContext {
   net::Net& net;
@@ -77,6 +80,15 @@ struct ProbeContext {
   /// The last round of another target, null where this daemon has none; empty: no daemon runs.
   std::function<RoundPtr(const TargetId&)> last_round = {};
   async::WorkerPool* pool = nullptr;  ///< reads large replies; null: nothing else waits for the loop
+  /// The last rounds of all targets; empty: they are not known.
+  std::function<std::vector<RoundPtr>()> last_rounds = {};
+  /// Lets the daemons of other hosts ask for what a system tells on this host alone; empty: no daemon runs.
+  std::function<void(std::string system, std::weak_ptr<LocalWord>)> offer = {};
+  std::string storage = {};  ///< the daemon's folder of state; empty: nothing is kept
+  TargetId target = {};      ///< whose probe is made
+
+  /// Runs `job` on a worker where there is one, so it owns all that it touches.
+  Task<void> work(std::function<void()> job) const;
 
   /// What `tls:` of a target asks for; null where it is not there. Errors name the file.
   static Result<std::shared_ptr<net::TlsContext>> tls(const config::TlsOptions& options);
@@ -98,6 +110,8 @@ struct ProbeKind {
   /// Waits for threads that outlive the kind's probes, at most so long; whether they have ended. They must
   /// not run while static objects go. Null: it has none.
   bool (*threads_ended)(Nanoseconds patience) = nullptr;
+  /// It holds its facts against those of other targets, which `once` therefore asks first.
+  bool reads_others = false;
 };
 
 /// All kinds, in alphabetical order (registry.cpp).

@@ -85,6 +85,16 @@ foreach(script ${e2e_scripts})
     ENVIRONMENT "QW_BUILD_DIR=${PROJECT_BINARY_DIR}")
 endforeach()
 
+# Set-ups mostly wait and hold nothing to a short time, so several run side by side.
+file(GLOB setup_scripts CONFIGURE_DEPENDS setups/*_test.py)
+foreach(script ${setup_scripts})
+  get_filename_component(name ${script} NAME_WE)
+  string(REGEX REPLACE "_test$" "" name ${name})
+  add_test(NAME setups.${name} COMMAND ${script})
+  set_tests_properties(setups.${name} PROPERTIES LABELS setups TIMEOUT 900 SKIP_RETURN_CODE 77
+    ENVIRONMENT "QW_BUILD_DIR=${PROJECT_BINARY_DIR};PYTHONDONTWRITEBYTECODE=1")
+endforeach()
+
 # What the sanitizer builds of tests/run need, and nothing else.
 get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
 list(FILTER programs INCLUDE REGEX "^unit_")

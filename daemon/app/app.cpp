@@ -163,7 +163,8 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                .rules = rules,
                .recorder = recorder,
                .last_heard = last_heard(),
-               .on_bug = bug_sink()}),
+               .on_bug = bug_sink(),
+               .storage = state_folder(options.storage_path)}),
       site(store, rules.index(), self, pool,
            {.refresh = [this] { refresh(); }, .view = [this] { return view(); }}),
       http(

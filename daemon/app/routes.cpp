@@ -115,6 +115,11 @@ constexpr Route kRoutes[] = {
      [](Responders& by, ServerRequest request) {
        return at_once(by.targets.placing().alerts_reply(request.query));
      }},
+    {"/api/v1/local/SYSTEM", kGet,
+     "What `pacemaker` says on this host now, for the daemons that have this one among their `peers`.",
+     [](Responders& by, ServerRequest request) {
+       return by.targets.local_reply(std::string(name_in(request, "/api/v1/local/")));
+     }},
     {"/api/v1/rules", kGet, "All rules and how they fared, as Prometheus answers it.",
      [](Responders& by, ServerRequest request) { return at_once(by.rules.all_rules(request.query)); }},
     {"/api/v1/alerts", kGet, "What is pending or fires, as Prometheus answers it.",

@@ -19,7 +19,9 @@ std::span<const config::Kind> config_kinds() {
 
 namespace {
 
-Result<std::unique_ptr<probes::Probe>> make_probe(const std::any& plan, const probes::ProbeContext& context) {
+Result<std::unique_ptr<probes::Probe>> make_probe(const std::any& plan, const TargetId& id,
+                                                  probes::ProbeContext context) {
+  context.target = id;
   return std::any_cast<const probes::ProbeMaker&>(plan)(context);
 }
 
@@ -32,7 +34,7 @@ TargetId id_of(const config::TargetConfig& target) {
 Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& target,
                                                     const probes::ProbeContext& context,
                                                     const probes::EarlierAbsences& earlier) {
-  auto probe = make_probe(target.plan, context);
+  auto probe = make_probe(target.plan, id_of(target), context);
   if (!probe) return std::unexpected(probe.error());
   return std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock, earlier);
 }
@@ -57,7 +59,8 @@ std::vector<schedule::Entry> make_entries(const config::Config& config, const pr
                        .make = [target, context, earlier] { return make_target(target, context, earlier); },
                        // Whoever has other members or secrets is asked by another probe, and is the same.
                        .members_fingerprint = target.members_fingerprint ^ target.secrets_fingerprint,
-                       .make_probe = [plan = target.plan, context] { return make_probe(plan, context); }});
+                       .make_probe = [plan = target.plan, id = id_of(target),
+                                      context] { return make_probe(plan, id, context); }});
   }
   return entries;
 }

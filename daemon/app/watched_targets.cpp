@@ -31,7 +31,21 @@ probes::ProbeContext WatchedTargets::context() {
           .port_systems = &ports_,
           .last_heard = parts_.last_heard,
           .last_round = [this](const TargetId& id) { return parts_.store.last_round(id); },
-          .pool = &parts_.pool};
+          .pool = &parts_.pool,
+          .last_rounds = [this] { return parts_.store.snapshot()->rounds; },
+          .offer =
+              [this](std::string system, std::weak_ptr<probes::LocalWord> word) {
+                offered_[std::move(system)] = std::move(word);
+              },
+          .storage = parts_.storage};
+}
+
+Task<net::ServerReply> WatchedTargets::local_reply(std::string system) {
+  const auto found = offered_.find(system);
+  const auto ask = found == offered_.end() ? nullptr : found->second.lock();
+  if (!ask) co_return net::text_reply(404, "this daemon has no such target with `peers`\n");
+  const auto word = co_await (*ask)(parts_.clock.steady() + std::chrono::seconds(5));
+  co_return word ? net::text_reply(200, *word) : net::text_reply(503, word.error().message() + "\n");
 }
 
 Task<std::shared_ptr<members::Targets>> WatchedTargets::find_members(config::Config& config) {

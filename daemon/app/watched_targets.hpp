@@ -38,8 +38,12 @@ class WatchedTargets final : public schedule::Observer {
     recording::Recorder& recorder;
     probes::LastHeard last_heard;
     async::TaskGroup::OnBug on_bug;
+    std::string storage;  ///< empty: nothing is kept
   };
   explicit WatchedTargets(Parts parts);
+
+  /// What a system says on this host at this moment, for the daemon of another host.
+  Task<net::ServerReply> local_reply(std::string system);
 
   /// Looks for the members that a configuration does not name, and writes into it what was found. For
   /// adopt().
@@ -82,8 +86,9 @@ class WatchedTargets final : public schedule::Observer {
   void on_exchanged(const TargetId& id) override;
 
   Parts parts_;
-  config::Config* config_ = nullptr;  ///< the one in effect; null: none is yet
-  probes::PortSystems ports_;         ///< of `config_`
+  std::map<std::string, std::weak_ptr<probes::LocalWord>> offered_;  ///< by system
+  config::Config* config_ = nullptr;                                 ///< the one in effect; null: none is yet
+  probes::PortSystems ports_;                                        ///< of `config_`
   exporting::PlacementMetrics placed_;
   exporting::MemberMetrics found_members_;
   members::Watch members_;

@@ -34,15 +34,22 @@ Task<void> measure_into(probes::Target& target, Nanoseconds timeout, Round& into
   into = co_await target.measure(std::chrono::steady_clock::now() + timeout);
 }
 
-/// All at the same time; each ends by its own deadline.
+bool reads_others(const config::TargetConfig& target) {
+  const auto kinds = probes::probe_kinds();
+  return (*std::ranges::find(kinds, target.common.system, &probes::ProbeKind::system))->reads_others;
+}
+
+/// All at the same time, but for those that read the others; each ends by its own deadline.
 Result<std::vector<Round>> measure_all(const std::vector<config::TargetConfig>& configs) {
   asio::io_context io(1);
   const SystemClock clock;
   net::Resolver resolver(io.get_executor(), {});
   net::Net net(io.get_executor(), resolver);
   std::vector<std::unique_ptr<probes::Target>> targets;
+  std::vector<RoundPtr> others;
   for (const auto& config : configs) {
-    auto made = make_target(config, {.net = net, .clock = clock});
+    auto made =
+        make_target(config, {.net = net, .clock = clock, .last_rounds = [&others] { return others; }});
     if (!made) return std::unexpected(made.error().within(config.common.system + " " + config.common.name));
     targets.push_back(std::move(*made));
   }
@@ -51,10 +58,18 @@ Result<std::vector<Round>> measure_all(const std::vector<config::TargetConfig>& 
   async::TaskGroup tasks(io.get_executor(), [&](std::string_view task, const std::string& what) {
     bug = fmt::format("{}: {}", task, what);
   });
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    tasks.spawn(targets[i]->id().name, measure_into(*targets[i], configs[i].common.timeout, rounds[i]));
-  }
-  while (tasks.size() > 0) io.run_one();
+  const auto measure = [&](bool readers) {
+    for (std::size_t i = 0; i < targets.size(); ++i) {
+      if (reads_others(configs[i]) == readers)
+        tasks.spawn(targets[i]->id().name, measure_into(*targets[i], configs[i].common.timeout, rounds[i]));
+    }
+    io.restart();
+    while (tasks.size() > 0) io.run_one();
+  };
+  measure(false);
+  others.reserve(rounds.size());
+  for (const auto& round : rounds) others.push_back(std::make_shared<const Round>(round));
+  measure(true);
   if (!bug.empty()) return fail(ErrorKind::internal, bug);
   return rounds;
 }

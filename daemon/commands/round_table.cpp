@@ -13,6 +13,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/commands/scope_table.hpp"
 #include "daemon/commands/text_table.hpp"
+#include "daemon/journal/details.hpp"
 #include "daemon/journal/watch.hpp"
 #include "daemon/model/consumers.hpp"
 #include "daemon/model/wires.hpp"
@@ -143,6 +144,8 @@ class Printer {
     out += print_scopes(round_.samples, color_);
     out += wire_table();
     out += consumer_table();
+    for (const auto& [subject, text] : journal::details_of(round_))
+      out += fmt::format("  {}: {}\n", subject, sanitize(text, 500));
     return out;
   }
 
@@ -256,12 +259,12 @@ class Printer {
   }
 
   void add_verdict(const ConsumerRow& consumer, std::vector<Cell>& row) {
-    const bool well = consumer.status == ConsumerStatus::ok;
+    const bool well = consumer.status >= ConsumerStatus::parked;
     const bool waits = consumer.messages.value_or(0) > 0;
-    if (well && waits && consumer.members && *consumer.members == 0) {
+    if (consumer.status == ConsumerStatus::ok && waits && consumer.members && *consumer.members == 0) {
       note("? status: messages wait; a running daemon sees whether somebody comes to read them");
       row.emplace_back(kUnknown);
-      row.emplace_back("nobody is in the group");
+      row.emplace_back(consumer.queue ? "no consumer is there" : "nobody is in the group");
       return;
     }
     row.emplace_back(name(consumer.status), well ? Tone::good : Tone::bad);

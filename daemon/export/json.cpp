@@ -113,6 +113,7 @@ class FactWriter {
     out["unanswered"] = list(facts.unanswered);
     if (!facts.grants.empty()) out["grants"] = list(facts.grants);
     if (!facts.lock_claims.empty()) out["lock_claims"] = list(facts.lock_claims);
+    if (!facts.backlogs.empty()) out["backlogs"] = list(facts.backlogs);
     return out;
   }
 
@@ -165,6 +166,18 @@ class FactWriter {
     if (grant.age) out["age_seconds"] = number(seconds(*grant.age));
     out["released"] = grant.released;
     out["handing_over"] = grant.handing_over;
+    return out;
+  }
+  json::object one(const Backlog& backlog) const {
+    auto out = start(backlog.member, backlog.asked);
+    out["topic"] = text(backlog.topic);
+    out["consumer_group"] = text(backlog.group);
+    out[backlog.counted ? "waiting" : "waiting_at_least"] = exact(backlog.waiting);
+    out["unacknowledged"] = exact_or_null(backlog.unacknowledged);
+    out["consumers"] = exact_or_null(backlog.consumers);
+    out["oldest_seconds"] = seconds_or_null(backlog.oldest);
+    if (!backlog.message.empty()) out["most_delivered"] = text(backlog.message);
+    if (!backlog.holder.empty()) out["holder"] = text(backlog.holder);
     return out;
   }
   json::object one(const LockClaim& claim) const {
@@ -297,6 +310,7 @@ class FactWriter {
     out["name"] = reading.family->name;
     out["labels"] = std::move(labels);
     out["value"] = number(reading.value);
+    if (!reading.detail.empty()) out["detail"] = text(reading.detail);
     return out;
   }
   json::object one(const Warning& warning) const {

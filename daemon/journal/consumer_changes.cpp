@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "daemon/base/duration.hpp"
 #include "daemon/journal/finders.hpp"
 #include "daemon/journal/watch.hpp"
 #include "daemon/model/consumers.hpp"
@@ -18,7 +19,7 @@ Pair pair_of(const Sample& sample) {
 }
 
 std::string name_of(const Pair& pair) {
-  return subject_of(fmt::format("{} on {}", pair.first, pair.second));
+  return subject_of(name_consumer(pair.first, pair.second));
 }
 
 /// Nothing: it is not wrong. A group that never committed may be new.
@@ -30,6 +31,7 @@ std::optional<Severity> severity_of(ConsumerStatus status) {
     case ConsumerStatus::leaderless:
       return Severity::critical;
     case ConsumerStatus::forgotten:
+    case ConsumerStatus::poison:
     case ConsumerStatus::stalled:
     case ConsumerStatus::blocked:
     case ConsumerStatus::slow:
@@ -41,6 +43,7 @@ std::optional<Severity> severity_of(ConsumerStatus status) {
     case ConsumerStatus::unknown:
     case ConsumerStatus::uncommitted:
     case ConsumerStatus::unsubscribed:
+    case ConsumerStatus::parked:
     case ConsumerStatus::ok:
       break;
   }
@@ -73,8 +76,18 @@ std::vector<ConsumerRow> rows_of(const Picked& samples, const std::set<Pair>& wa
   return consumers_of(some);
 }
 
+/// What would be too many labels.
+std::string name_culprit(const ConsumerRow& row, const Backlog* said) {
+  if (said == nullptr) return "";
+  if (row.status == ConsumerStatus::poison && !said->message.empty())
+    return fmt::format(" ({}, {} times)", said->message, said->deliveries);
+  return said->holder.empty()
+             ? ""
+             : fmt::format("; {} has held one for {}", said->holder, spoken_duration(seconds(said->held)));
+}
+
 /// Each status is a condition of its own: when one takes the place of another, one ends and one begins.
-void find_status(const ConsumerRow& row, Findings& out) {
+void find_status(const ConsumerRow& row, const Backlog* said, Findings& out) {
   // What cannot be asked is neither wrong nor over.
   if (row.status == ConsumerStatus::unknown) return;
   const auto subject = name_of(Pair{row.group, row.topic});
@@ -90,7 +103,7 @@ void find_status(const ConsumerRow& row, Findings& out) {
              .severity = *severity,
              .what = std::string(name(row.status)),
              .subject = subject,
-             .text = fmt::format("{}; {}", name(row.status), describe(row)),
+             .text = fmt::format("{}; {}{}", name(row.status), describe(row), name_culprit(row, said)),
              .evidence = evidence_of(row)});
 }
 
@@ -130,7 +143,7 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
 
 }  // namespace
 
-void find_consumers(const Picked& samples, Memory& memory, Findings& out) {
+void find_consumers(const Round& round, const Picked& samples, Memory& memory, Findings& out) {
   const auto open = open_names(out);
   std::set<Pair> wanted;
   std::size_t wrong = 0;
@@ -141,7 +154,11 @@ void find_consumers(const Picked& samples, Memory& memory, Findings& out) {
     const bool is_wrong = status && severity_of(*status) && ++wrong <= Watch::kMostConditions;
     if (is_wrong || (!open.empty() && open.contains(name_of(pair)))) wanted.insert(pair);
   }
-  for (const auto& row : rows_of(samples, wanted)) find_status(row, out);
+  std::map<Pair, const Backlog*> backlogs;
+  for (const auto& one : round.facts.backlogs) {
+    if (wanted.contains({one.group, one.topic})) backlogs[{one.group, one.topic}] = &one;
+  }
+  for (const auto& row : rows_of(samples, wanted)) find_status(row, backlogs[{row.group, row.topic}], out);
   find_counts(samples, memory.counters, out);
 }
 

@@ -29,11 +29,11 @@ void find_leadership(const Picked& samples, Memory& memory, Findings& out);
 /// Leaders without their lock or without progress, and settings of locks that are a risk.
 void find_locks(const Picked& samples, Findings& out);
 void find_replication(const Picked& samples, Findings& out);
-void find_consumers(const Picked& samples, Memory& memory, Findings& out);
+void find_consumers(const Round& round, const Picked& samples, Memory& memory, Findings& out);
 void find_wires(const Picked& samples, Findings& out);
 void find_clocks(const Picked& samples, Memory& memory, Findings& out);
 /// What single systems say of themselves and no signal judges (an alarm raised, a slot lost).
-void find_states(const Picked& samples, Memory& memory, Findings& out);
+void find_states(const Round& round, const Picked& samples, Memory& memory, Findings& out);
 /// Whether find_states() reads this family.
 bool is_state_family(std::string_view family);
 

@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <string_view>
 
+#include "daemon/journal/details.hpp"
 #include "daemon/journal/finders.hpp"
 
 namespace qw::journal {
 namespace {
 
-enum class Wrong : std::uint8_t { when_zero, when_not_zero, when_it_rises };
+enum class Wrong : std::uint8_t { when_zero, when_not_zero, when_it_rises, when_not_one };
 
 /// A number that one system says of itself, which no signal judges, and what is wrong about it: as the
 /// shipped rules have it (dashboards/alerts), or the system itself.
@@ -20,6 +21,7 @@ struct State {
   Severity severity;
   std::string_view what;
   std::string_view text;
+  bool flickers = false;  ///< it is so for a moment at each ordinary change
 };
 constexpr State kStates[] = {
     {"quorumwatch_alarm_active", "alarm", Wrong::when_not_zero, Kind::target, Severity::critical, "alarm",
@@ -49,7 +51,72 @@ constexpr State kStates[] = {
      "sentinels_unreachable", "it reaches too few other Sentinels to authorize a fail-over"},
     {"quorumwatch_sentinel_tilt", "", Wrong::when_not_zero, Kind::quorum, Severity::warning, "tilt",
      "it is in tilt mode, in which it watches but does not act"},
+    {"quorumwatch_members_down", "", Wrong::when_not_zero, Kind::quorum, Severity::warning, "sees_dead",
+     "it takes nodes of the cluster for dead"},
+    {"quorumwatch_members_unseen", "", Wrong::when_not_zero, Kind::quorum, Severity::warning, "cut_off",
+     "it is cut off from nodes that live"},
+    {"quorumwatch_member_serving", "", Wrong::when_zero, Kind::quorum, Severity::warning, "not_serving",
+     "it answers, and is not serving"},
+    {"quorumwatch_rabbitmq_metadata_split", "", Wrong::when_not_zero, Kind::split_brain, Severity::critical,
+     "metadata", "it runs apart from other nodes, and each side keeps queues and bindings of its own"},
+    {"quorumwatch_events_out_of_order_total", "topic", Wrong::when_it_rises, Kind::consumer,
+     Severity::warning, "events_out_of_order", "events came after later ones of their stream"},
+    {"quorumwatch_events_missing_total", "topic", Wrong::when_it_rises, Kind::consumer, Severity::warning,
+     "events_missing", "events never came"},
+    {"quorumwatch_events_duplicated_total", "topic", Wrong::when_it_rises, Kind::consumer, Severity::info,
+     "events_duplicated", "duplicates of events came"},
+    {"quorumwatch_events_id_collisions_total", "topic", Wrong::when_it_rises, Kind::consumer,
+     Severity::warning, "event_ids_collide", "different events came with one id"},
+    {"quorumwatch_split_brain_diverged_transactions", "", Wrong::when_not_zero, Kind::replication,
+     Severity::warning, "errant", "it has transactions of its own"},
+    {"quorumwatch_mysql_replication_stopped", "", Wrong::when_not_zero, Kind::replication, Severity::warning,
+     "thread_stopped", "a thread of its replication does not run"},
+    {"quorumwatch_mysql_primary_components", "", Wrong::when_not_one, Kind::quorum, Severity::critical,
+     "components", "no part of the cluster has a majority, or several say so", true},
+    {"quorumwatch_cassandra_schema_odd", "", Wrong::when_not_zero, Kind::replication, Severity::warning,
+     "odd_schema", "its schema is not that of most others"},
+    {"quorumwatch_cassandra_failed_replacements", "", Wrong::when_not_zero, Kind::replication,
+     Severity::warning, "replacement_failed",
+     "it knows of a node that began to replace another and fell silent"},
+    {"quorumwatch_cockroachdb_unavailable_ranges", "", Wrong::when_not_zero, Kind::quorum, Severity::critical,
+     "ranges_unavailable", "it has ranges without a quorum or a leaseholder"},
+    {"quorumwatch_pacemaker_quorate", "", Wrong::when_zero, Kind::quorum, Severity::warning, "inquorate",
+     "its part of the cluster has no quorum"},
+    {"quorumwatch_pacemaker_unclean_nodes", "", Wrong::when_not_zero, Kind::quorum, Severity::warning,
+     "unclean", "it waits for lost nodes to be fenced"},
+    {"quorumwatch_pacemaker_standby_nodes", "", Wrong::when_not_zero, Kind::quorum, Severity::info, "standby",
+     "it has nodes in standby"},
+    {"quorumwatch_pacemaker_maintenance_nodes", "", Wrong::when_not_zero, Kind::target, Severity::info,
+     "maintenance", "nothing is monitored on nodes in maintenance"},
+    {"quorumwatch_pacemaker_fencing_ready", "", Wrong::when_zero, Kind::quorum, Severity::warning,
+     "no_fencing", "fencing cannot stop a lost node"},
+    {"quorumwatch_pacemaker_fenced_total", "", Wrong::when_it_rises, Kind::quorum, Severity::warning,
+     "fenced_node", "a node was fenced"},
+    {"quorumwatch_pacemaker_unfenced_takeover", "scope", Wrong::when_not_zero, Kind::split_brain,
+     Severity::critical, "takeover", "it has started what a lost node may still run"},
+    {"quorumwatch_dns_behind_seconds", "name", Wrong::when_not_zero, Kind::replication, Severity::warning,
+     "name_behind", "the name is behind"},
+    {"quorumwatch_dns_stale_answers_total", "name", Wrong::when_it_rises, Kind::replication,
+     Severity::warning, "stale_answer", "it gave an old answer whose time had run out"},
+    {"quorumwatch_certificate_refused_seconds", "reason", Wrong::when_not_zero, Kind::clock,
+     Severity::critical, "refuses_certificate", "it will refuse a certificate at the next handshake"},
+    {"quorumwatch_certificate_file_newer", "", Wrong::when_not_zero, Kind::target, Severity::warning,
+     "certificate_not_loaded", "it needs a reload or restart to serve the newer certificate"},
+    {"quorumwatch_multipath_io_waits", "map", Wrong::when_not_zero, Kind::target, Severity::critical,
+     "io_waits", "it has no path left, and I/O hangs"},
+    {"quorumwatch_multipath_leftover", "map", Wrong::when_not_zero, Kind::target, Severity::info, "leftover",
+     "it has no path and no user: a new volume may land on it; multipath -f removes it"},
 };
+
+using Details = std::map<std::pair<const MetricFamily*, std::string>, std::string_view>;
+
+/// The values of its labels, the member first.
+std::string subject_in(const Reading& reading) {
+  std::string out;
+  for (const auto& [name, value] : reading.labels) out.insert(name == "member" ? 0 : out.size(), value + " ");
+  if (!out.empty()) out.pop_back();
+  return out;
+}
 
 }  // namespace
 
@@ -57,23 +124,45 @@ bool is_state_family(std::string_view family) {
   return std::ranges::find(kStates, family, &State::family) != std::end(kStates);
 }
 
-void find_states(const Picked& samples, Memory& memory, Findings& out) {
+std::vector<Detail> details_of(const Round& round) {
+  std::vector<Detail> out;
+  for (const auto& reading : round.facts.readings) {
+    if (reading.detail.empty()) continue;
+    const auto* const state = std::ranges::find(kStates, reading.family->name, &State::family);
+    if (state == std::end(kStates) || state->wrong == Wrong::when_it_rises)
+      out.push_back({subject_of(subject_in(reading)), reading.detail});
+  }
+  return out;
+}
+
+void find_states(const Round& round, const Picked& samples, Memory& memory, Findings& out) {
+  Details details;
+  for (const auto& reading : round.facts.readings) {
+    if (!reading.detail.empty()) details[{reading.family, subject_in(reading)}] = reading.detail;
+  }
   for (const auto& sample : samples.states) {
     const auto& state = *std::ranges::find(kStates, sample.series->family->name, &State::family);
     const auto& labels = sample.series->labels;
     std::string subject(labels.get("member"));
-    if (!state.label.empty()) subject += fmt::format(" {}", labels.get(state.label));
+    if (!state.label.empty())
+      subject += fmt::format("{}{}", subject.empty() ? "" : " ", labels.get(state.label));
+    const auto detail = details.find({sample.series->family, subject});
     Findings::Finding finding{.kind = state.kind,
                               .severity = state.severity,
                               .what = std::string(state.what),
                               .subject = subject_of(subject),
-                              .text = std::string(state.text),
-                              .evidence = {{std::string(state.family), print_number(sample.value)}}};
+                              .text = detail == details.end()
+                                          ? std::string(state.text)
+                                          : fmt::format("{}: {}", state.text, detail->second),
+                              .evidence = {{std::string(state.family), print_number(sample.value)}},
+                              .flickers = state.flickers};
     if (state.wrong == Wrong::when_it_rises) {
       if (memory.counters.rise(sample) > 0) out.happened(std::move(finding));
       continue;
     }
-    const bool wrong = (sample.value == 0) == (state.wrong == Wrong::when_zero);
+    const bool wrong = state.wrong == Wrong::when_not_one
+                           ? sample.value != 1
+                           : (sample.value == 0) == (state.wrong == Wrong::when_zero);
     out.judge(wrong ? 1.0 : 0.0, std::move(finding));
   }
 }

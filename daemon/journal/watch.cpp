@@ -222,10 +222,10 @@ void Watch::judge(State& state, const Round& round, Tell& tell) {
   find_leadership(picked, state.memory, findings);
   find_locks(picked, findings);
   find_replication(picked, findings);
-  find_consumers(picked, state.memory, findings);
+  find_consumers(round, picked, state.memory, findings);
   find_wires(picked, findings);
   find_clocks(picked, state.memory, findings);
-  find_states(picked, state.memory, findings);
+  find_states(round, picked, state.memory, findings);
   for (auto& finding : findings.over()) {
     const auto found = state.open.find({finding.what, finding.subject});
     if (found == state.open.end() || (finding.flickers && !tell.is_over(found->second))) continue;

@@ -11,9 +11,9 @@ namespace qw {
 namespace {
 
 constexpr std::array<std::string_view, kConsumerStatuses> kNames{
-    "truncated", "lossy",       "stopped",   "forgotten",    "stalled",
-    "blocked",   "rebalancing", "rewound",   "slow",         "leaderless",
-    "unknown",   "uncommitted", "recreated", "unsubscribed", "ok"};
+    "truncated",   "lossy",       "stopped",      "forgotten", "poison",     "stalled",
+    "blocked",     "rebalancing", "rewound",      "slow",      "leaderless", "unknown",
+    "uncommitted", "recreated",   "unsubscribed", "parked",    "ok"};
 
 using Field = std::optional<double> ConsumerRow::*;
 constexpr std::pair<std::string_view, Field> kOfTopic[] = {
@@ -26,6 +26,8 @@ constexpr std::pair<std::string_view, Field> kOfTopic[] = {
     {"quorumwatch_consumer_partitions_unknown", &ConsumerRow::unknown_partitions},
     {"quorumwatch_consumer_catch_up_seconds", &ConsumerRow::catch_up_seconds},
     {"quorumwatch_consumer_retention_seconds", &ConsumerRow::retention_seconds},
+    {"quorumwatch_consumer_members", &ConsumerRow::members},
+    {"quorumwatch_consumer_unacknowledged_messages", &ConsumerRow::unacknowledged},
 };
 
 std::string messages(double count) {
@@ -38,7 +40,22 @@ std::string waited(const ConsumerRow& row) {
   return row.messages ? messages(*row.messages) + " waited" : "messages waited";
 }
 
+/// Empty: the words for a log fit.
+std::string describe_queue(const ConsumerRow& row) {
+  const auto held = row.unacknowledged.value_or(0);
+  if (row.status == ConsumerStatus::stopped) return "no consumer is there, and " + waiting(row);
+  if (row.status == ConsumerStatus::uncommitted) return "nobody has ever read it";
+  if (row.status != ConsumerStatus::stalled) return "";
+  if (held == 0) return waiting(row) + ", and consumers take none";
+  return fmt::format("{}, of which consumers have taken {:.0f} and do not acknowledge them", waiting(row),
+                     held);
+}
+
 }  // namespace
+
+std::string name_consumer(std::string_view group, std::string_view topic) {
+  return group.empty() ? std::string(topic) : fmt::format("{} on {}", group, topic);
+}
 
 std::string_view name(ConsumerStatus status) {
   return kNames[static_cast<std::size_t>(status)];
@@ -57,7 +74,7 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
     const auto family = series->family->name;
     if (!family.starts_with("quorumwatch_consumer_")) continue;
     const auto group = series->labels.get("consumer_group"), topic = series->labels.get("topic");
-    if (family == "quorumwatch_consumer_members") members[group] = value;
+    if (family == "quorumwatch_consumer_members" && topic.empty()) members[group] = value;
     if (topic.empty() || !series->labels.get("partition").empty()) continue;
     if (family == "quorumwatch_consumer_status") {
       if (value == 1) {
@@ -74,6 +91,7 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
   for (auto& [key, row] : rows) {
     row.group = key.first;
     row.topic = key.second;
+    row.queue = row.members || row.unacknowledged;
     if (const auto count = members.find(key.first); count != members.end()) row.members = count->second;
     out.push_back(std::move(row));
   }
@@ -86,7 +104,13 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
 }
 
 std::string describe(const ConsumerRow& row) {
+  if (auto words = row.queue ? describe_queue(row) : ""; !words.empty()) return words;
   switch (row.status) {
+    case ConsumerStatus::poison:
+      return "a message is handed out again and again, and never done" +
+             (row.messages > 1 ? fmt::format("; {:.0f} more wait behind it", *row.messages - 1) : "");
+    case ConsumerStatus::parked:
+      return "it has no consumers on purpose";
     case ConsumerStatus::truncated:
       return fmt::format("it has committed {} beyond the end of the log: the log has lost messages",
                          messages(row.beyond_end.value_or(1)));

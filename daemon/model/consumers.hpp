@@ -17,6 +17,7 @@ enum class ConsumerStatus : std::uint8_t {
   lossy,         ///< messages were deleted before it read them
   stopped,       ///< messages wait and nobody is there to read them
   forgotten,     ///< messages waited, and the system knows no more how far it had read
+  poison,        ///< a message of a queue is handed out again and again
   stalled,       ///< messages wait, members are there, and nothing is committed
   blocked,       ///< what waits belongs to a transaction that stays open
   rebalancing,   ///< the members are sharing out the partitions again
@@ -27,9 +28,10 @@ enum class ConsumerStatus : std::uint8_t {
   uncommitted,   ///< it has never committed anything
   recreated,     ///< the topic was deleted and made again a moment ago; else all is well
   unsubscribed,  ///< it has members, and none of them wants to read the topic
+  parked,        ///< a queue has no consumers on purpose
   ok,
 };
-inline constexpr std::size_t kConsumerStatuses = 15;
+inline constexpr std::size_t kConsumerStatuses = 17;
 
 /// "stalled", as in the label `status`.
 std::string_view name(ConsumerStatus status);
@@ -42,7 +44,12 @@ struct ConsumerRow {
   std::optional<double> messages, seconds, error_seconds;
   std::optional<double> blocked, lost, beyond_end, unknown_partitions, members, catch_up_seconds,
       retention_seconds;
+  bool queue = false;  ///< it has no offsets
+  std::optional<double> unacknowledged;
 };
+
+/// "billing on orders"; a queue's name alone where there is no group.
+std::string name_consumer(std::string_view group, std::string_view topic);
 
 /// All of them, the worst first.
 std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples);

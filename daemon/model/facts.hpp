@@ -13,6 +13,7 @@
 #include "daemon/model/lock_facts.hpp"
 #include "daemon/model/metric.hpp"
 #include "daemon/model/packet_facts.hpp"
+#include "daemon/model/queue_facts.hpp"
 
 /// Facts: what members said, and when. Plain values that know no protocol. A fact is never a judgement:
 /// whether two claims are a split brain, or a position is a lag, is for the signals (probes/signals, whose
@@ -109,6 +110,9 @@ struct ReplicaPosition {
   std::optional<Nanoseconds> delay = std::nullopt;  ///< by which it is kept behind on purpose
   std::optional<Fork> forked_from;
   std::string scope = {};
+  bool diverged = false;  ///< it holds writes of its own that another member who leads does not have
+  /// How far it is behind by its own account; it counts only where there is no position.
+  std::optional<Nanoseconds> told_lag = std::nullopt;
 };
 
 /// A look at a member's clock. The offset lies within [remote_sent - local_received, remote + resolution -
@@ -150,6 +154,8 @@ struct Reading {
   const MetricFamily* family;
   std::vector<std::pair<std::string, std::string>> labels;  ///< besides system and target
   double value = 0;
+  std::string detail =
+      {};  ///< what the number leaves out, for pages and the journal: a name, an offset, a reason
 };
 
 /// What a person should know and no number says: a right that is missing, a proxy that answers, a list that
@@ -173,6 +179,9 @@ enum class Fencing : std::uint8_t {
   fenced,    ///< a deposed leader cannot commit (raft, zab): harmless to the data
   unfenced,  ///< every leader takes writes (PostgreSQL, Redis): a second one loses data
 };
+
+/// For Traits::settling, where even the shortest overlap is harm.
+inline constexpr Nanoseconds kNeverSettling{-1};
 
 /// What is known of the system itself, so that signals need no table of systems.
 struct Traits {
@@ -217,16 +226,17 @@ struct Facts {
   std::vector<Unanswered> unanswered;
   std::vector<Grant> grants;
   std::vector<LockClaim> lock_claims;
+  std::vector<Backlog> backlogs;
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
 };
 
 /// All of its lists, for whoever treats them alike.
-inline constexpr auto kFactLists =
-    std::make_tuple(&Facts::claims, &Facts::memberships, &Facts::positions, &Facts::groups, &Facts::topics,
-                    &Facts::offsets, &Facts::first_readable, &Facts::round_trips, &Facts::trains,
-                    &Facts::clocks, &Facts::clock_states, &Facts::local_clocks, &Facts::readings,
-                    &Facts::warnings, &Facts::unanswered, &Facts::grants, &Facts::lock_claims);
+inline constexpr auto kFactLists = std::make_tuple(
+    &Facts::claims, &Facts::memberships, &Facts::positions, &Facts::groups, &Facts::topics, &Facts::offsets,
+    &Facts::first_readable, &Facts::round_trips, &Facts::trains, &Facts::clocks, &Facts::clock_states,
+    &Facts::local_clocks, &Facts::readings, &Facts::warnings, &Facts::unanswered, &Facts::grants,
+    &Facts::lock_claims, &Facts::backlogs);
 
 }  // namespace qw

@@ -43,6 +43,9 @@ class Connection final : public Stream {
   Task<Result<void>> shake_hands(std::string host, SteadyTime deadline);
   Task<Result<std::size_t>> read_some(std::span<char> into, SteadyTime deadline) override;
   Task<Result<void>> write(std::string_view bytes, SteadyTime deadline) override;
+  /// On a plain connection, which is of no more use then.
+  Task<Result<std::vector<Certificate>>> see_chain(std::shared_ptr<TlsContext> context, std::string host,
+                                                   SteadyTime deadline);
   bool quiet() const override;
   std::string peer() const override { return peer_; }
 
@@ -96,6 +99,23 @@ Task<Result<void>> Connection::shake_hands(std::string host, SteadyTime deadline
     co_return std::unexpected(foreign && why.kind() != ErrorKind::canceled ? said_nothing(why, true) : why);
   }
   co_return Result<void>();
+}
+
+Task<Result<std::vector<Certificate>>> Connection::see_chain(std::shared_ptr<TlsContext> context,
+                                                             std::string host, SteadyTime deadline) {
+  context_ = std::move(context);
+  const auto shaken = co_await shake_hands(std::move(host), deadline);
+  auto chain = chain_of(tls_->native_handle());
+  if (chain.empty())
+    co_return std::unexpected(shaken ? Error(ErrorKind::protocol, "it shows no certificate")
+                                     : shaken.error());
+  // Servers write a line to their log for a connection that ends without a word.
+  if (shaken && deadline_.arm(deadline)) {
+    SSL_set_shutdown(tls_->native_handle(), SSL_RECEIVED_SHUTDOWN);
+    co_await tls_->async_shutdown(kToken);
+    deadline_.disarm();
+  }
+  co_return chain;
 }
 
 Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime deadline) {
@@ -204,6 +224,25 @@ Task<Result<std::unique_ptr<Stream>>> Stream::connect(Net& net, HostPort to, std
     if (last.kind() == ErrorKind::canceled) break;
   }
   co_return std::unexpected(last);
+}
+
+Task<Result<std::string>> read_exactly(Stream& stream, std::size_t count, SteadyTime deadline) {
+  std::string out(count, '\0');
+  for (std::size_t at = 0; at < count;) {
+    const auto got = co_await stream.read_some(std::span(out).subspan(at), deadline);
+    if (!got) co_return std::unexpected(got.error());
+    at += *got;
+  }
+  co_return out;
+}
+
+Task<Result<std::vector<Certificate>>> read_served(Net& net, HostPort to, std::shared_ptr<TlsContext> tls,
+                                                   Greeting greeting, SteadyTime deadline) {
+  const auto plain = co_await Stream::connect(net, to, nullptr, deadline);
+  if (!plain) co_return std::unexpected(plain.error());
+  const auto greeted = co_await greet(**plain, greeting, deadline);
+  if (!greeted) co_return std::unexpected(greeted.error());
+  co_return co_await dynamic_cast<Connection&>(**plain).see_chain(std::move(tls), to.host, deadline);
 }
 
 }  // namespace qw::net

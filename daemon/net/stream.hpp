@@ -79,4 +79,7 @@ class Stream {
   virtual std::string peer() const = 0;
 };
 
+/// So many bytes, which the caller has held against its cap.
+Task<Result<std::string>> read_exactly(Stream& stream, std::size_t count, SteadyTime deadline);
+
 }  // namespace qw::net

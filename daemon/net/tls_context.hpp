@@ -2,6 +2,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <string>
 
+#include "daemon/net/certificate.hpp"
 #include "daemon/net/stream.hpp"
 
 namespace qw::net {
@@ -17,5 +18,10 @@ struct TlsContext::Impl {
   std::string server_name;
   bool verify = true;
 };
+
+/// The chain that was built for the peer of a handshake, trusted or not.
+std::vector<Certificate> chain_of(const SSL* ssl);
+/// Asks the server to go on in TLS.
+Task<Result<void>> greet(Stream& plain, Greeting greeting, SteadyTime deadline);
 
 }  // namespace qw::net

@@ -48,4 +48,8 @@ std::string Url::print() const {
   return fmt::format("{}://{}{}", scheme, to.print(), path);
 }
 
+std::string encode_part(std::string_view part) {
+  return boost::urls::encode({part.data(), part.size()}, boost::urls::unreserved_chars);
+}
+
 }  // namespace qw::net

@@ -24,4 +24,7 @@ struct Url {
 /// `path` with %XX for each byte that may not stand in one; slashes stay.
 std::string encode_path(std::string_view path);
 
+/// The same of one step of a path or one value of a query: slashes too.
+std::string encode_part(std::string_view part);
+
 }  // namespace qw::net

@@ -41,7 +41,11 @@ inline constexpr std::array<std::string_view, 2> kFencing{"fenced", "unfenced"};
 inline constexpr std::array<std::string_view, 5> kConsumer{"unknown", "stable", "rebalancing", "empty",
                                                            "dead"};
 inline constexpr std::array<std::string_view, 4> kAbout{"members", "offsets", "reads", "trains"};
+inline constexpr std::array<std::string_view, 4> kUse{"work", "unread", "parking", "dead_letters"};
 }  // namespace words
+constexpr Words words_of(QueueUse) {
+  return words::kUse;
+}
 constexpr Words words_of(Claim) {
   return words::kClaim;
 }
@@ -66,8 +70,8 @@ constexpr Words words_of(Look::About) {
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
-    "claim", "members", "position", "group",   "topic",   "offset",     "readable", "trip",      "train",
-    "clock", "state",   "clocks",   "reading", "warning", "unanswered", "grant",    "lock_claim"};
+    "claim", "members", "position", "group",   "topic",   "offset",     "readable", "trip",       "train",
+    "clock", "state",   "clocks",   "reading", "warning", "unanswered", "grant",    "lock_claim", "backlog"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. What stands in lists begins with a
 // field that is never missing.
@@ -170,6 +174,8 @@ void fields(auto& io, Is<ReplicaPosition> auto& x) {
   io("delay", x.delay);
   io("forked_from", x.forked_from);
   io.text("scope", x.scope, Text::scope);
+  io("diverged", x.diverged);
+  io("told_lag", x.told_lag);
 }
 
 void fields(auto& io, Is<Commit> auto& x) {
@@ -297,6 +303,7 @@ void fields(auto& io, Is<Reading> auto& x) {
   io.family("family", x.family);
   io.labels("labels", x.labels);
   io("value", x.value);
+  io.text("detail", x.detail, Text::said);
 }
 
 void fields(auto& io, Is<Warning> auto& x) {
@@ -338,6 +345,30 @@ void fields(auto& io, Is<LockClaim> auto& x) {
   io("lock_asked", x.lock_asked);
   io.text("holder", x.holder, Text::member);
   io("ttl", x.ttl);
+}
+
+void fields(auto& io, Is<Backlog> auto& x) {
+  io.text("topic", x.topic, Text::topic);
+  io.text("group", x.group, Text::group);
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io("use", x.use);
+  io("waiting", x.waiting);
+  io("counted", x.counted, true);
+  io("unacknowledged", x.unacknowledged);
+  io("consumers", x.consumers);
+  io("oldest", x.oldest);
+  io("oldest_exact", x.oldest_exact, true);
+  io.text("lineage", x.lineage, Text::cluster);
+  io("added", x.added);
+  io("done", x.done);
+  io("redelivered", x.redelivered);
+  io("lost", x.lost);
+  io("undeliverable", x.undeliverable);
+  io("deliveries", x.deliveries);
+  io.text("message", x.message, Text::said);
+  io("held", x.held);
+  io.text("holder", x.holder, Text::said);
 }
 
 }  // namespace qw::recording

@@ -13,9 +13,9 @@ constexpr std::array<std::string_view, 8> kWords{"",      "target", "member", "c
                                                  "group", "topic",  "text",   "scope"};
 
 /// Labels whose values the program has itself; rules ask for them.
-constexpr std::array<std::string_view, 16> kOwnLabels{
-    "alarm",  "bound",     "cause",  "claim_source", "direction", "kind",   "method",   "part",
-    "reason", "partition", "source", "state",        "status",    "window", "severity", "port_class"};
+constexpr std::array<std::string_view, 17> kOwnLabels{
+    "alarm",     "bound",  "cause", "claim_source", "direction", "kind",     "method",     "part",  "reason",
+    "partition", "source", "state", "status",       "window",    "severity", "port_class", "expect"};
 
 Text text_of_label(std::string_view label) {
   if (std::ranges::find(kOwnLabels, label) != kOwnLabels.end()) return Text::word;

@@ -59,7 +59,7 @@ Consumers find_consumers(const store::Snapshot& snapshot) {
   for (const auto& round : snapshot.rounds) {
     for (auto& row : consumers_of(round->samples)) {
       ++out.all;
-      if (row.status != ConsumerStatus::ok) out.behind.push_back({round.get(), std::move(row)});
+      if (row.status < ConsumerStatus::parked) out.behind.push_back({round.get(), std::move(row)});
     }
   }
   // Of thousands only the first are shown.
@@ -135,7 +135,7 @@ void write_consumer(Html& html, const Consumer& consumer, const View& view) {
   {
     const auto cell = html.in("th", {{"scope", "row"}});
     write_target(html, consumer.round->target);
-    html.leaf("div", {{"class", "member"}}, row.group + " on " + row.topic);
+    html.leaf("div", {{"class", "member"}}, name_consumer(row.group, row.topic));
   }
   {
     const auto cell = html.in("td", {{"data-n", "behind"}, {"class", "number"}});

@@ -18,8 +18,9 @@ constexpr Writer kWriters[] = {
     {"part-wrong", write_wrong_now},         {"part-leaders", write_who_leads},
     {"part-replicas", write_replicas},       {"part-consumers", write_consumers},
     {"part-round-trips", write_round_trips}, {"part-clocks", write_clock_offsets},
-    {"part-alerts", write_alert_list},       {"part-targets", write_target_list},
-    {"part-placement", write_placement},     {"part-timeline", write_timeline},
+    {"part-details", write_details},         {"part-alerts", write_alert_list},
+    {"part-targets", write_target_list},     {"part-placement", write_placement},
+    {"part-timeline", write_timeline},
 };
 
 }  // namespace

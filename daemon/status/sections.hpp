@@ -13,6 +13,8 @@ void write_replicas(const View& view, Html& html);
 void write_consumers(const View& view, Html& html);
 void write_round_trips(const View& view, Html& html);
 void write_clock_offsets(const View& view, Html& html);
+/// Events, certificates, names and paths, in the words of their probes.
+void write_details(const View& view, Html& html);
 void write_alert_list(const View& view, Html& html);
 void write_target_list(const View& view, Html& html);
 /// Who asks the targets that one daemon at a time asks.

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "daemon/base/rfc3339.hpp"
+#include "daemon/journal/details.hpp"
+#include "daemon/model/consumers.hpp"
 #include "daemon/model/replicas.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/row_list.hpp"
@@ -109,6 +111,16 @@ void write_facts(Html& html, const Round& round) {
                 return Cells{fact.name, fact.members ? fmt::format("{}", *fact.members) : "unknown",
                              fmt::format("{}", fact.topics.size())};
               });
+  write_table(html, "Queues", facts.backlogs,
+              {"queue", "waiting", "unacknowledged", "longest with", "said by"}, kFacts,
+              [](const Backlog& fact) {
+                return Cells{name_consumer(fact.group, fact.topic),
+                             fmt::format("{}{}", fact.waiting, fact.counted ? "" : " or more"),
+                             fact.unacknowledged ? fmt::format("{}", *fact.unacknowledged) : "unknown",
+                             fact.holder, fact.member};
+              });
+  write_table(html, "Also seen", journal::details_of(round), {"of", "what"}, kFacts,
+              [](const journal::Detail& detail) { return Cells{detail.subject, detail.text}; });
   write_table(html, "Clocks", facts.clocks, {"member", "source", "it said", "we got it at"}, kFacts,
               [](const ClockReading& fact) {
                 return Cells{fact.member, fact.source, format_time(fact.remote),

@@ -11,8 +11,8 @@ groups:
         annotations:
           summary: A consumer group has messages to read and no living member.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: nobody of {{ $labels.consumer_group }} reads {{ $labels.topic }}, which has messages
-            for it.
+            {{ $labels.system }} {{ $labels.target }}: nobody{{ with $labels.consumer_group }} of {{ . }}{{ end }} reads {{ $labels.topic }}, which has
+            messages {{ if $labels.consumer_group }}for it{{ else }}and no consumer{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # A group that was deleted on purpose looks the same: a warning, and for an hour only.
       - alert: QuorumwatchConsumerForgotten
@@ -32,8 +32,8 @@ groups:
         annotations:
           summary: A consumer group lives and does not move.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} has living members and has committed nothing on
-            {{ $labels.topic }} for minutes while messages wait.
+            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}{{ . }} has living members and has committed{{ else }}consumers
+            are there and have acknowledged{{ end }} nothing on {{ $labels.topic }} for minutes while messages wait.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       - alert: QuorumwatchConsumerBlocked
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
@@ -52,7 +52,7 @@ groups:
         annotations:
           summary: A consumer group falls further and further behind.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} reads {{ $labels.topic }} more slowly than it is
+            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} reads {{ $labels.topic }} more slowly than it is
             written, for 10 minutes now.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
       # A job that is no member commits with its checkpoints: while it keeps their pace, the lag of its commits is none.
@@ -60,13 +60,13 @@ groups:
         expr: >-
           max without (instance, node, pod) (quorumwatch_consumer_lag_seconds) > 600
           unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
-          and on (system, target, consumer_group) quorumwatch_consumer_members == 0)
+          and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The oldest unread message is more than 10 minutes old.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} is {{ $value | humanizeDuration }} behind on
+            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }} behind on
             {{ $labels.topic }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
       # Not for groups that lag on purpose and that retention never reaches: the series is absent then.

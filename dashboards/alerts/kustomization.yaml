@@ -7,6 +7,9 @@ configMapGenerator:
       - clock.rules.yml
       - consumers.rules.yml
       - daemon.rules.yml
+      - databases.rules.yml
+      - infrastructure.rules.yml
       - leadership.rules.yml
+      - queues.rules.yml
       - replication.rules.yml
       - round_trip.rules.yml

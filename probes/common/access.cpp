@@ -38,4 +38,14 @@ Access read_http_access(config::Fields& fields, std::uint16_t default_port, std:
   return read_keys(fields, {.default_port = default_port, .http = true}, members, required);
 }
 
+Login read_login(config::Fields& fields, std::string_view user, bool required) {
+  Login out;
+  required ? fields.required("username", &out.username, user)
+           : fields.optional("username", &out.username, user);
+  fields.optional("password_file", &out.password, "Its password.");
+  fields.check("password_file", required || out.password.source.empty() || !out.username.empty(),
+               "needs 'username'");
+  return out;
+}
+
 }  // namespace qw::probes

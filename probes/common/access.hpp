@@ -22,4 +22,12 @@ Access read_access(config::Fields& fields, std::uint16_t default_port, std::stri
 Access read_http_access(config::Fields& fields, std::uint16_t default_port, std::string_view members,
                         bool required = true);
 
+/// `username` and `password_file`.
+struct Login {
+  std::string username;  ///< empty: none
+  config::SecretFile password;
+};
+/// `user`: a sentence for the reference.
+Login read_login(config::Fields& fields, std::string_view user, bool required = false);
+
 }  // namespace qw::probes

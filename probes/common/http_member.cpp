@@ -24,6 +24,7 @@ HttpMember::Token HttpMember::Token::bearer(const Secret& token) {
 }
 
 HttpMember::Token HttpMember::Token::basic(std::string_view username, const Secret& password) {
+  if (username.empty()) return {};
   return {"Authorization", Secret(net::basic_login(username, password.reveal()))};
 }
 

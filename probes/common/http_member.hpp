@@ -6,6 +6,7 @@
 
 #include "daemon/net/http_client.hpp"
 #include "probes/common/access.hpp"
+#include "probes/common/large_reply.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {
@@ -37,6 +38,7 @@ class HttpMember {
   template <class T>
   Task<Result<Told<T>>> get(std::string path, Result<T> (*parse)(std::string_view), SteadyTime deadline) {
     auto reply = co_await exchange(net::HttpRequest("GET", path), deadline);
+    path.erase(std::min(path.find('?'), path.size()));  // a long query would hide the reason
     if (!reply) co_return std::unexpected(reply.error().within(path));
     if (reply->status != 200) co_return std::unexpected(refusal_in(*reply).within(path));
     auto value = co_await read<T>(std::move(reply->body), parse);
@@ -48,10 +50,7 @@ class HttpMember {
   /// A large body is read by a worker, so `parse` owns all that it touches.
   template <class T>
   Task<Result<T>> read(std::string body, std::function<Result<T>(std::string_view)> parse) {
-    if (pool_ == nullptr || body.size() < kLargeBytes) co_return parse(body);
-    const auto value = std::make_shared<Result<T>>();
-    co_await pool_->run([value, text = std::move(body), parse] { *value = parse(text); });
-    co_return std::move(*value);
+    return read_reply<T>(pool_, std::move(body), std::move(parse));
   }
   /// What a status that was not expected means, with the server's words.
   static Error refusal_in(const net::HttpReply& reply);
@@ -66,8 +65,6 @@ class HttpMember {
   }
 
  private:
-  static constexpr std::size_t kLargeBytes = 128U << 10U;
-
   async::WorkerPool* pool_;
   std::string name_;
   std::unique_ptr<net::HttpClient> client_;

@@ -47,7 +47,9 @@ class MemberProbe : public Probe {
       }
     }
     Facts facts = read(answers);
-    for (auto* const client : heard) client->add_timing(facts);
+    if constexpr (kTimes) {
+      for (auto* const client : heard) client->add_timing(facts);
+    }
     facts.unanswered = std::move(unanswered);
     if (more && !answers.empty()) co_await ask_cluster(answers, facts, deadline);
     finish(facts, second_look);
@@ -79,13 +81,15 @@ class MemberProbe : public Probe {
   std::size_t size() const { return clients_.size(); }
 
  private:
+  /// The client itself keeps round trips and clocks.
+  static constexpr bool kTimes = requires(Client& client) { client.forget_timing(); };
   struct Tried {
     Client* client;
     Asked asked;
     Result<Answer<Said>> answer;
   };
   Task<Tried> look(Client& client, bool second_look, SteadyTime deadline) {
-    client.forget_timing();
+    if constexpr (kTimes) client.forget_timing();
     const auto sent = clock_.steady();
     auto answer = co_await ask_member(client, second_look, deadline);
     co_return Tried{&client, {.sent = sent, .received = clock_.steady()}, std::move(answer)};

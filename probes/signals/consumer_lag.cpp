@@ -293,8 +293,8 @@ void ConsumerLag::State::judge_all() {
       } else {
         consumer.status = consumer.is_forgotten() ? ConsumerStatus::forgotten : ConsumerStatus::unknown;
       }
-      if (new_hour) consumer.held_before = std::exchange(consumer.held, std::uint16_t{0});
-      consumer.held |= static_cast<std::uint16_t>(1U << static_cast<unsigned>(consumer.status));
+      if (new_hour) consumer.held_before = std::exchange(consumer.held, std::uint32_t{0});
+      consumer.held |= 1U << static_cast<unsigned>(consumer.status);
     }
   }
 }

@@ -60,7 +60,7 @@ struct Consumer {
   SteadyTime made_again{};                  ///< when the topic was, as far as it has been taken into account
   bool unsubscribed = false;                ///< the group has members, and none wants to read the topic
   bool exported = false;                    ///< it had series in the round before
-  std::uint16_t held = 0, held_before = 0;  ///< statuses of this hour and of the one before, by bit
+  std::uint32_t held = 0, held_before = 0;  ///< statuses of this hour and of the one before, by bit
   // What is usual between commits.
   Nanoseconds longest_gap{};
   std::uint16_t moves = 0;

@@ -4,114 +4,15 @@
 #include <string>
 #include <tuple>
 #include <unordered_set>
+#include "probes/signals/consumer_metrics.hpp"
 
 namespace qw::signals {
 namespace {
 
-using enum MetricType;
-
-constexpr MetricFamily kMessages{
-    "quorumwatch_consumer_lag_messages", gauge,
-    "Messages that the group has yet to read, over all partitions; at least so many "
-    "where quorumwatch_consumer_partitions_unknown is not 0.",
-    "consumer_group topic"};
-constexpr MetricFamily kSeconds{
-    "quorumwatch_consumer_lag_seconds", gauge,
-    "Age of the oldest message that the group has yet to read, of the worst partition; "
-    "grows on while a leader cannot be asked.",
-    "consumer_group topic"};
-constexpr MetricFamily kError{
-    "quorumwatch_consumer_lag_error_seconds", gauge,
-    "How far the lag in seconds may be off. Its method: history (our own of the log's "
-    "ends), bisection (stamps of messages), at_least (it began before our history, and "
-    "nobody could say when: +Inf).",
-    "consumer_group topic method"};
-constexpr MetricFamily kBlocked{"quorumwatch_consumer_lag_blocked_messages", gauge,
-                                "The part of the lag that can be read only when an open transaction ends.",
-                                "consumer_group topic"};
-constexpr MetricFamily kUnknown{"quorumwatch_consumer_partitions_unknown", gauge,
-                                "Partitions whose lag in messages is not known in this round.",
-                                "consumer_group topic"};
-constexpr MetricFamily kBeyondEnd{"quorumwatch_consumer_beyond_end_messages", gauge,
-                                  "How far the group has committed beyond the end of the log, which has lost "
-                                  "messages then; absent where it has not.",
-                                  "consumer_group topic"};
-constexpr MetricFamily kLost{"quorumwatch_consumer_lost_messages_total", counter,
-                             "Messages that were deleted before the group read them.",
-                             "consumer_group topic"};
-constexpr MetricFamily kRetention{"quorumwatch_consumer_retention_seconds", gauge,
-                                  "Time until retention may delete messages that the group has not read; "
-                                  "absent where it never will, where a "
-                                  "limit of size is not near, and where what waits may be no messages.",
-                                  "consumer_group topic"};
-constexpr MetricFamily kRate{
-    "quorumwatch_consumer_messages_per_second", gauge,
-    "Messages that come into the topic (in) and that the group reads (out), over about a "
-    "window.",
-    "consumer_group topic direction"};
-constexpr MetricFamily kCatchUp{
-    "quorumwatch_consumer_catch_up_seconds", gauge,
-    "Time until the group has read everything, at its present pace; absent where it "
-    "never will.",
-    "consumer_group topic"};
-constexpr MetricFamily kSkew{
-    "quorumwatch_consumer_lag_skew_ratio", gauge,
-    "The lag in messages of the worst partition to the mean of all: 1 is even; absent "
-    "where nothing waits.",
-    "consumer_group topic"};
-constexpr MetricFamily kStatus{
-    "quorumwatch_consumer_status", gauge,
-    "How the group fares with the topic: 1 for the present status and 0 for others; on "
-    "targets with very many groups, only for those of the last hour.",
-    "consumer_group topic status"};
-constexpr MetricFamily kPartitionMessages{
-    "quorumwatch_consumer_partition_lag_messages", gauge,
-    "Messages that the group has yet to read in a partition; only of the worst "
-    "few and of those in trouble.",
-    "consumer_group topic partition"};
-constexpr MetricFamily kPartitionSeconds{
-    "quorumwatch_consumer_partition_lag_seconds", gauge,
-    "Age of the oldest message that the group has yet to read in a partition; "
-    "only of the worst few and of those in trouble.",
-    "consumer_group topic partition"};
-constexpr MetricFamily kPartitionStatus{
-    "quorumwatch_consumer_partition_status", gauge,
-    "1 for the present status of a partition, where it is not ok; only of the "
-    "worst few and of those in trouble.",
-    "consumer_group topic partition status"};
-constexpr MetricFamily kMembers{"quorumwatch_consumer_members", gauge, "Living members of the group.",
-                                "consumer_group"};
-constexpr MetricFamily kRebalances{"quorumwatch_consumer_rebalances_total", counter,
-                                   "Rebalances of the group, those between two looks included.",
-                                   "consumer_group"};
-constexpr MetricFamily kRebalanceSeconds{"quorumwatch_consumer_rebalance_seconds_total", counter,
-                                         "Time that the group spent in rebalances, as far as looks show it.",
-                                         "consumer_group"};
-constexpr MetricFamily kLeftOut{
-    "quorumwatch_consumer_left_out", gauge,
-    "Groups on topics, and single partitions, that have no series because of series_limit.", "what"};
-constexpr const MetricFamily* kFamilies[] = {&kMessages,
-                                             &kSeconds,
-                                             &kError,
-                                             &kBlocked,
-                                             &kUnknown,
-                                             &kBeyondEnd,
-                                             &kLost,
-                                             &kRetention,
-                                             &kRate,
-                                             &kCatchUp,
-                                             &kSkew,
-                                             &kStatus,
-                                             &kPartitionMessages,
-                                             &kPartitionSeconds,
-                                             &kPartitionStatus,
-                                             &kMembers,
-                                             &kRebalances,
-                                             &kRebalanceSeconds,
-                                             &kLeftOut};
-
 /// As many as any group and topic has with what is the group's, besides its statuses.
 constexpr std::size_t kMostOfTopic = 15;
+/// A log is never poison or parked.
+constexpr std::size_t kLogStatuses = kConsumerStatuses - 2;
 constexpr std::size_t kMostOfPartition = 3;
 
 std::string_view method(DatedBy by) {
@@ -130,7 +31,7 @@ class Writer {
  public:
   Writer(const ConsumerDetail& detail, std::size_t reports, std::uint32_t round, Samples& out)
       : limit_(detail.series_limit),
-        all_statuses_(reports * kConsumerStatuses * 2 <= limit_),
+        all_statuses_(reports * kLogStatuses * 2 <= limit_),
         round_(round),
         out_(out) {}
 
@@ -140,21 +41,22 @@ class Writer {
     group_ = report.group->name;
     topic_ = report.consumer->topic;
     write_statuses(*report.consumer);
-    add(kLost, static_cast<double>(report.consumer->lost));
+    add(consumer_metrics::kLost, static_cast<double>(report.consumer->lost));
     if (!report.told) return;
     const auto& sum = report.sum;
-    add(kUnknown, static_cast<double>(sum.unknown));
-    add(kMessages, sum.messages);
-    add(kBlocked, sum.blocked);
-    add(kBeyondEnd, sum.beyond_end);
-    add(kRetention, sum.retention);
-    add(kCatchUp, sum.catch_up);
-    add(kSkew, sum.skew);
-    if (sum.in) add(kRate, *sum.in, {"direction", "in"});
-    if (sum.out) add(kRate, *sum.out, {"direction", "out"});
+    add(consumer_metrics::kUnknown, static_cast<double>(sum.unknown));
+    add(consumer_metrics::kMessages, sum.messages);
+    add(consumer_metrics::kBlocked, sum.blocked);
+    add(consumer_metrics::kBeyondEnd, sum.beyond_end);
+    add(consumer_metrics::kRetention, sum.retention);
+    add(consumer_metrics::kCatchUp, sum.catch_up);
+    add(consumer_metrics::kSkew, sum.skew);
+    if (sum.in) add(consumer_metrics::kRate, *sum.in, {"direction", "in"});
+    if (sum.out) add(consumer_metrics::kRate, *sum.out, {"direction", "out"});
     if (!sum.seconds) return;
-    add(kSeconds, sum.seconds->value);
-    add(kError, std::max(sum.seconds->below, sum.seconds->above), {"method", method(sum.seconds->by)});
+    add(consumer_metrics::kSeconds, sum.seconds->value);
+    add(consumer_metrics::kError, std::max(sum.seconds->below, sum.seconds->above),
+        {"method", method(sum.seconds->by)});
   }
 
   void write_group(const Group& group, bool told) {
@@ -162,9 +64,9 @@ class Writer {
       out_.add(family, value, {{"consumer_group", group.name}});
       ++count_;
     };
-    if (told && group.round == round_ && group.members) write(kMembers, *group.members);
-    write(kRebalances, static_cast<double>(group.rebalances.count()));
-    write(kRebalanceSeconds, seconds(group.rebalances.lasted()));
+    if (told && group.round == round_ && group.members) write(consumer_metrics::kMembers, *group.members);
+    write(consumer_metrics::kRebalances, static_cast<double>(group.rebalances.count()));
+    write(consumer_metrics::kRebalanceSeconds, seconds(group.rebalances.lasted()));
   }
 
   void write_partition(const ConsumerReport& report, const Place& place) {
@@ -172,12 +74,12 @@ class Writer {
     topic_ = report.consumer->topic;
     const auto partition = std::to_string(place.partition);
     if (place.lag_known && place.has_commit)
-      add(kPartitionMessages, static_cast<double>(place.lag), {"partition", partition});
+      add(consumer_metrics::kPartitionMessages, static_cast<double>(place.lag), {"partition", partition});
     if (const auto lag = lag_seconds(*report.group, *report.consumer, place, round_)) {
-      add(kPartitionSeconds, lag->value, {"partition", partition});
+      add(consumer_metrics::kPartitionSeconds, lag->value, {"partition", partition});
     }
     if (place.status == ConsumerStatus::ok) return;
-    out_.add(kPartitionStatus, 1,
+    out_.add(consumer_metrics::kPartitionStatus, 1,
              {{"consumer_group", group_},
               {"topic", topic_},
               {"partition", partition},
@@ -186,8 +88,8 @@ class Writer {
   }
 
   void write_left_out(std::size_t topics, std::size_t partitions) {
-    out_.add(kLeftOut, static_cast<double>(topics), {{"what", "topic"}});
-    out_.add(kLeftOut, static_cast<double>(partitions), {{"what", "partition"}});
+    out_.add(consumer_metrics::kLeftOut, static_cast<double>(topics), {{"what", "topic"}});
+    out_.add(consumer_metrics::kLeftOut, static_cast<double>(partitions), {{"what", "partition"}});
   }
 
  private:
@@ -201,11 +103,12 @@ class Writer {
     ++count_;
   }
   void write_statuses(const Consumer& consumer) {
-    const auto held = static_cast<unsigned>(consumer.held | consumer.held_before);
+    const auto held = consumer.held | consumer.held_before;
     for (std::size_t i = 0; i < kConsumerStatuses; ++i) {
       const auto status = static_cast<ConsumerStatus>(i);
+      if (status == ConsumerStatus::poison || status == ConsumerStatus::parked) continue;
       if (!all_statuses_ && (held >> i & 1U) == 0) continue;
-      add(kStatus, status == consumer.status ? 1 : 0, {"status", name(status)});
+      add(consumer_metrics::kStatus, status == consumer.status ? 1 : 0, {"status", name(status)});
     }
   }
 
@@ -255,7 +158,7 @@ void write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail&
                      Samples& out) {
   if (reports.empty()) return;
   Writer writer(detail, reports.size(), round, out);
-  const auto most_of_topic = kMostOfTopic + kConsumerStatuses;
+  const auto most_of_topic = kMostOfTopic + kLogStatuses;
   if (reports.size() * most_of_topic > detail.series_limit) std::ranges::sort(reports, goes_before);
   std::size_t topics_left_out = 0;
   std::unordered_set<const Group*> written;
@@ -272,7 +175,7 @@ void write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail&
 }
 
 std::span<const MetricFamily* const> consumer_families() {
-  return kFamilies;
+  return consumer_metrics::kFamilies;
 }
 
 }  // namespace qw::signals

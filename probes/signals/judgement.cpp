@@ -8,6 +8,7 @@ void Judgement::begin() {
   scopes_.begin();
   lock_claims_.begin();
   consumer_lag_.begin();
+  backlogs_.begin();
   round_trips_.begin();
   safety_margin_.begin();
   clocks_.begin();
@@ -17,6 +18,7 @@ void Judgement::observe(const Facts& facts) {
   scopes_.observe(facts);
   lock_claims_.observe(facts);
   consumer_lag_.observe(facts);
+  backlogs_.observe(facts);
   round_trips_.observe(facts);
   safety_margin_.observe(facts);
   clocks_.observe(facts);
@@ -48,6 +50,7 @@ void Judgement::report(SteadyTime now, Samples& out) {
   scopes_.report(now, out);
   lock_claims_.report(out);
   consumer_lag_.report(now, out);
+  backlogs_.report(now, out);
   round_trips_.report(now, out);
   safety_margin_.report(round_trips_.tails(), out);
   clocks_.report(now, out);

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "daemon/model/facts.hpp"
+#include "probes/signals/backlogs.hpp"
 #include "probes/signals/clock.hpp"
 #include "probes/signals/consumer_lag.hpp"
 #include "probes/signals/lock_claims.hpp"
@@ -43,6 +44,7 @@ class Judgement {
   Scopes scopes_;
   LockClaims lock_claims_;
   ConsumerLag consumer_lag_;
+  Backlogs backlogs_;
   RoundTrips round_trips_;
   SafetyMargin safety_margin_;
   Clocks clocks_;

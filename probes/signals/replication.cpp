@@ -202,6 +202,11 @@ std::optional<std::uint64_t> Replication::diverged(std::string_view member, std:
   return end > common ? end - common : 0;
 }
 
+bool Replication::has_diverged(std::string_view member) const {
+  const auto found = std::ranges::find(state_->members, member, &Standpoint::member);
+  return found != state_->members.end() && found->own && found->own->diverged;
+}
+
 Standpoint& Replication::State::look_up(std::string_view member) {
   for (std::size_t tried = 0; tried < members.size(); ++tried, ++next) {
     if (next >= members.size()) next = 0;
@@ -273,7 +278,10 @@ const History* Replication::State::find_history(const ReplicaPosition& replica) 
 
 std::optional<Lag> Replication::State::measure(Standpoint& member, SteadyTime now) const {
   const auto& replica = *member.position();
-  if (replica.lineage.empty()) return std::nullopt;
+  if (replica.lineage.empty()) {
+    // It cannot count what it has not received yet.
+    return replica.told_lag.transform([](Nanoseconds told) { return Lag{told, true, std::nullopt}; });
+  }
   const auto* history = find_history(replica);
   if (!history || !history->past.last()) return std::nullopt;
 

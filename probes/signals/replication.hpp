@@ -31,6 +31,8 @@ class Replication {
   /// What `member` has that the history of `survivor` has not, going by their last positions; nothing where
   /// the positions do not say. Of two leaders: what is lost when `survivor` stays.
   std::optional<std::uint64_t> diverged(std::string_view member, std::string_view survivor) const;
+  /// Whether its probe knows of such writes, where a history has no fork to count from.
+  bool has_diverged(std::string_view member) const;
 
   static std::span<const MetricFamily* const> families();
 

@@ -152,7 +152,8 @@ void SplitBrain::weigh(Overlap& overlap, const Roster& roster, const Traits& tra
     auto diverged = replication.diverged(older.name, newer.name);
     if (!diverged) diverged = replication.diverged(newer.name, older.name);
     if (diverged) overlap.diverged = diverged;
-    harmful = lasting || diverged.value_or(0) > 0;
+    harmful = lasting || diverged.value_or(0) > 0 || replication.has_diverged(older.name) ||
+              replication.has_diverged(newer.name);
   }
   if (harmful && !overlap.harmful) ++unfenced_total_;
   if (!overlap.judged && !harmful && traits.fencing == Fencing::fenced) ++fenced_total_;

@@ -6,6 +6,7 @@
 
 #include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
+#include "probes/common/certificate_watch.hpp"
 #include "probes/common/member_probe.hpp"
 #include "probes/common/same_server.hpp"
 #include "probes/systems/application_lock.hpp"
@@ -204,12 +205,13 @@ class Application final : public MemberProbe<HttpMember, Said> {
 };
 
 ProbeMaker read(config::Fields& fields) {
-  return [options = read_application_options(fields)](
-             const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const auto options = read_application_options(fields);
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, options.token);
     if (!members) return std::unexpected(members.error());
     return std::make_unique<Application>(context, std::move(*members), options);
   };
+  return with_certificates(options.access.tls, make);
 }
 
 constexpr const MetricFamily* kFamilies[]{&kActive};

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "probes/clock_profile.hpp"
+#include "probes/common/certificate_watch.hpp"
 #include "probes/common/http_member.hpp"
 #include "probes/common/member_probe.hpp"
 #include "probes/common/raft.hpp"
@@ -194,11 +195,12 @@ ProbeMaker read(config::Fields& fields) {
   options.locks = read_lock_options(
       fields, "Keys that sessions acquire (of `consul lock NAME`: NAME/.lock); each is a scope.");
   clock_profile_field(fields, options.clock_profile);
-  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, {"X-Consul-Token", options.token.value});
     if (!members) return std::unexpected(members.error());
     return std::make_unique<Consul>(context.clock, std::move(*members), options);
   };
+  return with_certificates(options.access.tls, make);
 }
 
 constexpr const MetricFamily* kFamilies[]{&kGossipMembers,      &kGossipDisputed,    &kLockCanaryAttempts,

@@ -16,6 +16,7 @@
 #include "daemon/base/text.hpp"
 #include "probes/clock_profile.hpp"
 #include "probes/common/access.hpp"
+#include "probes/common/certificate_watch.hpp"
 #include "probes/common/raft.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/etcd_facts.hpp"
@@ -352,11 +353,12 @@ ProbeMaker read(config::Fields& fields) {
                         "Names of locks and elections, as `etcdctl lock` and `elect` take them, or a single "
                         "key with a lease; each is a scope. The user must be allowed to read them.");
   clock_profile_field(fields, options.clock_profile);
-  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = context.tls(options.access.tls);
     if (!tls) return std::unexpected(tls.error());
     return std::make_unique<Etcd>(context, options, options.access.members, std::move(*tls));
   };
+  return with_certificates(options.access.tls, make);
 }
 
 constexpr const MetricFamily* kFamilies[]{&kAlarmActive,        &kMemberInfo,        &kLockCanaryAttempts,

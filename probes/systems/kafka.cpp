@@ -10,10 +10,13 @@
 #include <array>
 #include <memory>
 
+#include <list>
 #include "daemon/base/log.hpp"
+#include "probes/common/certificate_watch.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/kafka_controllers.hpp"
 #include "probes/systems/kafka_ends.hpp"
+#include "probes/systems/kafka_events.hpp"
 #include "probes/systems/kafka_groups.hpp"
 #include "probes/systems/kafka_named_controller.hpp"
 #include "probes/systems/kafka_options.hpp"
@@ -56,11 +59,12 @@ class Kafka final : public Probe {
         access_{context.net, context.clock, std::move(tls), login_of(options)},
         traits_(kafka_traits(options)),
         bootstrap_(options.bootstrap_at),
-        groups_filter_(kafka_filter(options.groups)),
-        cluster_(kafka_filter(options.topics)),
+        groups_filter_(options.groups),
+        cluster_(options.topics),
         brokers_(access_, options.bootstrap_at),
         controllers_(access_, options.controllers_at, options.quorum_fetch_timeout) {
     if (options.canary.enabled) canary_ = std::make_unique<KafkaCanary>(kafka_canary(options));
+    for (const auto& one : options.events) events_.emplace_back(context, one);
   }
 
   /// The brokers were learnt from the cluster and not from the list, so the canary may go on as it is.
@@ -73,6 +77,7 @@ class Kafka final : public Probe {
     share_places_ = std::move(other->share_places_);
     controllers_.inherit(other->controllers_);
     canary_ = std::move(other->canary_);
+    events_.swap(other->events_);
     canary_news_ = other->canary_news_;
     canary_sings_ = other->canary_sings_;
   }
@@ -97,6 +102,7 @@ class Kafka final : public Probe {
     auto found = co_await async::all(std::move(tasks));
     for (auto& some : found) facts.append(std::move(some));
     if (question.only.empty()) {
+      if (cluster_.is_fresh()) co_await read_events(facts, deadline);
       add_own_readings(facts);
       brokers_.add_warnings(facts);
       rights_.add_warnings(facts);
@@ -110,6 +116,15 @@ class Kafka final : public Probe {
   SteadyTime part(SteadyTime deadline, int percent) const {
     const SteadyTime now = clock_.steady();
     return now + (deadline - now) / 100 * percent;
+  }
+
+  /// Each topic has its share of the time that is left.
+  Task<void> read_events(Facts& facts, SteadyTime deadline) {
+    auto left = std::ssize(events_);
+    for (auto& topic : events_) {
+      const auto now = clock_.steady();
+      co_await topic.read(cluster_, brokers_, facts, now + (deadline - now) / left--);
+    }
   }
 
   Task<void> ask_offsets(const Question& question, Facts& facts, SteadyTime deadline) {
@@ -190,6 +205,7 @@ class Kafka final : public Probe {
     tasks.push_back(reassignments_.ask(cluster_, brokers_, part(groups_until, kReassignmentsPercent)));
     co_await async::all(std::move(tasks));
     KafkaEnds ends(cluster_, brokers_, rights_);
+    for (const auto& topic : events_) topic.want_ends(cluster_);
     const std::size_t moved = co_await ends.ask(adviser(), deadline);
     auto* const other = adviser();
     if (moved > 0 && other) {
@@ -364,6 +380,7 @@ class Kafka final : public Probe {
   KafkaReassignments reassignments_;
   KafkaControllers controllers_;
   std::unique_ptr<KafkaCanary> canary_;
+  std::list<KafkaEvents> events_;
   KafkaCanaryNews canary_news_;
   bool canary_sings_ = false;
   bool no_topic_ = false;  ///< the last metadata named none
@@ -372,11 +389,12 @@ class Kafka final : public Probe {
 ProbeMaker read(config::Fields& fields) {
   KafkaOptions options;
   kafka_fields(fields, options);
-  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = context.tls(options.tls);
     if (!tls) return std::unexpected(tls.error());
     return std::make_unique<Kafka>(context, options, std::move(*tls));
   };
+  return with_certificates(options.tls, make);
 }
 
 std::span<const MetricFamily* const> families() {
@@ -386,6 +404,7 @@ std::span<const MetricFamily* const> families() {
                                            &kKafkaUnderMinIsr, &kKafkaNotPreferred};
     const auto canary = kafka_canary_families();
     found.insert(found.end(), canary.begin(), canary.end());
+    found.insert(found.end(), event_families().begin(), event_families().end());
     return found;
   }();
   return all;
@@ -400,7 +419,8 @@ const ProbeKind kKafka{
     .measures =
         "How far each group is behind in each topic (of consumers, of Kafka Streams, and share groups), its "
         "state, members and assignment; which brokers answer, which partitions lack a leader or a replica or "
-        "refuse safe writes; who leads the KRaft quorum and how far its voters are behind.",
+        "refuse safe writes; who leads the KRaft quorum and how far its voters are behind. Whether `events` "
+        "arrive once and in order.",
     .asks =
         "Metadata, ListGroups, DescribeGroups and its like for newer protocols, OffsetFetch, ListOffsets, "
         "ListPartitionReassignments and DescribeConfigs of the brokers (ACL: Describe on the cluster, on "

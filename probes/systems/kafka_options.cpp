@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "probes/common/consumer_options.hpp"
 #include "probes/members.hpp"
 
 namespace qw::probes {
@@ -15,18 +16,6 @@ constexpr std::uint16_t kBrokerPort = 9092;
 constexpr std::uint16_t kControllerPort = 9093;
 constexpr std::uint64_t kMostSeries = 10'000'000;
 constexpr std::uint64_t kMostWorst = 10'000;
-
-void filter_fields(Fields& fields, std::string_view key, std::string_view doc, KafkaOptions::Names& names) {
-  fields.object(key, doc, [&names](Fields& inner) {
-    inner.optional("include", &names.include,
-                   "Patterns (RE2) of which one must match the whole name. Empty: every name.");
-    inner.optional("exclude", &names.exclude, "Patterns (RE2) of which none may match the whole name.");
-    const auto include = NameFilter::make(names.include, {});
-    inner.check("include", include.has_value(), include ? "" : include.error().message());
-    const auto exclude = NameFilter::make({}, names.exclude);
-    inner.check("exclude", exclude.has_value(), exclude ? "" : exclude.error().message());
-  });
-}
 
 void sasl_fields(Fields& fields, KafkaOptions::Sasl& sasl) {
   sasl.enabled = fields.object("sasl", "Log in to brokers and controllers.", [&sasl](Fields& inner) {
@@ -86,11 +75,16 @@ void declare(Fields& fields, KafkaOptions& options) {
       "defaults to 9093. Empty: the quorum is not watched.");
   fields.optional("quorum_fetch_timeout", &options.quorum_fetch_timeout,
                   "controller.quorum.fetch.timeout.ms of the controllers.");
-  filter_fields(fields, "groups", "Which consumer groups are watched.", options.groups);
-  filter_fields(fields, "topics", "Which topics count for consumers.", options.topics);
+  options.groups = read_name_filter(fields, "groups", "Which consumer groups are watched.");
+  options.topics = read_name_filter(fields, "topics", "Which topics count for consumers.");
   config::tls_fields(fields, options.tls);
   sasl_fields(fields, options.sasl);
   canary_fields(fields, options);
+  options.events = read_event_options(fields,
+                                      "Topics whose messages, in JSON, are checked to arrive once and in "
+                                      "order. They are read without a group; the user needs Read on them.");
+  for (const auto& one : options.events)
+    fields.check("events", options.topics.wants(one.topic), "names a topic that 'topics' leaves out");
   fields.optional("consumer_window", &options.consumer_window, "Time over which a consumer is judged.");
   fields.optional("worst_partitions", &options.worst_partitions,
                   "Single partitions that are shown of each group and topic, besides those in trouble.");
@@ -121,10 +115,6 @@ void check(Fields& fields, KafkaOptions& options) {
 void kafka_fields(Fields& fields, KafkaOptions& options) {
   declare(fields, options);
   check(fields, options);
-}
-
-NameFilter kafka_filter(const KafkaOptions::Names& names) {
-  return NameFilter::make(names.include, names.exclude).value_or(NameFilter());
 }
 
 Traits kafka_traits(const KafkaOptions& options) {

@@ -7,16 +7,13 @@
 #include "daemon/base/name_filter.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/net/address.hpp"
+#include "probes/common/event_options.hpp"
 #include "probes/systems/kafka_canary.hpp"
 
 namespace qw::probes {
 
 /// The keys of a Kafka target.
 struct KafkaOptions {
-  struct Names {
-    std::vector<std::string> include;
-    std::vector<std::string> exclude;
-  };
   struct Sasl {
     bool enabled = false;
     std::string mechanism;
@@ -32,8 +29,9 @@ struct KafkaOptions {
   };
   std::vector<std::string> bootstrap;
   std::vector<std::string> controllers;
-  Names groups;
-  Names topics;
+  NameFilter groups;
+  NameFilter topics;
+  std::vector<EventOptions> events;
   config::TlsOptions tls;
   Sasl sasl;
   Canary canary;
@@ -50,7 +48,6 @@ struct KafkaOptions {
 void kafka_fields(config::Fields& fields, KafkaOptions& options);
 
 /// Of options that were checked.
-NameFilter kafka_filter(const KafkaOptions::Names& names);
 Traits kafka_traits(const KafkaOptions& options);
 KafkaCanaryOptions kafka_canary(const KafkaOptions& options);
 

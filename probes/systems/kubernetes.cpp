@@ -9,6 +9,7 @@
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
+#include "probes/common/certificate_watch.hpp"
 #include "probes/common/http_member.hpp"
 #include "probes/common/locks.hpp"
 #include "probes/common/member_probe.hpp"
@@ -137,11 +138,12 @@ ProbeMaker read(config::Fields& fields) {
   fields.required("leases", &leases.names, "Leases of leader elections, as namespace/name; each is a scope.");
   check_leases(fields, leases.names);
   if (access.members.empty() && !access.found) use_own_api(fields, access, token);
-  return [access, token, leases](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const auto make = [access, token, leases](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, access, HttpMember::Token::bearer(token.value));
     if (!members) return std::unexpected(members.error());
     return std::make_unique<Kubernetes>(context.clock, std::move(*members), leases);
   };
+  return with_certificates(access.tls, make);
 }
 
 }  // namespace

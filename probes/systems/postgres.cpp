@@ -13,6 +13,7 @@
 
 #include "probes/clock_profile.hpp"
 #include "probes/common/access.hpp"
+#include "probes/common/certificate_watch.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/postgres_cluster.hpp"
 
@@ -129,7 +130,7 @@ class PostgresProbe final : public Probe {
   PostgresLogin login_;
   std::string clock_profile_;
   PostgresCluster cluster_;
-  PostgresTurns turns_;
+  HandshakeTurns turns_;
   std::deque<Member> members_;
 };
 
@@ -182,7 +183,7 @@ ProbeMaker read(config::Fields& fields) {
   Options options;
   declare(fields, options);
   check(fields, options);
-  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     // Tells of files that are missing or broken now, and not at the first connection.
     auto checked = context.tls(options.access.tls);
     if (!checked) return std::unexpected(checked.error());
@@ -197,6 +198,7 @@ ProbeMaker read(config::Fields& fields) {
                               .server_name = options.access.tls.server_name};
     return std::make_unique<PostgresProbe>(context, options.access.members, login, options);
   };
+  return with_certificates(options.access.tls, make, {.greeting = net::Greeting::postgres});
 }
 
 constexpr std::array<const MetricFamily*, 8> kFamilies{
@@ -229,7 +231,7 @@ const ProbeKind kPostgres{
         "are behind that keeps its log to itself (Amazon Aurora).",
     .metrics = kFamilies,
     .read = &read,
-    .threads_ended = &wait_for_postgres_turns,
+    .threads_ended = &wait_for_handshake_turns,
 };
 
 }  // namespace qw::probes

@@ -3,23 +3,20 @@
 #include <fmt/format.h>
 #include <libpq-fe.h>
 
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
 #include "daemon/base/text.hpp"
 #include "daemon/net/socket_error.hpp"
+#include "probes/common/descriptor_wait.hpp"
+#include "probes/common/socket_bytes.hpp"
 #include "probes/systems/postgres_answers.hpp"
 #include "probes/systems/postgres_parameters.hpp"
-#include "probes/systems/postgres_socket.hpp"
 
 namespace qw::probes {
 namespace {
 
 using asio::posix::stream_descriptor;
-
-constexpr auto kToken = asio::as_tuple(asio::use_awaitable);
 
 // An answer to all statements of this probe is a few kilobytes; 64 standbys and slots need 30.
 constexpr std::uint64_t kMostBytes = std::uint64_t{256} * 1024;
@@ -39,45 +36,6 @@ constexpr std::string_view kTooManyConnections = "53300";
 constexpr std::string_view kProtocolViolation = "08P01";
 constexpr std::string_view kAdminShutdown = "57P01";
 constexpr std::string_view kCannotConnectNow = "57P03";
-
-/// When something was there, read on the loop as soon as it was told.
-struct Stamp {
-  SteadyTime steady;
-  WallTime wall;
-};
-
-/// libpq's socket, lent to the loop for one wait: libpq may close it and open another between two.
-class Borrowed {
- public:
-  Borrowed(const asio::any_io_executor& executor, int descriptor) : descriptor_(executor, descriptor) {}
-  ~Borrowed() { descriptor_.release(); }
-  Borrowed(const Borrowed&) = delete;
-  Borrowed& operator=(const Borrowed&) = delete;
-  stream_descriptor& get() { return descriptor_; }
-
- private:
-  stream_descriptor descriptor_;
-};
-
-Task<Result<Stamp>> ready(asio::any_io_executor executor, int descriptor, stream_descriptor::wait_type what,
-                          const Clock& clock) {
-  Borrowed borrowed(executor, descriptor);
-  const auto done = co_await borrowed.get().async_wait(what, kToken);
-  const auto& [error] = done;
-  if (error) co_return std::unexpected(net::socket_error(error));
-  co_return Stamp{clock.steady(), clock.wall()};
-}
-
-Task<Result<Stamp>> wait(net::Net& net, const Clock& clock, int descriptor, stream_descriptor::wait_type what,
-                         SteadyTime deadline, std::string_view doing) {
-  if (descriptor < 0) co_return fail(ErrorKind::refused, std::string(net::kClosedByPeer));
-  auto awaited = ready(net.executor(), descriptor, what, clock);
-  auto done = co_await async::with_deadline(std::move(awaited), deadline);
-  if (!done && done.error().kind() == ErrorKind::timeout) {
-    co_return std::unexpected(net::deadline_error(doing));
-  }
-  co_return done;
-}
 
 }  // namespace
 
@@ -102,7 +60,7 @@ struct PostgresConnection::Handle {
   bool told_to_end = false;
 };
 
-PostgresConnection::PostgresConnection(net::Net& net, const Clock& clock, PostgresTurns& turns,
+PostgresConnection::PostgresConnection(net::Net& net, const Clock& clock, HandshakeTurns& turns,
                                        net::HostPort to, PostgresLogin login)
     : net_(net), clock_(clock), turns_(turns), to_(std::move(to)), login_(std::move(login)) {}
 
@@ -211,7 +169,8 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
   while (handle->polled != PGRES_POLLING_OK) {
     const auto what = handle->polled == PGRES_POLLING_READING ? stream_descriptor::wait_read
                                                               : stream_descriptor::wait_write;
-    const auto came = co_await wait(net_, clock_, PQsocket(handle->conn), what, deadline, "connecting");
+    const auto came =
+        co_await wait_for_descriptor(net_, clock_, PQsocket(handle->conn), what, deadline, "connecting");
     if (!came) co_return std::unexpected(came.error());
     if (bytes_received(PQsocket(handle->conn)) > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("greeting of more than {} bytes", kMostBytes));
@@ -288,8 +247,8 @@ Task<Result<void>> PostgresConnection::flush(SteadyTime deadline) {
   auto* const conn = handle_->conn;
   int left = PQflush(conn);
   while (left == 1) {
-    const auto came =
-        co_await wait(net_, clock_, PQsocket(conn), stream_descriptor::wait_write, deadline, "asking");
+    const auto came = co_await wait_for_descriptor(net_, clock_, PQsocket(conn),
+                                                   stream_descriptor::wait_write, deadline, "asking");
     if (!came) co_return std::unexpected(came.error());
     left = PQflush(conn);
   }
@@ -317,8 +276,8 @@ Task<Result<void>> PostgresConnection::read_answers(std::size_t wanted, Postgres
   PostgresCollector collector(into, wanted, login_.password);
   bool at_end = false;  // of what belongs to one statement
   while (true) {
-    const auto now =
-        co_await wait(net_, clock_, descriptor, stream_descriptor::wait_read, deadline, "reading the answer");
+    const auto now = co_await wait_for_descriptor(net_, clock_, descriptor, stream_descriptor::wait_read,
+                                                  deadline, "reading the answer");
     if (!now) co_return std::unexpected(now.error());
     if (bytes_received(descriptor) - before > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));
@@ -348,8 +307,8 @@ Task<Result<PostgresTable>> PostgresConnection::command(std::string text, Steady
     co_return std::unexpected(failure(PQerrorMessage(conn), "could not ask"));
   }
   while (PQisBusy(conn) == 1) {
-    const auto now = co_await wait(net_, clock_, PQsocket(conn), stream_descriptor::wait_read, deadline,
-                                   "reading the answer");
+    const auto now = co_await wait_for_descriptor(net_, clock_, PQsocket(conn), stream_descriptor::wait_read,
+                                                  deadline, "reading the answer");
     if (!now) co_return std::unexpected(now.error());
     if (bytes_received(PQsocket(conn)) - before > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));

@@ -10,7 +10,7 @@
 
 #include "daemon/base/secret.hpp"
 #include "daemon/net/stream.hpp"
-#include "probes/systems/postgres_turns.hpp"
+#include "probes/common/handshake_turns.hpp"
 
 namespace qw::probes {
 
@@ -56,7 +56,7 @@ using PostgresStatements = std::function<std::vector<std::string>(int server_ver
 /// Nothing is set that outlives a statement: behind a pooler the session is somebody else's next.
 class PostgresConnection {
  public:
-  PostgresConnection(net::Net& net, const Clock& clock, PostgresTurns& turns, net::HostPort to,
+  PostgresConnection(net::Net& net, const Clock& clock, HandshakeTurns& turns, net::HostPort to,
                      PostgresLogin login);
   ~PostgresConnection();
   PostgresConnection(PostgresConnection&&) noexcept;
@@ -90,7 +90,7 @@ class PostgresConnection {
 
   net::Net& net_;
   const Clock& clock_;
-  PostgresTurns& turns_;
+  HandshakeTurns& turns_;
   net::HostPort to_;
   PostgresLogin login_;
   std::shared_ptr<Handle> handle_;

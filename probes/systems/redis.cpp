@@ -6,16 +6,18 @@
 // nothing, not even on its own connection, which a proxy may share with others.
 // Of a Redis Cluster it asks every node that the members know. Only the lock canary writes.
 // Cannot see what clients were told, and writes that were lost before we looked.
-#include <array>
 #include <list>
 #include <set>
 
+#include "probes/common/certificate_watch.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/redis_cluster.hpp"
+#include "probes/systems/redis_events.hpp"
 #include "probes/systems/redis_facts.hpp"
 #include "probes/systems/redis_group.hpp"
 #include "probes/systems/redis_locks.hpp"
 #include "probes/systems/redis_options.hpp"
+#include "probes/systems/redis_stream.hpp"
 
 namespace qw::probes {
 namespace {
@@ -36,6 +38,7 @@ class RedisProbe final : public Probe {
   };
   Task<std::vector<RedisSaid>> ask_servers(Question question, SteadyTime deadline);
   Facts read(std::vector<RedisSaid> said);
+  Task<void> ask_keys(Facts& facts, SteadyTime deadline);
   void add_node(const net::HostPort& address);
   std::vector<std::string> follow_cluster();
   RedisLocks::Master master_of(std::string_view key, const Facts& facts);
@@ -56,6 +59,8 @@ class RedisProbe final : public Probe {
   RedisCluster cluster_;
   std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
   Locks locks_;
+  std::vector<RedisStream> streams_;
+  std::list<RedisEvents> events_;
 };
 
 RedisGroup::Options group_of(const RedisOptions& options) {
@@ -88,6 +93,8 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
       cluster_(cluster_of(options)),
       locks_(options.locks) {
   for (const auto& address : options.nodes) add_node(address);
+  for (const auto& key : options.streams) streams_.emplace_back(key, options.queues);
+  for (const auto& one : options.events) events_.emplace_back(context, one);
   for (const auto& address : options.sentinel_nodes) {
     sentinels_.push_back({address.print(),
                           RedisConnection(context.net, context.clock, address, tls,
@@ -98,9 +105,9 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
 
 Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   const bool second_look = !question.only.empty();
-  // A node that hangs must leave time for the locks.
-  const bool with_locks = !second_look && locks_.any();
-  const auto soon = with_locks ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
+  // A node that hangs must leave time for the keys.
+  const bool with_keys = !second_look && (locks_.any() || !streams_.empty() || !events_.empty());
+  const auto soon = with_keys ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
   auto said = co_await ask_servers(std::move(question), soon);
   bool complete = true;
   if (!second_look) {
@@ -120,11 +127,27 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
     for (auto& claim : facts.claims)
       claim.claim = claim.claim == Claim::leader ? Claim::leader : Claim::unknown;
   }
-  if (with_locks && !facts.claims.empty()) {
-    RedisLocks store([&](std::string_view key) { return master_of(key, facts); });
-    co_await locks_.ask(store, clock_, facts, deadline);
-  }
+  if (with_keys && !facts.claims.empty()) co_await ask_keys(facts, deadline);
   co_return facts;
+}
+
+Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
+  RedisLocks store([&](std::string_view key) { return master_of(key, facts); });
+  if (locks_.any()) co_await locks_.ask(store, clock_, facts, deadline);
+  for (auto& stream : streams_) {
+    const auto master = master_of(stream.key(), facts);
+    if (master.connection != nullptr) {
+      co_await stream.ask(master.name, *master.connection, facts, deadline);
+    } else {
+      facts.warnings.push_back(
+          {"", "the stream " + stream.key() + " is not seen: no single master answers for it"});
+    }
+  }
+  auto left = std::ssize(events_);
+  for (auto& stream : events_) {
+    const auto now = clock_.steady();
+    co_await stream.read(master_of(stream.key(), facts).connection, facts, now + (deadline - now) / left--);
+  }
 }
 
 Task<std::vector<RedisSaid>> RedisProbe::ask_servers(Question question, SteadyTime deadline) {
@@ -159,6 +182,7 @@ Facts RedisProbe::read(std::vector<RedisSaid> said) {
 void RedisProbe::add_node(const net::HostPort& address) {
   nodes_.push_back({address.print(), RedisConnection(net_, clock_, address, tls_,
                                                      {options_.username, options_.password.value})});
+  if (!options_.streams.empty() || !options_.events.empty()) nodes_.back().connection.allow_large_replies();
 }
 
 /// Makes the nodes that the cluster has now the ones that are asked, and returns those that are new.
@@ -201,6 +225,8 @@ void RedisProbe::inherit(Probe& before) {
   follow_cluster();
   group_.inherit(other->group_);
   locks_ = other->locks_;
+  streams_.swap(other->streams_);
+  events_.swap(other->events_);
 }
 
 Task<RedisSaid> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
@@ -257,17 +283,24 @@ RedisSaid RedisProbe::no_answer(const Server& server, SteadyTime since, const Er
 
 ProbeMaker read(config::Fields& fields) {
   const auto options = read_redis_options(fields);
-  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = context.tls(options.tls);
     if (!tls) return std::unexpected(tls.error());
     return std::make_unique<RedisProbe>(context, options, *tls);
   };
+  return with_certificates(options.tls, make);
 }
 
-constexpr std::array<const MetricFamily*, 9> kFamilies{
-    &kSentinelTilt,       &kSentinelQuorum,    &kSentinelQuorumReachable,
-    &kSentinelMasterDown, &kSlotsUnserved,     &kLockCanaryAttempts,
-    &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
+std::span<const MetricFamily* const> redis_families() {
+  static const auto kAll = [] {
+    std::vector<const MetricFamily*> all{&kSentinelTilt,       &kSentinelQuorum,    &kSentinelQuorumReachable,
+                                         &kSentinelMasterDown, &kSlotsUnserved,     &kLockCanaryAttempts,
+                                         &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
+    all.insert(all.end(), event_families().begin(), event_families().end());
+    return all;
+  }();
+  return kAll;
+}
 
 }  // namespace
 
@@ -280,16 +313,18 @@ const ProbeKind kRedis{
     .measures =
         "Which node leads, how far the replicas are behind, how far two leaders have diverged, whom each "
         "Sentinel takes for the master, and whether the Sentinels could fail over. Of a Redis Cluster the "
-        "same for each shard, and slots that nobody serves. Who holds each of `locks`.",
+        "same for each shard, and slots that nobody serves. Who holds each of `locks`. How far the groups of "
+        "`streams` are behind, and whether `events` arrive once and in order.",
     .asks =
         "PING, TIME, ROLE and INFO of each data node (ACL: +ping +time +role +info); PING, INFO and SENTINEL "
         "MASTERS and CKQUORUM of each Sentinel (ACL: +ping +info +sentinel|masters +sentinel|ckquorum), "
         "MASTER instead of MASTERS where sentinel_master names one (+sentinel|master). CLUSTER INFO and "
-        "NODES in a Redis Cluster (+cluster|info +cluster|nodes); TYPE, PTTL and GET or HKEYS of each lock.",
+        "NODES in a Redis Cluster (+cluster|info +cluster|nodes); TYPE, PTTL and GET or HKEYS of each lock; "
+        "XINFO, XPENDING and XRANGE of each stream.",
     .cannot_see =
         "A leader among KeyDB's active replicas, which all take writes; what clients were told, and writes "
         "that were lost before it looked; holders of a lock that come and go between two looks.",
-    .metrics = kFamilies,
+    .metrics = redis_families(),
     .read = &read,
 };
 

@@ -12,9 +12,6 @@
 namespace qw::probes {
 namespace {
 
-// The commands of this probe are answered with a few kilobytes; a Sentinel that monitors a thousand masters
-// needs a megabyte.
-constexpr std::size_t kMostBytes = std::size_t{1} << 20;  // of one exchange
 constexpr std::size_t kMostElements = 100'000;
 constexpr std::size_t kReadAtOnce = 4096;
 // A shorter piece of a secret is not told from ordinary words.
@@ -132,7 +129,7 @@ Task<Result<RedisExchange>> RedisConnection::talk(Secret request, std::size_t re
 Task<Result<void>> RedisConnection::read_answers(std::size_t replies, RedisExchange& into,
                                                  SteadyTime deadline) {
   wire::RespLimits limits;
-  limits.reply_bytes = kMostBytes;
+  limits.reply_bytes = most_bytes_;
   limits.elements = kMostElements;
   wire::RespReader reader(limits);
   std::array<char, kReadAtOnce> chunk;
@@ -143,8 +140,8 @@ Task<Result<void>> RedisConnection::read_answers(std::size_t replies, RedisExcha
     const SteadyTime now = clock_.steady();
     const WallTime wall = clock_.wall();
     bytes += *got;
-    if (bytes > kMostBytes)
-      co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));
+    if (bytes > most_bytes_)
+      co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", most_bytes_));
     reader.feed(std::string_view(chunk.data(), *got));
     while (into.answers.size() < replies) {
       auto value = reader.next();

@@ -63,6 +63,8 @@ class RedisConnection {
   /// changes, which is not being down. A connection to a name is given up after a minute, as the name may
   /// lead elsewhere by then. Errors name no secret. The caller awaits directly and keeps `pipeline`.
   Task<Result<RedisExchange>> exchange(const RedisPipeline& pipeline, SteadyTime deadline);
+  /// For a connection that reads entries, which are as large as their producer likes.
+  void allow_large_replies() { most_bytes_ = 16U << 20U; }
   /// Forgets the connection: the next exchange opens a new one and logs in again.
   void close() { stream_.reset(); }
   /// The address of the last connection ("10.0.0.1:6379"); empty before the first.
@@ -86,6 +88,8 @@ class RedisConnection {
   std::unique_ptr<net::Stream> stream_;
   SteadyTime opened_;
   std::string peer_;
+  /// Of one exchange. Most are a few kilobytes; a Sentinel that monitors a thousand masters needs a megabyte.
+  std::size_t most_bytes_ = 1U << 20U;
 };
 
 /// Whether `host` must be looked up, and may lead elsewhere tomorrow: it is no IP address.

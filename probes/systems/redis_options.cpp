@@ -35,6 +35,13 @@ void declare(config::Fields& fields, RedisOptions& options) {
   options.locks = read_lock_options(
       fields,
       "Keys that a leader holds all the time; each is a scope, and its value is shown as the holder.");
+  fields.optional("streams", &options.streams,
+                  "Keys of streams, in database 0, whose consumer groups are watched.");
+  options.queues = read_queue_options(fields);
+  options.events =
+      read_event_options(fields,
+                         "Streams whose entries are checked to arrive once and in order. The first step of a "
+                         "pointer is a field of the entry, further steps go into its JSON.");
   clock_profile_field(fields, options.clock_profile);
 }
 

@@ -1,4 +1,6 @@
 #pragma once
+#include "probes/common/consumer_options.hpp"
+#include "probes/common/event_options.hpp"
 #include "probes/common/locks.hpp"
 
 namespace qw::probes {
@@ -16,6 +18,9 @@ struct RedisOptions {
   std::string clock_profile = "default";
   std::string shards = "automatic";
   LockOptions locks;
+  std::vector<std::string> streams;
+  QueueOptions queues;
+  std::vector<EventOptions> events;
   std::vector<net::HostPort> nodes, sentinel_nodes;  ///< `members` and `sentinels`, read
   bool finds_members = false;                        ///< there may be none yet
   bool finds_sentinels = false;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <set>
 
+#include "probes/common/certificate_watch.hpp"
 #include "probes/common/member_probe.hpp"
 #include "probes/common/text_client.hpp"
 #include "probes/wire/zookeeper_words.hpp"
@@ -197,11 +198,12 @@ ProbeMaker read(config::Fields& fields) {
   const auto access = read_access(fields, kPort,
                                   "Client address of every member, observers included; the port is 2181 if "
                                   "not given.");
-  return [access](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const auto make = [access](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto clients = TextClient::make(context, access);
     if (!clients) return std::unexpected(clients.error());
     return std::make_unique<Zookeeper>(context.clock, std::move(*clients));
   };
+  return with_certificates(access.tls, make);
 }
 
 }  // namespace

@@ -42,9 +42,8 @@ JsonReader JsonReader::of(std::string_view body, std::size_t most_bytes) {
 }
 
 JsonReader JsonReader::inner(std::string_view key) {
-  static const json::object kNothing;
-  const auto* const found = object(key);
-  return {found ? *found : kNothing, path_to(key), whole_};
+  object(key);
+  return if_inner(key);
 }
 
 std::vector<JsonReader> JsonReader::list(std::string_view key) {
@@ -60,6 +59,36 @@ std::vector<JsonReader> JsonReader::list(std::string_view key) {
   }
   out.reserve(items->size());
   for (const auto& item : *items) out.push_back({item.get_object(), path_to(key), whole_});
+  return out;
+}
+
+std::optional<std::uint64_t> JsonReader::if_count(std::string_view key) const {
+  const auto* const value = find(key);
+  if (value == nullptr || !value->is_int64() || value->get_int64() < 0) return std::nullopt;
+  return value->get_int64();
+}
+
+std::optional<std::string> JsonReader::if_name(std::string_view key) const {
+  return text_of(find(key)).transform([](std::string_view text) { return shown_name(text, kMaxNameBytes); });
+}
+
+JsonReader JsonReader::if_inner(std::string_view key) const {
+  static const json::object kNothing;
+  const auto* const value = find(key);
+  return {value != nullptr && value->is_object() ? value->get_object() : kNothing, path_to(key), whole_};
+}
+
+std::vector<std::string> JsonReader::names(std::string_view key) {
+  std::vector<std::string> out;
+  if (const auto* const items = array(key)) {
+    for (const auto& item : *items) out.push_back(shown_name(text_of(&item).value_or(""), kMaxNameBytes));
+  }
+  return out;
+}
+
+std::vector<std::string> JsonReader::keys() const {
+  std::vector<std::string> out;
+  for (const auto& field : object_) out.emplace_back(field.key());
   return out;
 }
 

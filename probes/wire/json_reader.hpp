@@ -51,6 +51,15 @@ class JsonReader {
   std::optional<std::uint64_t> maybe_plain(std::string_view key) {
     return has(key) ? std::optional(plain(key)) : std::nullopt;
   }
+  // For servers that write "", [] or a word where they have no value: these three never complain.
+  std::optional<std::uint64_t> if_count(std::string_view key) const;
+  std::optional<std::string> if_name(std::string_view key) const;
+  /// One without fields where there is no object.
+  JsonReader if_inner(std::string_view key) const;
+  /// The texts of a list, each fit for a label.
+  std::vector<std::string> names(std::string_view key);
+  /// Of an object that is a map.
+  std::vector<std::string> keys() const;
   /// The value, or the first problem.
   template <class T>
   Result<T> finish(T value) const {

@@ -3,6 +3,7 @@
 #include <optional>
 #include <vector>
 
+#include <functional>
 #include "probes/wire/kafka_offsets.hpp"
 
 namespace qw::wire::kafka {
@@ -45,5 +46,13 @@ struct FirstMessage {
 /// Looks at the heads of the batches only: no message is read or unpacked. What makes no sense ends it, and
 /// is not counted as looked at.
 FirstMessage find_first_message(const FetchReply& reply, std::int64_t from);
+
+struct MessagesRead {
+  std::int64_t until = 0;  ///< where to go on
+  bool damaged = false;    ///< the last batch before that could not be read, or is of Kafka 0.10
+};
+using TakeMessage = std::function<void(std::int64_t offset, std::string_view value)>;
+/// Gives on each committed message at or after `from` that has a value. It ends early after 8 MiB of them.
+MessagesRead read_messages(const FetchReply& reply, std::int64_t from, const TakeMessage& take);
 
 }  // namespace qw::wire::kafka

@@ -1,8 +1,9 @@
-// The heads of record batches, the log's half of kafka_fetch.hpp.
+// Record batches, the log's half of kafka_fetch.hpp.
 #include <algorithm>
 #include <limits>
 #include <set>
 
+#include "probes/wire/kafka_compression.hpp"
 #include "probes/wire/kafka_fetch.hpp"
 
 namespace qw::wire::kafka {
@@ -10,6 +11,8 @@ namespace {
 
 // Each batch begins with its first offset (8 bytes) and the size of what follows them (4).
 constexpr std::size_t kSizedFrom = 12;
+constexpr std::size_t kRecordsFrom = 61;
+constexpr std::int16_t kCodec = 0x07;
 constexpr std::int16_t kTransactional = 0x10;
 constexpr std::int16_t kControl = 0x20;
 constexpr std::int64_t kMostOffset = std::numeric_limits<std::int64_t>::max() - INT32_MAX - 1;
@@ -21,6 +24,7 @@ struct Batch {
   bool transactional = false;
   bool marks = false;         ///< the end of a transaction, and no message
   std::int32_t messages = 0;  ///< fewer than offsets where compaction has taken some away
+  int codec = -1;             ///< 0: not packed; -1: an old format
 };
 
 /// The batch at the beginning of `records`, and the bytes that it takes there; nothing: it makes no sense, or
@@ -44,6 +48,7 @@ std::optional<std::pair<Batch, std::size_t>> read_head(std::string_view records)
     in.int32();  // the first sequence number
     batch.messages = in.int32();
     batch.transactional = (attributes & kTransactional) != 0;
+    batch.codec = attributes & kCodec;
     batch.marks = (attributes & kControl) != 0;
   } else {
     // Until Kafka 0.11: one message, or a packed set of them that bears the offset of its last.
@@ -56,23 +61,70 @@ std::optional<std::pair<Batch, std::size_t>> read_head(std::string_view records)
   return std::pair(batch, kSizedFrom + static_cast<std::size_t>(size));
 }
 
+/// Which batches a reader of committed messages gets, when it is asked about each in turn.
+class Transactions {
+ public:
+  explicit Transactions(const FetchReply& reply) : aborted_(reply.aborted) {
+    std::ranges::sort(aborted_, {}, &FetchReply::Aborted::first_offset);
+  }
+  bool lets_pass(const Batch& batch) {
+    for (; begun_ < aborted_.size() && aborted_[begun_].first_offset <= batch.last; ++begun_)
+      in_vain_.insert(aborted_[begun_].producer);
+    if (batch.marks) in_vain_.erase(batch.producer);
+    return !batch.marks && batch.messages > 0 && !(batch.transactional && in_vain_.contains(batch.producer));
+  }
+
+ private:
+  std::vector<FetchReply::Aborted> aborted_;
+  std::size_t begun_ = 0;
+  std::set<std::int64_t> in_vain_;  ///< producers within an aborted transaction
+};
+
+/// A number in zigzag encoding, from the front of `rest`; -1 where there is none.
+std::int64_t take_zigzag(std::string_view& rest) {
+  std::uint64_t value = 0;
+  for (unsigned shift = 0; shift < 64 && !rest.empty(); shift += 7) {
+    const std::uint64_t byte = static_cast<unsigned char>(rest.front());
+    rest.remove_prefix(1);
+    value |= (byte & 0x7fU) << shift;
+    if (byte < 0x80) return static_cast<std::int64_t>((value & 1U) == 0 ? value >> 1U : ~(value >> 1U));
+  }
+  return -1;
+}
+
+/// Bytes after their size; nothing: null, or cut off.
+std::optional<std::string_view> take_sized(std::string_view& rest) {
+  const auto size = static_cast<std::size_t>(take_zigzag(rest));
+  if (size > rest.size()) return std::nullopt;
+  const auto taken = rest.substr(0, size);
+  rest.remove_prefix(size);
+  return taken;
+}
+
+bool read_records(std::string_view records, const Batch& batch, std::int64_t from, const TakeMessage& take) {
+  while (!records.empty()) {
+    auto record = take_sized(records).value_or("");
+    if (record.empty()) return false;
+    record.remove_prefix(1);  // attributes
+    take_zigzag(record);      // time stamp
+    const auto further = take_zigzag(record);
+    if (further < 0 || further > batch.last - batch.first) return false;
+    take_sized(record);  // key
+    const auto value = take_sized(record);
+    if (value && batch.first + further >= from) take(batch.first + further, *value);
+  }
+  return true;
+}
+
 }  // namespace
 
 FirstMessage find_first_message(const FetchReply& reply, std::int64_t from) {
-  auto aborted = reply.aborted;
-  std::ranges::sort(aborted, {}, &FetchReply::Aborted::first_offset);
-  std::size_t begun = 0;
-  std::set<std::int64_t> in_vain;  // producers within an aborted transaction
+  Transactions transactions(reply);
   FirstMessage found{.offset = std::nullopt, .until = from};
   std::string_view records = reply.records;
   while (const auto head = read_head(records)) {
     const auto& [batch, bytes] = *head;
-    for (; begun < aborted.size() && aborted[begun].first_offset <= batch.last; ++begun)
-      in_vain.insert(aborted[begun].producer);
-    if (batch.marks) {
-      in_vain.erase(batch.producer);
-    } else if (batch.last >= from && batch.messages > 0 &&
-               !(batch.transactional && in_vain.contains(batch.producer))) {
+    if (transactions.lets_pass(batch) && batch.last >= from) {
       // Which offsets compaction has left stands within, perhaps packed: whether one is at or after `from` is
       // not known then.
       const bool whole = batch.messages > batch.last - batch.first;
@@ -86,6 +138,26 @@ FirstMessage find_first_message(const FetchReply& reply, std::int64_t from) {
     records.remove_prefix(bytes);
   }
   return found;
+}
+
+MessagesRead read_messages(const FetchReply& reply, std::int64_t from, const TakeMessage& take) {
+  constexpr std::size_t kEnough = 8U << 20U;
+  Transactions transactions(reply);
+  MessagesRead out{.until = from};
+  std::string_view rest = reply.records;
+  for (std::size_t unpacked = 0; unpacked < kEnough && !out.damaged;) {
+    const auto head = read_head(rest);
+    if (!head || head->second > rest.size()) break;
+    const auto& [batch, bytes] = *head;
+    const auto packed = rest.substr(0, bytes).substr(std::min(bytes, kRecordsFrom));
+    rest.remove_prefix(bytes);
+    out.until = std::max(out.until, batch.last + 1);
+    if (!transactions.lets_pass(batch) || batch.last < from) continue;
+    const auto records = batch.codec == 0 ? std::string(packed) : unpack_records(packed, batch.codec);
+    out.damaged = !records || !read_records(*records, batch, from, take);
+    if (records) unpacked += records->size();
+  }
+  return out;
 }
 
 }  // namespace qw::wire::kafka

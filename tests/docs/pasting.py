@@ -1,4 +1,4 @@
-"""Pastes blocks of probes/ACCOUNTS.md into servers of the lab. For tests/e2e/accounts_test.py."""
+"""Pastes blocks of probes/ACCOUNTS.md into servers of the lab. For tests/e2e and tests/setups."""
 import json
 import os
 import re
@@ -69,9 +69,7 @@ class Pasting(unittest.TestCase):
         return self.shell(BLOCKS[f"sh {name}"], prefix)
 
     def configure(self, name, addresses, change=lambda text: text):
-        """The printed lines with real addresses; every printed one must be given."""
-        text = re.sub(r"\b10\.0\.\d+\.\d+(?::\d+)?", lambda found: addresses[found[0]], BLOCKS[f"yaml {name}"])
-        self.write("quorumwatch.yml", "targets:\n" + change(text))
+        self.write("quorumwatch.yml", "targets:\n" + change(printed(name, addresses)))
 
     def once(self, prefix=()):
         done = subprocess.run([*prefix, self.daemon, "once", "--output=json", "--config.file=quorumwatch.yml"], cwd=self.folder,
@@ -159,3 +157,10 @@ class Round:
 def commands(text):
     """A block taken apart where a command ends."""
     return re.sub(r"\\\n *", "", text).splitlines()
+
+
+def printed(name, addresses):
+    """The printed lines of a configuration with real addresses: by the printed ones, which must all be given, or a list in their order."""
+    rest = iter(addresses)
+    return re.sub(r"\b10\.0\.\d+\.\d+(?::\d+)?" if isinstance(addresses, dict) else r"\b10\.0\.\d+\.\d+",
+                  lambda found: addresses[found[0]] if isinstance(addresses, dict) else next(rest), BLOCKS[f"yaml {name}"])

@@ -330,9 +330,10 @@ class Accounts(Pasting):
 
     def test_every_block_of_the_page_is_used(self):
         text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py"))
+        text += "".join(path.read_text(encoding="utf-8") for path in pathlib.Path(ROOT, "tests/setups").glob("*_test.py"))
         for info in BLOCKS:
             kind, name, *_ = info.split()
-            call = {"sh": rf"(paste\(|BLOCKS\[)\"(sh )?{name}\"", "yaml": rf"(configure|ask)\(\"{name}\"",
+            call = {"sh": rf"(paste\(|BLOCKS\[)\"(sh )?{name}\"", "yaml": rf"(configure|ask|printed)\(\"{name}\"",
                     "conf": rf"(admit\(|BLOCKS\[)\"(conf )?{name}( [a-z.]+)?\""}[kind]
             self.assertTrue(re.search(call, text), f"{PAGE}: nothing runs the block '{info}'")
 

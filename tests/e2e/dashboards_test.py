@@ -104,7 +104,8 @@ def main():
 def hold(prometheus, with_kafka):
     """All that is wanted of a running demo."""
     boards = dashboards.load()
-    del boards["locks"]  # The demo has none: incident_test.py asks these.
+    for name in ("locks", "queues", "databases", "infrastructure"):
+        del boards[name]  # By default the demo has none of these.
     queries = [query for name, board in boards.items() for query in dashboards.queries(name, board)]
     if not with_kafka:
         queries = [query for query in queries if "_consumer_" not in query.expression and "_kafka_" not in query.expression]

@@ -69,7 +69,7 @@ def check_tour():
     said = demo_test.output([os.path.join(DEMO, "tour")])
     listed = demo_test.output([os.path.join(DEMO, "break"), "--list"])
     return [f"deploy/demo/tour does not name {line.split()[0]}" for line in listed.splitlines()
-            if "run --consul" not in line and not re.search(rf"^ *deploy/demo/break {line.split()[0]} ", said, re.M)]
+            if "(run --" not in line and not re.search(rf"^ *deploy/demo/break {line.split()[0]} ", said, re.M)]
 
 
 def check_variables(given, work):

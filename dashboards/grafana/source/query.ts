@@ -10,7 +10,7 @@ export function of(family: string, more = ""): string {
 
 /** Shards, partitions and locks stay apart, in the families that have them. */
 function apart(expression: string, by: string[]): string {
-  const scoped = /quorumwatch_(leader|split_brain|quorum_|replication_|lock_(?!canary))/.test(expression);
+  const scoped = /quorumwatch_(leader|split_brain(?!_diverged_transactions)|quorum_|replication_|lock_(?!canary))/.test(expression);
   return ["system", "target", ...(scoped ? ["scope"] : []), ...by].join(", ");
 }
 

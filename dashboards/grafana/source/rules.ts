@@ -14,7 +14,7 @@ export interface Rule {
 const SEVERITY_COLOURS: Record<string, string> = { critical: "red", warning: "orange", info: "blue" };
 const GRAVITY = ["blue", "orange", "red"];
 
-/** Reads what panels need of rule files that are written as ours are: no YAML reader for six known files. */
+/** Reads what panels need of rule files that are written as ours are: no YAML reader for a few known files. */
 export function readRules(folder: string): Map<string, Rule> {
   const rules = new Map<string, Rule>();
   for (const file of readdirSync(folder).filter((name) => name.endsWith(".rules.yml"))) {

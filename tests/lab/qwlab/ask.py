@@ -18,7 +18,7 @@ def tls_context(certificates):
     return context
 
 
-def etcd(address, port, path, body=None, context=None, token=None, timeout=1.0):
+def post(address, port, path, body=None, context=None, token=None, timeout=1.0):
     """POSTs JSON and returns the reply as JSON."""
     return _exchange("POST", address, port, path, json.dumps(body or {}), {"Authorization": token} if token else {}, context, timeout)
 

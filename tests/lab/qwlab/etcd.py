@@ -96,6 +96,6 @@ class _Cluster:
 
     def ask(self, name, path, body=None):
         address = self._keeper.network.hosts[name]["address"]
-        return ask.etcd(address, CLIENT_PORT, path, body, self._context)
+        return ask.post(address, CLIENT_PORT, path, body, self._context)
 
 

@@ -8,6 +8,8 @@ from .errors import LabError
 
 _CLONE_NEWNET = 0x40000000
 _PR_SET_PDEATHSIG = 1
+# Before a command whose helpers would outlive it: all end with the first process of their own namespace.
+ALL_OR_NONE = ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"]
 _libc = ctypes.CDLL(None, use_errno=True)
 
 

@@ -2,12 +2,30 @@
 import argparse
 import signal
 
-from . import chrony, consul, etcd, kafka, kubernetes, nodes, postgres, redis, redis_cluster, zookeeper
+from . import (
+    cassandra,
+    chrony,
+    consul,
+    etcd,
+    kafka,
+    kubernetes,
+    mysql,
+    nats,
+    nodes,
+    pacemaker,
+    postgres,
+    rabbitmq,
+    redis,
+    redis_cluster,
+    temporal,
+    zookeeper,
+)
 from .errors import LabError
 from .network import NODES, WATCHERS
 
-SYSTEMS = {"chrony": chrony, "consul": consul, "etcd": etcd, "kafka": kafka, "kubernetes": kubernetes, "nodes": nodes, "postgres": postgres,
-           "redis": redis, "redis-cluster": redis_cluster, "zookeeper": zookeeper}
+SYSTEMS = {"cassandra": cassandra, "chrony": chrony, "consul": consul, "etcd": etcd, "kafka": kafka, "kubernetes": kubernetes, "mysql": mysql,
+           "nats": nats, "nodes": nodes, "pacemaker": pacemaker, "postgres": postgres, "rabbitmq": rabbitmq, "redis": redis,
+           "redis-cluster": redis_cluster, "temporal": temporal, "zookeeper": zookeeper}
 
 
 def carry_out(keeper, request):

@@ -359,6 +359,28 @@ TEST(Discover, ZookeeperWithMembersElsewhere) {
                              Not(HasSubstr("server.1 at")), Not(HasSubstr("hunter2"))));
 }
 
+TEST(Discover, QueuesDatabasesAndWhatTheyStandOn) {
+  const Tree tree;
+  tree.add({.pid = 5,
+            .comm = "nats-server",
+            .args = {"nats-server"},
+            .sockets = {every_address(4222), every_address(8222)}});
+  tree.add({.pid = 6,
+            .comm = "java",
+            .args = {"java", "org.apache.cassandra.service.CassandraDaemon"},
+            .sockets = {every_address(9042)}});
+  tree.add({.pid = 7, .comm = "mariadbd", .args = {"/usr/sbin/mariadbd"}, .sockets = {every_address(3306)}});
+  tree.add({.pid = 8, .comm = "multipathd", .args = {"/sbin/multipathd", "-d"}, .sockets = {}});
+  tree.add({.pid = 9, .comm = "beam.smp", .args = {"beam.smp"}, .sockets = {every_address(4000)}});
+  const auto printed = tree.printed();
+  auto found = targets(printed);
+  EXPECT_THAT(found["nats/nats-server members"], ::testing::ElementsAre(HasSubstr(":8222"))) << printed;
+  EXPECT_THAT(found["cassandra/cassandra members"], ::testing::ElementsAre(HasSubstr(":9042"))) << printed;
+  EXPECT_FALSE(found.contains("mysql/mariadbd members"));
+  EXPECT_THAT(printed,
+              AllOf(HasSubstr("system: mysql"), HasSubstr("system: multipath"), Not(HasSubstr("rabbitmq"))));
+}
+
 TEST(Discover, AConsulServerAndNoClientAgent) {
   const Tree tree;
   tree.add({.pid = 5,

@@ -21,7 +21,8 @@
 
 namespace qw::probes {
 
-/// Answers by question, of which only the first line counts; another one is met by the end of the connection.
+/// Answers by question, of which only the first line counts, or what stands before its query; another one is
+/// met by the end of the connection.
 using Words = std::map<std::string, std::string, std::less<>>;
 
 /// A whole reply of a member that speaks HTTP.
@@ -96,7 +97,8 @@ class TextCluster {
       std::array<char, 1024> question{};
       auto heard = co_await socket.async_read_some(asio::buffer(question), kToken);
       const std::string_view whole(question.data(), std::get<1>(heard));
-      const auto answer = words.find(whole.substr(0, whole.find('\r')));
+      auto answer = words.find(whole.substr(0, whole.find('\r')));
+      if (answer == words.end()) answer = words.find(whole.substr(0, whole.find('?')));
       if (answer == words.end()) continue;
       co_await asio::async_write(socket, asio::buffer(answer->second), kToken);
     }

@@ -4,7 +4,10 @@ import type { Rule } from "../rules";
 import { clockSkew } from "./clock-skew";
 import { consumerLag } from "./consumer-lag";
 import { leaderElections } from "./leader-elections";
+import { databases } from "./databases";
+import { infrastructure } from "./infrastructure";
 import { locks } from "./locks";
+import { queues } from "./queues";
 import { overview } from "./overview";
 import { replicationLag } from "./replication-lag";
 import { roundTrip } from "./round-trip";
@@ -20,5 +23,5 @@ export function boards(rules: Map<string, Rule>): Board[] {
     if (!rule) throw new Error(`no rule is called Quorumwatch${name}`);
     return rule;
   };
-  return [overview, leaderElections, splitBrain, locks, replicationLag, consumerLag, roundTrip, clockSkew, self].map((board) => board(find));
+  return [overview, leaderElections, splitBrain, locks, queues, databases, infrastructure, replicationLag, consumerLag, roundTrip, clockSkew, self].map((board) => board(find));
 }

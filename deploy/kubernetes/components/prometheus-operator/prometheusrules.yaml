@@ -99,8 +99,8 @@ spec:
           annotations:
             summary: A consumer group has messages to read and no living member.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: nobody of {{ $labels.consumer_group }} reads {{ $labels.topic }}, which has messages
-              for it.
+              {{ $labels.system }} {{ $labels.target }}: nobody{{ with $labels.consumer_group }} of {{ . }}{{ end }} reads {{ $labels.topic }}, which has
+              messages {{ if $labels.consumer_group }}for it{{ else }}and no consumer{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
         # A group that was deleted on purpose looks the same: a warning, and for an hour only.
         - alert: QuorumwatchConsumerForgotten
@@ -120,8 +120,8 @@ spec:
           annotations:
             summary: A consumer group lives and does not move.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} has living members and has committed nothing on
-              {{ $labels.topic }} for minutes while messages wait.
+              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}{{ . }} has living members and has committed{{ else }}consumers
+              are there and have acknowledged{{ end }} nothing on {{ $labels.topic }} for minutes while messages wait.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
         - alert: QuorumwatchConsumerBlocked
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
@@ -140,7 +140,7 @@ spec:
           annotations:
             summary: A consumer group falls further and further behind.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} reads {{ $labels.topic }} more slowly than it is
+              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} reads {{ $labels.topic }} more slowly than it is
               written, for 10 minutes now.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
         # A job that is no member commits with its checkpoints: while it keeps their pace, the lag of its commits is none.
@@ -148,13 +148,13 @@ spec:
           expr: >-
             max without (instance, node, pod) (quorumwatch_consumer_lag_seconds) > 600
             unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
-            and on (system, target, consumer_group) quorumwatch_consumer_members == 0)
+            and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: The oldest unread message is more than 10 minutes old.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} is {{ $value | humanizeDuration }} behind on
+              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }} behind on
               {{ $labels.topic }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
         # Not for groups that lag on purpose and that retention never reaches: the series is absent then.
@@ -381,6 +381,416 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
+  name: quorumwatch-databases
+  namespace: quorumwatch
+  labels: {app.kubernetes.io/name: quorumwatch}
+spec:
+  # Clusters in which no leader speaks for all, and what only MySQL, Cassandra and CockroachDB have.
+  groups:
+    - name: quorumwatch-databases
+      rules:
+        # A node that starts is in step within seconds; a split of Mnesia never heals by itself.
+        - alert: QuorumwatchMetadataSplit
+          expr: max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: Nodes of RabbitMQ run apart.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              nodes run apart, each side with classic queues and bindings of its own.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
+
+        # One alert for a cut, which both sides see.
+        - alert: QuorumwatchViewsDiffer
+          expr: >-
+            max without (instance, node, pod, member) (quorumwatch_members_unseen) > 0
+            unless on (system, target) quorumwatch_rabbitmq_metadata_split == 1
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: Nodes that live take each other for dead.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              a member is cut off from {{ $value }} nodes that live.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
+
+        # In the eyes of all, and for longer than a restart takes. One that we ask in vain is QuorumwatchMemberUnanswered.
+        - alert: QuorumwatchMemberDown
+          expr: >-
+            min without (instance, node, pod, member) (quorumwatch_members_down) > 0
+            unless on (system, target) increase(quorumwatch_probe_members_unanswered_total[2m]) > 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: The cluster misses a node.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $value }} nodes belong to the cluster and are dead.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
+
+        # Draining and joining take less. A donor of Galera serves.
+        - alert: QuorumwatchMemberNotServing
+          expr: min without (instance, node, pod) (quorumwatch_member_serving) == 0
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A member answers and does not serve.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.member }} is not serving; the target's page says why.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
+
+        # Galera takes 5 s to notice a cut, and some more to form a new view.
+        - alert: QuorumwatchNoMajority
+          expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
+          for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: No part of the cluster has a majority.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              no part of the cluster has a majority, and nothing can be written.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
+
+        # Members tell different views for a moment at each change.
+        - alert: QuorumwatchGroupSplit
+          expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
+          for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: Two parts of a cluster take writes.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $value }} parts of the cluster say that they have a majority. What one of them accepts will be lost.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
+
+        # A quarter of the time, for longer than a large transaction explains.
+        - alert: QuorumwatchFlowControl
+          expr: max without (instance, node, pod, member) (rate(quorumwatch_galera_flow_control_paused_seconds_total[2m])) > 0.25
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: A slow node holds Galera back.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              writes wait for a slow node {{ $value | humanizePercentage }} of the time.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFlowControl
+
+        # Between two leaders QuorumwatchSplitBrain tells it.
+        - alert: QuorumwatchErrantTransactions
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_split_brain_diverged_transactions) > 0
+            unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: A replica has transactions that its leader has not.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.member }} has {{ $value }} transactions of its own. A fail-over to it spreads them, or stops replication.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions
+
+        # A change spreads within seconds, and drivers wait ten.
+        - alert: QuorumwatchSchemaDisagreement
+          expr: max without (instance, node, pod) (quorumwatch_cassandra_schema_odd) == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: A node of Cassandra has another schema.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              the schema of {{ $labels.member }} is not that of most others.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
+
+        # One that still streams has a heartbeat.
+        - alert: QuorumwatchReplacementFailed
+          expr: max without (instance, node, pod, member) (quorumwatch_cassandra_failed_replacements) > 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: The replacement of a node has failed.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              a node began to replace another and fell silent; one copy of its data is missing.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplacementFailed
+
+        # Each round writes, so a healthy node is never behind for two.
+        - alert: QuorumwatchStaleReads
+          expr: max without (instance, node, pod) (quorumwatch_cassandra_stale_seconds) > 10
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: Reads at ONE give old data.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              reads at ONE through {{ $labels.member }} miss what was written {{ $value | humanizeDuration }} ago.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
+
+        # A lease moves within ten seconds.
+        - alert: QuorumwatchRangesUnavailable
+          expr: max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: Ranges of CockroachDB are not served.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              at least {{ $value }} ranges have no quorum or no leaseholder.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
+
+        # The warning limit of its clock profile, by the node's own finer measurement. A live migration passes sooner.
+        - alert: QuorumwatchClockNearMaxOffset
+          expr: max without (instance, node, pod) (quorumwatch_cockroachdb_clock_offset_ratio) > 0.4
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: A node of CockroachDB is close to stopping itself.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              the clock of {{ $labels.member }} is off by {{ $value | humanizePercentage }} of the maximum; at 80% it stops itself.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: quorumwatch-infrastructure
+  namespace: quorumwatch
+  labels: {app.kubernetes.io/name: quorumwatch}
+spec:
+  # What clusters stand on: Pacemaker, proxies, names, certificates, storage paths. Those about one host keep `instance`.
+  groups:
+    - name: quorumwatch-infrastructure
+      rules:
+        # The daemons may be cut off from each other like the nodes. Where they are not, QuorumwatchSplitBrain proves it.
+        - alert: QuorumwatchUnfencedTakeover
+          expr: >-
+            quorumwatch_pacemaker_unfenced_takeover == 1
+            unless on (system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
+          labels: {severity: critical}
+          annotations:
+            summary: A resource may run on two nodes.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.member }} has started {{ $labels.scope }}, which a lost node may still run: fencing is off.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
+
+        # Fencing has a minute by default. A part without quorum fences nobody.
+        - alert: QuorumwatchNodeUnclean
+          expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_unclean_nodes and quorumwatch_pacemaker_quorate == 1) > 0
+          for: 90s
+          labels: {severity: critical}
+          annotations:
+            summary: A lost node is not fenced.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $value }} nodes are lost and not fenced; their resources are not started elsewhere.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
+
+        # Nodes that start one after the other have none for a while. A part that has it goes on: a warning.
+        - alert: QuorumwatchPartitionWithoutQuorum
+          expr: min without (instance, node, pod) (quorumwatch_pacemaker_quorate) == 0
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A node of Pacemaker has no quorum.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.member }} is in a part without quorum, and starts nothing.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
+
+        # Nobody notices it before the first failure.
+        - alert: QuorumwatchFencingUnavailable
+          expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_fencing_ready) == 0
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: Pacemaker cannot fence.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              fencing is off, has failed, or none of its devices runs.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFencingUnavailable
+
+        # Longer than planned work takes.
+        - alert: QuorumwatchMaintenanceForgotten
+          expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_maintenance_nodes) > 0
+          for: 4h
+          labels: {severity: warning}
+          annotations:
+            summary: Pacemaker has been in maintenance for hours.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $value }} nodes have been in maintenance for 4 hours; nothing on them is monitored or failed over.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
+
+        # Not where all servers are disabled or nobody ever came. For one_up, QuorumwatchNoLeader tells it.
+        - alert: QuorumwatchBackendDown
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_backend_usable_servers) == 0
+            and on (system, target, member, backend) quorumwatch_backend_expected_servers{expect!="one_up"} > 0
+          for: 45s
+          labels: {severity: critical}
+          annotations:
+            summary: A backend has no usable server.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.backend }} of {{ $labels.member }} has no usable server.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
+
+        # Fewer than half, or with all_up fewer than all; a deployment passes sooner.
+        - alert: QuorumwatchBackendDegraded
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0) < max without (instance, node, pod, expect) (
+            quorumwatch_backend_expected_servers{expect="all_up"} or quorumwatch_backend_expected_servers / 2)
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A backend has too few usable servers.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.backend }} of {{ $labels.member }} has only {{ $value }} usable servers.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded
+
+        # Sessions even out within minutes after a restart.
+        - alert: QuorumwatchBackendUneven
+          expr: max without (instance, node, pod) (quorumwatch_backend_imbalance_ratio) >= 2
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: One server of a backend gets far more than its share.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              a server of {{ $labels.backend }} at {{ $labels.member }} has {{ $value | printf "%.0f" }} times the load of the others, by weight.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven
+
+        # The proxy goes on sending to it, so nothing else ends it.
+        - alert: QuorumwatchBackendFailing
+          expr: max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: A server passes its checks and fails its requests.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              a server of {{ $labels.backend }} at {{ $labels.member }} is up and fails {{ $value | humanizePercentage }} of its requests.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
+
+        # The value is what is proved, so no `for`.
+        - alert: QuorumwatchDnsBehind
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_dns_behind_seconds)
+            > on (system, target, name) group_left () max by (system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
+          labels: {severity: critical}
+          annotations:
+            summary: A name still leads to the old address.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.member }} has given an old address for {{ $labels.name }} for {{ $value | humanizeDuration }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
+
+        # It is told before it matters.
+        - alert: QuorumwatchDnsTtlTooLong
+          expr: max without (instance, node, pod) (quorumwatch_dns_ttl_seconds > quorumwatch_dns_failover_budget_seconds)
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: A name may be cached for longer than a fail-over may take.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              an old address of {{ $labels.name }} may be cached for {{ $value | humanizeDuration }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong
+
+        # A tenth of its life, and two days at most: certificates that live for an hour are well.
+        - alert: QuorumwatchCertificateExpires
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800))
+            unless on (system, target) quorumwatch_certificate_refused_seconds{reason="expired"} > 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: A certificate is about to end, or has.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              the certificate of {{ $labels.member }} ({{ $labels.part }}) has {{ $value | humanizeDuration }} left.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
+
+        # By the certificate's own habit, and until the alert above takes over.
+        - alert: QuorumwatchCertificateOverdue
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < quorumwatch_certificate_renewal_seconds
+            >= clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800))
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: A certificate should have been renewed by now.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              the certificate of {{ $labels.member }} ({{ $labels.part }}) has {{ $value | humanizeDuration }} left, and is overdue.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
+
+        # A clock that is behind ends its refusal by itself: only where that is more than 15 minutes away.
+        - alert: QuorumwatchCertificateRefused
+          expr: max without (instance, node, pod) (quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or quorumwatch_certificate_refused_seconds > 900)
+          labels: {severity: critical}
+          annotations:
+            summary: A member's clock makes it refuse a good certificate.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              by the clock of {{ $labels.member }} a certificate that is good by ours is {{ $labels.reason }}. Its next handshake fails.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
+
+        # Members are reloaded one after the other.
+        - alert: QuorumwatchCertificateNotLoaded
+          expr: max without (instance, node, pod) (quorumwatch_certificate_file_newer) == 1
+          for: 1h
+          labels: {severity: warning}
+          annotations:
+            summary: A renewed certificate is not served.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.member }} serves an older certificate than its file has: reload or restart it.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
+
+        # Controllers switch within 30 s; until then only standby paths are left.
+        - alert: QuorumwatchPathsLost
+          expr: quorumwatch_multipath_usable_paths == quorumwatch_multipath_standby_paths
+          for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: A storage device has no path that carries I/O.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.map }} has no active path; its I/O hangs or fails.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsLost
+
+        # A controller's restart passes sooner.
+        - alert: QuorumwatchPathsDegraded
+          expr: quorumwatch_multipath_usable_paths > 0 < quorumwatch_multipath_expected_paths
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A storage device has lost paths.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.map }} has only {{ $value }} usable paths.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsDegraded
+
+        # Three times, and not three paths of one portal at once.
+        - alert: QuorumwatchPathsFlap
+          expr: >-
+            changes(quorumwatch_multipath_path_faults_total[10m]) > 2
+            and increase(quorumwatch_multipath_path_faults_total[10m]) > quorumwatch_multipath_expected_paths
+          labels: {severity: warning}
+          annotations:
+            summary: Paths of a storage device fail again and again.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              paths of {{ $labels.map }} have failed {{ $value }} times in 10 minutes.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
   name: quorumwatch-leadership
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
@@ -597,6 +1007,86 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to take and give back a lock failed
               in the last 15 minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: quorumwatch-queues
+  namespace: quorumwatch
+  labels: {app.kubernetes.io/name: quorumwatch}
+spec:
+  # What only queues have, and events in their order. The alerts of consumers.rules.yml hold for queues too.
+  groups:
+    - name: quorumwatch-queues
+      rules:
+        # The signal has seen five deliveries already.
+        - alert: QuorumwatchConsumerPoisoned
+          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="poison"}) == 1
+          for: 30s
+          labels: {severity: warning}
+          annotations:
+            summary: A message is handed out again and again.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              a message of {{ $labels.topic }} is handed out{{ with $labels.consumer_group }} to {{ . }}{{ end }} again and again, and never done.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
+
+        # One bad message is what the queue is for; new ones in each quarter of an hour are a fault.
+        - alert: QuorumwatchDeadLettersPileUp
+          expr: max without (instance, node, pod, state) (delta(quorumwatch_consumer_dead_letters{state="parked"}[15m])) > 0
+          for: 30m
+          labels: {severity: warning}
+          annotations:
+            summary: Dead letters keep coming.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.topic }} has grown for half an hour, by about {{ $value | printf "%.0f" }} messages in the last 15 minutes.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp
+
+        # They are on their way for a moment, and tried again every three minutes.
+        - alert: QuorumwatchDeadLettersStuck
+          expr: max without (instance, node, pod, state) (quorumwatch_consumer_dead_letters{state="undeliverable"}) > 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: Dead letters cannot be delivered.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ $value }} dead letters stay in {{ $labels.topic }}, since no queue takes them.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck
+
+        # Duplicates are no alert: delivery at least once makes them by design.
+        - alert: QuorumwatchEventsMissing
+          expr: max without (instance, node, pod) (increase(quorumwatch_events_missing_total[15m])) > 0
+          labels: {severity: warning}
+          annotations:
+            summary: Events are missing from their stream.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              in the last 15 minutes events of {{ $labels.topic }} never came. The target's page has the first offset.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing
+
+        # Only where a target names a `sequence`, and so says that the order matters.
+        - alert: QuorumwatchEventsOutOfOrder
+          expr: max without (instance, node, pod) (increase(quorumwatch_events_out_of_order_total[15m])) > 0
+          labels: {severity: warning}
+          annotations:
+            summary: Events arrive out of their order.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              in the last 15 minutes events of {{ $labels.topic }} came after a later one of their stream. The target's page has the first offset.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder
+
+        # Nobody else tells: to a consumer it looks like a duplicate.
+        - alert: QuorumwatchEventIdCollisions
+          expr: max without (instance, node, pod) (increase(quorumwatch_events_id_collisions_total[15m])) > 0
+          labels: {severity: warning}
+          annotations:
+            summary: Different events have the same id.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              in the last 15 minutes events of {{ $labels.topic }} had the id of another. The target's page has the first offset.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

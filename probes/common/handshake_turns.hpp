@@ -6,15 +6,15 @@
 
 namespace qw::probes {
 
-/// Takes libpq's turns of a handshake off the loop. How long one lasts is for the server to say: it names the
-/// rounds of hashing, and libpq does a billion of them if told to. Nothing can end that, so nobody waits for
-/// it: not the member's round, not a reload, and not the end of the process.
-class PostgresTurns {
+/// Takes a library's turns of a handshake off the loop. How long one lasts is for the server to say: it names
+/// the rounds of hashing, and libpq does a billion of them if told to. Nothing can end that, so nobody waits
+/// for it: not the member's round, not a reload, and not the end of the process.
+class HandshakeTurns {
  public:
-  PostgresTurns();
-  ~PostgresTurns();  ///< does not wait
-  PostgresTurns(const PostgresTurns&) = delete;
-  PostgresTurns& operator=(const PostgresTurns&) = delete;
+  HandshakeTurns();
+  ~HandshakeTurns();  ///< does not wait
+  HandshakeTurns(const HandshakeTurns&) = delete;
+  HandshakeTurns& operator=(const HandshakeTurns&) = delete;
 
   /// Runs `turn` on a thread of its own and resumes the caller on its loop. Cancelled, the caller is resumed
   /// at once with system_error(operation_aborted), and the turn goes on at a low priority; it owns all
@@ -28,6 +28,6 @@ class PostgresTurns {
 };
 
 /// Waits for the threads of all turns, at most so long; whether they have ended.
-bool wait_for_postgres_turns(Nanoseconds patience);
+bool wait_for_handshake_turns(Nanoseconds patience);
 
 }  // namespace qw::probes

@@ -1,4 +1,4 @@
-#include "probes/systems/postgres_socket.hpp"
+#include "probes/common/socket_bytes.hpp"
 
 // The C library's own tcp_info ends before the byte counters, and the two headers cannot meet in one file.
 #include <linux/tcp.h>

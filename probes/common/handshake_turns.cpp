@@ -1,4 +1,4 @@
-#include "probes/systems/postgres_turns.hpp"
+#include "probes/common/handshake_turns.hpp"
 
 #include <sys/resource.h>
 #include <unistd.h>
@@ -29,13 +29,13 @@ async::LooseThreads& threads() {
 
 }  // namespace
 
-struct PostgresTurns::Count {
+struct HandshakeTurns::Count {
   std::atomic<int> abandoned = 0;
 };
 
 /// What the thread shares with whoever waits for it. The timer, and the loop that it belongs to, may be gone
 /// long before the thread is done.
-class PostgresTurns::Turn {
+class HandshakeTurns::Turn {
  public:
   Turn(std::shared_ptr<Count> count, asio::steady_timer& ended) : count_(std::move(count)), ended_(&ended) {}
 
@@ -78,10 +78,10 @@ class PostgresTurns::Turn {
   bool over_ = false;
 };
 
-PostgresTurns::PostgresTurns() : count_(std::make_shared<Count>()) {}
-PostgresTurns::~PostgresTurns() = default;
+HandshakeTurns::HandshakeTurns() : count_(std::make_shared<Count>()) {}
+HandshakeTurns::~HandshakeTurns() = default;
 
-Task<Result<void>> PostgresTurns::run(std::function<void()> work) {
+Task<Result<void>> HandshakeTurns::run(std::function<void()> work) {
   if (count_->abandoned >= kMostAbandoned) {
     co_return fail(ErrorKind::rejected, "too many servers ask for more hashing than a login may take");
   }
@@ -110,7 +110,7 @@ Task<Result<void>> PostgresTurns::run(std::function<void()> work) {
   co_return Result<void>();
 }
 
-bool wait_for_postgres_turns(Nanoseconds patience) {
+bool wait_for_handshake_turns(Nanoseconds patience) {
   return threads().ended(patience);
 }
 

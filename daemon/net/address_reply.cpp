@@ -1,0 +1,86 @@
+#include "daemon/net/address_reply.hpp"
+
+#include <arpa/inet.h>
+#include <array>
+#include "daemon/base/letters.hpp"
+#include "daemon/base/text.hpp"
+#include "daemon/net/dns_reader.hpp"
+
+namespace qw::net {
+namespace {
+
+constexpr unsigned kTypeA = 1, kTypeCname = 5, kTypeAaaa = 28, kTypeOpt = 41;
+constexpr unsigned kIsReply = 0x8000, kIsAuthoritative = 0x400, kIsCut = 0x200, kWantsRecursion = 0x100,
+                   kHasRecursion = 0x80;
+
+void append_numbers(std::string& out, std::initializer_list<unsigned> numbers) {
+  for (const auto number : numbers) out += {static_cast<char>(number >> 8U), static_cast<char>(number)};
+}
+
+Result<void> check_flags(unsigned flags, unsigned answers) {
+  constexpr unsigned kNoSuchName = 3, kRefused = 5;
+  const auto code = flags & 0xfU;
+  if (code == kRefused)
+    return fail(ErrorKind::rejected, "REFUSED: it does not answer us, or not for this name");
+  if (code != 0 && code != kNoSuchName)
+    return fail(ErrorKind::rejected, code == 2 ? "SERVFAIL" : "error " + std::to_string(code));
+  if (answers > 0) return {};
+  if ((flags & kIsCut) != 0) return fail(ErrorKind::too_large, "the answer does not fit into a datagram");
+  if ((flags & (kIsAuthoritative | kHasRecursion)) == 0)
+    return fail(ErrorKind::rejected, "it refers to other servers");
+  return {};
+}
+
+}  // namespace
+
+std::string AddressQuestion::write() const {
+  std::string out;
+  append_numbers(out, {id, recursive ? kWantsRecursion : 0, 1, 0, 0, 1});
+  for (const auto label : split(name, '.')) out.append(1, static_cast<char>(label.size())).append(label);
+  out += '\0';
+  append_numbers(out, {ipv6 ? kTypeAaaa : kTypeA, 1});
+  out += '\0';
+  append_numbers(out, {kTypeOpt, 1232, 0, 0, 0});  // EDNS (RFC 6891): so many bytes may come back
+  return out;
+}
+
+bool AddressQuestion::is_answered_by(std::string_view message) const {
+  DnsReader reader(message);
+  return reader.uint16() == id && (reader.uint16() & kIsReply) != 0;
+}
+
+Result<AddressReply> read_address_reply(std::string_view message, const AddressQuestion& question) {
+  DnsReader reader(message);
+  reader.skip(2);
+  const auto flags = reader.uint16(), questions = reader.uint16(), answers = reader.uint16();
+  if (const auto good = check_flags(flags, answers); !good) return std::unexpected(good.error());
+  reader.skip(4);
+  if (questions != 1 || lower_case(reader.name()) != question.name)
+    return fail(ErrorKind::protocol, "it answers another question");
+  reader.skip(4);
+  AddressReply out;
+  for (unsigned i = 0; i < answers; ++i) {
+    const auto owner = lower_case(reader.name());
+    const auto type = reader.uint16();
+    reader.skip(2);
+    const auto told = reader.uint32(), length = reader.uint16();
+    auto data = reader;
+    reader.skip(length);
+    if (reader.broken()) return fail(ErrorKind::protocol, "a broken DNS message");
+    std::array<char, INET6_ADDRSTRLEN> text{};
+    if (question.ipv6 ? type == kTypeAaaa && length == 16 : type == kTypeA && length == 4) {
+      out.addresses.insert(
+          ::inet_ntop(question.ipv6 ? AF_INET6 : AF_INET, &message[data.at()], text.data(), text.size()));
+    } else if (type != kTypeCname) {
+      continue;
+    } else if (owner == question.name) {
+      out.alias = sanitize(lower_case(data.name()), 255);
+    }
+    const Nanoseconds ttl = std::chrono::seconds(told > 0x7fffffff ? 0 : told);  // RFC 2181 8
+    out.shortest_ttl = std::min(ttl, out.shortest_ttl.value_or(ttl));
+    out.longest_ttl = std::max(ttl, out.longest_ttl.value_or(ttl));
+  }
+  return out;
+}
+
+}  // namespace qw::net

@@ -1,0 +1,88 @@
+# Each alert: it fires for what is broken, and not for what is fine.
+rule_files: [../queues.rules.yml]
+evaluation_interval: 1m
+tests:
+  - name: QuorumwatchConsumerPoisoned
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_status{system="rabbitmq",topic="jobs",status="poison",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_consumer_status{system="rabbitmq",topic="jobs",status="poison",target="fine"}', values: "0x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchConsumerPoisoned
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "poison"}
+            exp_annotations:
+              description: "rabbitmq broken: a message of jobs is handed out again and again, and never done."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned"
+              summary: "A message is handed out again and again."
+  - name: QuorumwatchDeadLettersPileUp
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_dead_letters{system="rabbitmq",topic="failed",state="parked",target="broken"}', values: "0+10x60"}
+      - {series: 'quorumwatch_consumer_dead_letters{system="rabbitmq",topic="failed",state="parked",target="fine"}', values: "0 40x60"}
+    alert_rule_test:
+      - alertname: QuorumwatchDeadLettersPileUp
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "failed"}
+            exp_annotations:
+              description: "rabbitmq broken: failed has grown for half an hour, by about 150 messages in the last 15 minutes."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp"
+              summary: "Dead letters keep coming."
+  - name: QuorumwatchDeadLettersStuck
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_dead_letters{system="rabbitmq",topic="jobs",state="undeliverable",target="broken"}', values: "900x20"}
+      - {series: 'quorumwatch_consumer_dead_letters{system="rabbitmq",topic="jobs",state="undeliverable",target="fine"}', values: "0x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchDeadLettersStuck
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs"}
+            exp_annotations:
+              description: "rabbitmq broken: 900 dead letters stay in jobs, since no queue takes them."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
+              summary: "Dead letters cannot be delivered."
+  - name: QuorumwatchEventsMissing
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_events_missing_total{system="kafka",topic="video.events",target="broken"}', values: "0x10 3x10"}
+      - {series: 'quorumwatch_events_missing_total{system="kafka",topic="video.events",target="fine"}', values: "7x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchEventsMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
+            exp_annotations:
+              description: "kafka broken: in the last 15 minutes events of video.events never came. The target's page has the first offset."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing"
+              summary: "Events are missing from their stream."
+  - name: QuorumwatchEventsOutOfOrder
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_events_out_of_order_total{system="kafka",topic="video.events",target="broken"}', values: "0x10 3x10"}
+      - {series: 'quorumwatch_events_out_of_order_total{system="kafka",topic="video.events",target="fine"}', values: "7x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchEventsOutOfOrder
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
+            exp_annotations:
+              description: "kafka broken: in the last 15 minutes events of video.events came after a later one of their stream. The target's page has the first offset."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder"
+              summary: "Events arrive out of their order."
+  - name: QuorumwatchEventIdCollisions
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_events_id_collisions_total{system="kafka",topic="video.events",target="broken"}', values: "0x10 3x10"}
+      - {series: 'quorumwatch_events_id_collisions_total{system="kafka",topic="video.events",target="fine"}', values: "7x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchEventIdCollisions
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
+            exp_annotations:
+              description: "kafka broken: in the last 15 minutes events of video.events had the id of another. The target's page has the first offset."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions"
+              summary: "Different events have the same id."

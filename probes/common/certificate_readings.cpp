@@ -1,0 +1,145 @@
+#include "probes/common/certificate_readings.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include "daemon/base/duration.hpp"
+#include "daemon/model/member_clocks.hpp"
+#include "probes/common/readings.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr MetricFamily kCertificateExpiry{
+    "quorumwatch_certificate_expiry_seconds", MetricType::gauge,
+    "Time until a certificate ends, by the clock that is proved to be furthest ahead, ours or a member's: "
+    "the member's own (leaf), the first of its authorities to end, or a file, whose path stands for the "
+    "member.",
+    "member part"};
+constexpr MetricFamily kCertificateLifetime{"quorumwatch_certificate_lifetime_seconds", MetricType::gauge,
+                                            "From the beginning of the certificate to its end.",
+                                            "member part"};
+constexpr MetricFamily kCertificateRenewal{
+    "quorumwatch_certificate_renewal_seconds", MetricType::gauge,
+    "How long before its end the certificate should have been renewed at the latest: its own habit, at most "
+    "a third of its life or 30 days, less a margin.",
+    "member part"};
+constexpr MetricFamily kCertificateRefused{
+    "quorumwatch_certificate_refused_seconds", MetricType::gauge,
+    "By how much this member's clock is proved to lie outside the life of a certificate of the target that "
+    "is good by ours (expired, not_yet_valid); absent where no target reads that clock.",
+    "member reason"};
+constexpr MetricFamily kCertificateStale{
+    "quorumwatch_certificate_file_newer", MetricType::gauge,
+    "Whether one of `files` has a newer certificate of the same subject than the member serves.", "member"};
+constexpr const MetricFamily* kCertificateFamilies[] = {&kCertificateExpiry, &kCertificateLifetime,
+                                                        &kCertificateRenewal, &kCertificateRefused,
+                                                        &kCertificateStale};
+
+/// Of "10.0.0.1:5432", "ntp://10.0.0.1" and "[::1]:80".
+std::string_view host_in(std::string_view member) {
+  if (const auto scheme = member.find("://"); scheme != std::string_view::npos)
+    member.remove_prefix(scheme + 3);
+  if (member.starts_with('[')) return member.substr(1, member.find(']') - 1);
+  return member.substr(0, std::ranges::count(member, ':') == 1 ? member.find(':') : member.find('/'));
+}
+
+Nanoseconds bounded_offset(double value) {
+  constexpr double kMost = seconds(std::chrono::years(60));
+  return std::chrono::duration_cast<Nanoseconds>(
+      std::chrono::duration<double>(std::clamp(value, -kMost, kMost)));
+}
+
+void add_refusals(const std::vector<PlacedCertificate>& all, const ClockOffset& clock, WallTime now,
+                  const Readings& out) {
+  const auto add = [&](std::string_view reason, Nanoseconds offset, const auto& beyond) {
+    Nanoseconds worst{};
+    std::string detail;
+    for (const auto& [member, part, certificate, habit] : all) {
+      const auto outside = beyond(certificate, now + offset);
+      if (beyond(certificate, now) > Nanoseconds{} || outside <= worst) continue;
+      worst = outside;
+      detail =
+          fmt::format("its clock is {} {}, and {} of {} is good for {} by ours",
+                      spoken_duration(seconds(offset)), offset > Nanoseconds{} ? "ahead" : "behind",
+                      certificate.subject, member, spoken_duration(seconds(certificate.not_after - now)));
+    }
+    out.of("reason", reason).add(kCertificateRefused, seconds(worst), std::move(detail));
+  };
+  add("expired", clock.least, [](const net::Certificate& one, WallTime at) { return at - one.not_after; });
+  add("not_yet_valid", clock.most,
+      [](const net::Certificate& one, WallTime at) { return one.not_before - at; });
+}
+
+void compare_with_files(const PlacedCertificate& served, const std::vector<PlacedCertificate>& all,
+                        const Readings& out) {
+  // Members may share a subject and have a file each.
+  const PlacedCertificate* oldest = nullptr;
+  for (const auto& one : all) {
+    if (one.part != "file" || one.certificate.subject != served.certificate.subject) continue;
+    if (oldest == nullptr || one.certificate.not_after < oldest->certificate.not_after) oldest = &one;
+  }
+  if (oldest != nullptr)
+    out.add(kCertificateStale, oldest->certificate.not_after > served.certificate.not_after, oldest->member);
+}
+
+}  // namespace
+
+std::span<const MetricFamily* const> certificate_families() {
+  return kCertificateFamilies;
+}
+
+ClockOffsets find_clock_offsets(const std::vector<std::string>& members,
+                                const std::vector<RoundPtr>& rounds) {
+  std::multimap<std::string_view, std::string> by_host;
+  for (const auto& member : members) by_host.emplace(host_in(member), member);
+  ClockOffsets out;
+  for (const auto& round : rounds) {
+    // A source that may be asked only rarely has no fact in most rounds, and its target no claims.
+    const auto& facts = round->facts;
+    if (!facts.claims.empty() && std::ranges::none_of(facts.clocks, [&](const ClockReading& one) {
+          return by_host.contains(host_in(one.member));
+        }))
+      continue;
+    const auto clocks = clocks_of(round->samples).value_or(ClocksRow());
+    for (const auto& row : clocks.members) {
+      if (!row.offset_seconds || !row.bound_seconds) continue;
+      const ClockOffset found{bounded_offset(*row.offset_seconds - *row.bound_seconds),
+                              bounded_offset(*row.offset_seconds + *row.bound_seconds)};
+      for (auto [at, end] = by_host.equal_range(host_in(row.member)); at != end; ++at) {
+        auto& known = out.emplace(at->second, found).first->second;
+        if (found.most - found.least < known.most - known.least) known = found;
+      }
+    }
+  }
+  return out;
+}
+
+Nanoseconds expected_renewal(const PlacedCertificate& one) {
+  // cert-manager renews with a third left, certbot with 30 days. A renewal that came early is no habit.
+  const auto life = one.certificate.not_after - one.certificate.not_before;
+  return std::min({life / 3, Nanoseconds(std::chrono::days(30)), one.habit.value_or(life)});
+}
+
+void add_certificate_readings(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks,
+                              WallTime now, Facts& into) {
+  Nanoseconds ahead{};
+  for (const auto& [member, clock] : clocks) {
+    ahead = std::max(ahead, clock.least);
+    add_refusals(all, clock, now, Readings(into).of("member", member));
+  }
+  for (const auto& one : all) {
+    const auto& [subject, not_before, not_after] = one.certificate;
+    const auto member = Readings(into).of("member", one.member);
+    const auto out = member.of("part", one.part);
+    const double life = seconds(not_after - not_before), left = seconds(not_after - now),
+                 renewal = seconds(expected_renewal(one));
+    const auto when =
+        left < 0 ? "ended " + spoken_duration(left) + " ago" : "ends in " + spoken_duration(left);
+    out.add(kCertificateExpiry, left - seconds(ahead), fmt::format("the certificate {} {}", subject, when));
+    out.add(kCertificateLifetime, life);
+    out.add(kCertificateRenewal, renewal - std::min(life / 10, renewal / 3));
+    if (one.part == "leaf") compare_with_files(one, all, member);
+  }
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,32 @@
+#pragma once
+#include <map>
+#include "daemon/model/round.hpp"
+#include "daemon/net/certificate.hpp"
+
+namespace qw::probes {
+
+std::span<const MetricFamily* const> certificate_families();
+
+/// A certificate of a target, and where it is.
+struct PlacedCertificate {
+  std::string member;     ///< or the path of a file
+  std::string_view part;  ///< "leaf", "authority", "file"
+  net::Certificate certificate;
+  /// How much of its life is left when it is renewed, as was seen or configured; nothing: neither.
+  std::optional<Nanoseconds> habit = std::nullopt;
+};
+
+/// How far a host's clock is ahead of ours: between these two.
+struct ClockOffset {
+  Nanoseconds least, most;
+};
+/// By member; those of which any target reads the clock of the same host.
+using ClockOffsets = std::map<std::string, ClockOffset>;
+ClockOffsets find_clock_offsets(const std::vector<std::string>& members, const std::vector<RoundPtr>& rounds);
+
+/// When a renewal is to be expected, in time before the end.
+Nanoseconds expected_renewal(const PlacedCertificate& one);
+void add_certificate_readings(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks,
+                              WallTime now, Facts& into);
+
+}  // namespace qw::probes

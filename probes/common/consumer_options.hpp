@@ -1,0 +1,19 @@
+#pragma once
+#include "config/fields.hpp"
+#include "daemon/base/name_filter.hpp"
+#include "daemon/model/consumer_facts.hpp"
+
+namespace qw::probes {
+
+/// Declares the mapping `key` with `include` and `exclude`, and reads it.
+NameFilter read_name_filter(config::Fields& fields, std::string_view key, std::string_view doc);
+
+/// The keys of every system with queues.
+struct QueueOptions {
+  ConsumerDetail detail;
+  NameFilter worked;  ///< wants all names but those of `parked`
+};
+/// `parked` is the default of that key.
+QueueOptions read_queue_options(config::Fields& fields, std::vector<std::string> parked = {});
+
+}  // namespace qw::probes

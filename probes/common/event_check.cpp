@@ -1,0 +1,135 @@
+#include "probes/common/event_check.hpp"
+
+#include <fmt/format.h>
+#include "daemon/base/duration.hpp"
+#include "probes/common/readings.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr MetricFamily kEventsRead{"quorumwatch_events_read_total", MetricType::counter,
+                                   "Events that were read for the check.", "topic"};
+constexpr MetricFamily kEventsOutOfOrder{
+    "quorumwatch_events_out_of_order_total", MetricType::counter,
+    "Events whose number is below one that came before in their stream; a swapped pair counts once.",
+    "topic"};
+constexpr MetricFamily kEventsMissing{"quorumwatch_events_missing_total", MetricType::counter,
+                                      "Events that were not there missing_after a later one of their stream.",
+                                      "topic"};
+constexpr MetricFamily kEventsDuplicated{
+    "quorumwatch_events_duplicated_total", MetricType::counter,
+    "Events that came again within the window, with the same id and the same bytes.", "topic"};
+constexpr MetricFamily kEventsCollisions{
+    "quorumwatch_events_id_collisions_total", MetricType::counter,
+    "Events with the id of an earlier one and other bytes: a consumer that removes duplicates drops them.",
+    "topic"};
+constexpr MetricFamily kEventsUnreadable{"quorumwatch_events_unreadable_total", MetricType::counter,
+                                         "Events that are no JSON, or lack what a pointer names.", "topic"};
+constexpr MetricFamily kEventsBehind{"quorumwatch_events_behind_seconds", MetricType::gauge,
+                                     "How long ago the check last reached the end of the topic.", "topic"};
+constexpr MetricFamily kEventsSkips{"quorumwatch_events_skips_total", MetricType::counter,
+                                    "How often the check passed over events that it could not read in time.",
+                                    "topic"};
+constexpr const MetricFamily* kEventFamilies[] = {&kEventsRead,       &kEventsOutOfOrder, &kEventsMissing,
+                                                  &kEventsDuplicated, &kEventsCollisions, &kEventsUnreadable,
+                                                  &kEventsBehind,     &kEventsSkips};
+
+}  // namespace
+
+std::span<const MetricFamily* const> event_families() {
+  return kEventFamilies;
+}
+
+EventCheck::EventCheck(const ProbeContext& context, EventOptions options, PrintPlace print)
+    : context_(context),
+      options_(std::move(options)),
+      print_(print),
+      bookmarks_(context, "events " + options_.topic),
+      books_(std::make_shared<Books>(options_.window)) {}
+
+Task<void> EventCheck::begin() {
+  const bool first = co_await bookmarks_.load();
+  const auto before = std::exchange(now_, context_.clock.steady());
+  if (first) {
+    caught_up_ = now_;
+  } else {
+    allowed_ =
+        std::min(allowed_, 0.0) + seconds(now_ - before) * static_cast<double>(options_.max_bytes_per_second);
+  }
+}
+
+void EventCheck::skip(std::string why) {
+  ++skips_;
+  forgets_ = true;
+  skipped_at_ = now_;
+  skipped_why_ = std::move(why);
+}
+
+Task<void> EventCheck::enter(std::size_t bytes, Entries entries) {
+  allowed_ -= static_cast<double>(bytes);
+  const auto counts = std::make_shared<EventCounts>();
+  co_await context_.work([books = books_, counts, add = std::move(entries), pointers = options_.pointers,
+                          now = now_, forgets = forgets_] {
+    const std::scoped_lock lock(books->mutex);
+    if (forgets) books->ledger.forget_sequences();
+    add(books->ledger, pointers, now);
+    *counts = books->ledger.counts();
+  });
+  forgets_ = false;
+  counts_ = *counts;
+}
+
+Task<void> EventCheck::end(Result<bool> outcome, Facts& into) {
+  if (outcome.value_or(false)) {
+    caught_up_ = now_;
+    co_await enter(0,
+                   [patience = options_.missing_after](EventLedger& ledger, const wire::EventPointers&,
+                                                       SteadyTime now) { ledger.close_gaps(patience, now); });
+  }
+  add_readings(into);
+  add_warnings(outcome, into);
+  co_await bookmarks_.save(into);
+}
+
+void EventCheck::add_readings(Facts& into) const {
+  const auto out = Readings(into).of("topic", options_.topic);
+  const auto add = [&](const MetricFamily& family, const EventCounts::Count& count, std::string_view what,
+                       std::string_view where) {
+    out.add(family, count.total,
+            count.total == 0
+                ? ""
+                : fmt::format("{} {} so far, first {} {}", count.total, what, where, print_(count.first)));
+  };
+  out.add(kEventsRead, counts_.read);
+  add(kEventsOutOfOrder, counts_.out_of_order, "out of order", "at");
+  add(kEventsMissing, counts_.missing, "missing", "before");
+  add(kEventsDuplicated, counts_.duplicated, "twice", "at");
+  add(kEventsCollisions, counts_.collisions, "with another's id", "at");
+  out.add(kEventsUnreadable, counts_.unreadable.total);
+  out.add(kEventsBehind, seconds(now_ - caught_up_));
+  out.add(kEventsSkips, skips_);
+}
+
+void EventCheck::add_warnings(const Result<bool>& outcome, Facts& into) const {
+  const auto warn = [&](std::string_view text) {
+    into.warnings.push_back({"", fmt::format("events of {}: {}", options_.topic, text)});
+  };
+  const auto lately = [this](SteadyTime at) { return now_ - at < options_.window; };
+  if (!outcome) {
+    warn("they are not checked: " + outcome.error().message());
+  } else if (!*outcome && now_ > caught_up_) {
+    warn(fmt::format("more have come than were read: raise '{}'",
+                     may_read() ? "timeout" : "max_bytes_per_second"));
+  }
+  if (skips_ > 0 && lately(skipped_at_)) warn("some were not checked: " + skipped_why_);
+  if (counts_.unreadable.total > 0 && lately(counts_.unreadable.last))
+    warn(fmt::format(
+        "some are no JSON or lack what a pointer names, first at {}: check 'stream', 'sequence' and 'id'",
+        print_(counts_.unreadable.first)));
+  if (counts_.overflowed && lately(*counts_.overflowed))
+    warn(
+        "a window has more ids, streams or gaps than are remembered, so that the counts may be too low: "
+        "shorten 'window'");
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,72 @@
+#pragma once
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <map>
+#include <optional>
+#include "daemon/base/time.hpp"
+#include "probes/wire/event.hpp"
+
+namespace qw::probes {
+
+/// Where an event stands: partition and offset, or the two parts of an entry's id.
+using EventPlace = std::pair<std::uint64_t, std::uint64_t>;
+
+struct EventCounts {
+  struct Count {
+    std::uint64_t total = 0;
+    EventPlace first;  ///< since the last pause of a whole window
+    SteadyTime last;
+  };
+  std::uint64_t read = 0;
+  Count out_of_order, missing, duplicated, collisions, unreadable;
+  std::optional<SteadyTime> overflowed;  ///< when something was last forgotten before its time
+};
+
+/// Keeps the books of one topic's events in bounded memory. No I/O, and time is a parameter.
+class EventLedger {
+ public:
+  /// So many ids and so many streams are remembered at least, and twice as many at most.
+  static constexpr std::size_t kRemembered = 200'000;
+  static constexpr std::size_t kMostGaps = 50'000;
+
+  explicit EventLedger(Nanoseconds window) : window_(window) {}
+
+  /// Nothing for `event`: it could not be read.
+  void add(const std::optional<wire::Event>& event, EventPlace place, SteadyTime now);
+  /// All that there is has been read: what has been awaited for `patience` is missing.
+  void close_gaps(Nanoseconds patience, SteadyTime now);
+  /// Events were left out, which must not count as missing.
+  void forget_sequences();
+  const EventCounts& counts() const { return counts_; }
+
+ private:
+  /// Numbers by hashes, in two halves of which the older is dropped whole.
+  struct Table {
+    struct Entry {
+      std::uint64_t value;
+      SteadyTime at;
+    };
+    boost::unordered_flat_map<std::uint64_t, Entry> newer, older;
+    SteadyTime turned;
+  };
+  struct Gap {
+    std::uint64_t first;
+    EventPlace before;  ///< the later event that showed it
+    SteadyTime since;
+  };
+
+  std::optional<std::uint64_t> recall(const Table& table, std::uint64_t key) const;
+  void remember(Table& table, std::uint64_t key, std::uint64_t value);
+  bool is_duplicate(const wire::Event& event, EventPlace place);
+  void follow(std::uint64_t stream, std::uint64_t sequence, EventPlace place);
+  void open_gap(std::uint64_t stream, std::uint64_t last, const Gap& gap);
+  void fill_gap(std::uint64_t stream, std::uint64_t sequence);
+  void count(EventCounts::Count& what, EventPlace place, std::uint64_t events = 1) const;
+
+  Nanoseconds window_;
+  SteadyTime now_;
+  Table contents_, highest_;                                     ///< by id, and by stream
+  std::map<std::pair<std::uint64_t, std::uint64_t>, Gap> gaps_;  ///< by stream and last number
+  EventCounts counts_;
+};
+
+}  // namespace qw::probes

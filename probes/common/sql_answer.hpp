@@ -1,0 +1,35 @@
+#pragma once
+#include "daemon/model/facts.hpp"
+#include "probes/wire/sql_row.hpp"
+
+namespace qw::probes {
+
+/// What a server said to one statement, and when.
+struct SqlAnswer {
+  Result<wire::SqlRows> rows;  ///< or the server's refusal, after which the connection goes on
+  Asked asked;
+  WallTime wall_sent, wall_received;
+
+  void begin(const Clock& clock) {
+    asked.sent = clock.steady();
+    wall_sent = clock.wall();
+  }
+  void end(const Clock& clock) {
+    asked.received = clock.steady();
+    wall_received = clock.wall();
+  }
+  /// Of a statement that read the server's clock: `since_1970` in `unit`s.
+  void add_timing(const std::string& member, const std::string& method,
+                  std::optional<std::uint64_t> since_1970, Nanoseconds unit, Facts& into) const {
+    into.round_trips.push_back({.member = member,
+                                .method = method,
+                                .asked = asked,
+                                .value = asked.received - asked.sent,
+                                .error = std::nullopt});
+    if (!since_1970 || std::cmp_greater(*since_1970, std::chrono::years(200) / unit)) return;
+    into.clocks.push_back({member, method + "_time", asked, wall_sent, wall_received,
+                           WallTime(unit * static_cast<std::int64_t>(*since_1970)), unit});
+  }
+};
+
+}  // namespace qw::probes

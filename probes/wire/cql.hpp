@@ -1,0 +1,39 @@
+#pragma once
+#include <cstdint>
+#include "daemon/base/error.hpp"
+#include "probes/wire/sql_row.hpp"
+
+/// Version 4 of Cassandra's native protocol, as far as statements without parameters need it.
+namespace qw::wire::cql {
+
+enum class Opcode : std::uint8_t {
+  error = 0,
+  startup = 1,
+  ready = 2,
+  authenticate = 3,
+  query = 7,
+  result = 8,
+  auth_response = 15,
+  auth_success = 16
+};
+enum class Consistency : std::uint8_t { one = 1, quorum = 4 };
+
+/// Whole frames.
+std::string write_startup();
+std::string write_login(std::string_view username, std::string_view password);
+std::string write_query(std::string_view statement, Consistency consistency);
+
+inline constexpr std::size_t kHeadBytes = 9;
+struct Head {
+  Opcode opcode;
+  bool warns;
+  std::size_t bytes;  ///< of the body
+};
+/// Errors: protocol; too_large beyond 1 MiB.
+Result<Head> read_head(std::string_view head);
+
+/// Numbers, uuids and addresses come as text; other columns as their bytes. No rows where the reply has none.
+/// Errors: rejected, with the server's words; protocol.
+Result<SqlRows> read_body(const Head& head, std::string_view body);
+
+}  // namespace qw::wire::cql

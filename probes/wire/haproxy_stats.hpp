@@ -1,0 +1,39 @@
+#pragma once
+#include <map>
+#include <string>
+#include <vector>
+#include "daemon/base/error.hpp"
+
+namespace qw::wire {
+
+struct HaproxyServer {
+  enum class State : std::uint8_t {
+    unknown,  ///< it was not checked yet since a reload
+    up,
+    failing,    ///< still up, and its last check failed
+    unchecked,  ///< it is served, and nobody knows
+    down,
+    off,  ///< on purpose: maintenance, drained, weight 0, a spare slot
+  };
+  std::string name, address;  ///< the address is told only with show-legends, and at an operator's socket
+  State state = State::unknown;
+  bool backup = false, warming = false;
+  std::uint64_t weight = 0, sessions = 0, fall = 0;
+  // Since the last reload.
+  std::uint64_t chosen = 0, answers = 0, failures = 0;
+
+  bool is_usable() const { return state != State::down && state != State::off; }
+};
+
+struct HaproxyBackend {
+  std::vector<HaproxyServer> servers;
+  std::string algorithm;  ///< told like the address
+  bool used = false;      ///< it has had a session since the last reload
+  bool sticky = false;    ///< it has a cookie
+};
+using HaproxyStats = std::map<std::string, HaproxyBackend>;
+
+/// Its statistics as CSV. Errors: protocol, too_large.
+Result<HaproxyStats> parse_haproxy_stats(std::string_view csv);
+
+}  // namespace qw::wire

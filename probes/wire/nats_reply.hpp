@@ -1,0 +1,73 @@
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+#include "daemon/base/error.hpp"
+#include "daemon/base/time.hpp"
+
+/// The pages of the monitoring port of NATS. Errors: protocol, too_large.
+namespace qw::wire {
+
+struct NatsPeer {
+  std::string name;
+  bool offline = false;
+  Nanoseconds silent{};  ///< 0: it was never heard
+};
+/// A raft group as one server sees it. Only what its leader says of the peers is true.
+struct NatsGroup {
+  std::string id;      ///< its key in /raftz; empty before NATS 2.10
+  std::string leader;  ///< a server's name; empty: none
+  std::vector<NatsPeer> peers;
+};
+
+struct NatsConsumer {
+  std::string name, created;
+  std::optional<NatsGroup> group;
+  bool durable = false, paused = false;
+  std::uint64_t pending = 0, unacknowledged = 0;
+  std::uint64_t listeners = 0;        ///< pulls that wait, or the subscription that it pushes to
+  std::uint64_t deliveries = 0;       ///< repeated ones too
+  std::uint64_t reached = 0;          ///< the stream's sequence
+  std::optional<Nanoseconds> silent;  ///< since its last delivery or acknowledgement
+  Nanoseconds ack_wait{};
+};
+
+/// A stream that another one copies.
+struct NatsSource {
+  std::string name;
+  std::uint64_t lag = 0;
+  bool mirror = false;
+  bool whole = false;  ///< a mirror without a filter, of a stream of the same account
+};
+
+struct NatsStream {
+  std::string account, account_id, name;
+  std::optional<WallTime> created;
+  std::optional<NatsGroup> group;
+  std::uint64_t messages = 0, last = 0;
+  std::vector<NatsConsumer> consumers;
+  std::vector<NatsSource> sources;
+};
+
+struct NatsJetStream {
+  std::string server_id, domain;
+  std::optional<NatsGroup> meta;  ///< nothing: the server is alone
+  unsigned meta_size = 0;
+  std::vector<NatsStream> streams;
+};
+/// Errors too: rejected, where JetStream is off.
+Result<NatsJetStream> parse_nats_jsz(std::string_view body);
+/// Of /varz.
+Result<std::string> parse_nats_name(std::string_view body);
+
+struct NatsRaft {
+  bool leads = false, campaigns = false;
+  std::uint64_t term = 0;
+  std::string leader;  ///< whom it follows
+};
+/// By group, whatever the account is called.
+using NatsRafts = std::map<std::string, NatsRaft>;
+Result<NatsRafts> parse_nats_raftz(std::string_view body);
+
+}  // namespace qw::wire

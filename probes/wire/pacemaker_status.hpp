@@ -1,0 +1,40 @@
+#pragma once
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+#include "daemon/base/error.hpp"
+#include "daemon/base/time.hpp"
+
+namespace qw::wire {
+
+struct PacemakerNode {
+  bool online = false, unclean = false, standby = false, maintenance = false;
+  bool expected = false;  ///< false: it was shut down in order, or fenced
+};
+
+/// What one node at a time runs: a primitive, or the promoted role of a clone.
+struct PacemakerResource {
+  std::set<std::string> nodes;  ///< that run it
+  bool wanted = true;           ///< false: it is disabled, removed or not managed
+  bool moving = false;          ///< it starts, stops or migrates
+  bool promotable = false;
+};
+
+/// The cluster as one node believes it to be.
+struct PacemakerStatus {
+  std::string self;
+  bool quorate = false, fencing = false, maintenance = false;
+  Nanoseconds fencing_timeout{};
+  std::map<std::string, PacemakerNode> nodes;
+  std::map<std::string, PacemakerResource> resources;
+  unsigned devices = 0, devices_running = 0;  ///< that fence
+  std::vector<std::string> fenced;            ///< by its history, the newest first
+  std::set<std::string> not_fenced;           ///< whom an attempt failed to fence
+};
+
+/// A line with the node's name, then what `crm_mon --output-as=xml` prints (Pacemaker 2.0.3 to 3).
+/// Errors: rejected, with crm_mon's words; protocol.
+Result<PacemakerStatus> parse_pacemaker_status(std::string_view text);
+
+}  // namespace qw::wire

@@ -1,0 +1,36 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+#include "daemon/base/error.hpp"
+#include "daemon/base/time.hpp"
+
+/// The replies of Temporal's HTTP API. Times are by the server's clock. Errors: protocol, too_large.
+namespace qw::wire {
+
+/// Of /api/v1/system-info.
+Result<std::string> parse_temporal_version(std::string_view body);
+
+struct TemporalQueue {
+  std::optional<std::uint64_t> waiting;  ///< approximate; nothing: the server tells no statistics
+  Nanoseconds oldest{};
+  std::vector<WallTime> polls;  ///< the last of each worker
+};
+Result<TemporalQueue> parse_temporal_queue(std::string_view body);
+
+struct TemporalWorkflows {
+  std::vector<std::string> ids;  ///< as they are, for further requests
+  bool more = false;
+};
+Result<TemporalWorkflows> parse_temporal_workflows(std::string_view body);
+
+/// What a workflow waits for a worker to do. One that waits for a timer or a person has none.
+struct TemporalTask {
+  bool activity = false;
+  std::string queue;                    ///< of an activity, where it is told
+  std::optional<WallTime> waits_since;  ///< nothing: a worker has it; a retry lies ahead
+  std::uint64_t attempt = 0;
+};
+Result<std::vector<TemporalTask>> parse_temporal_tasks(std::string_view body);
+
+}  // namespace qw::wire

@@ -1,0 +1,31 @@
+// Any bytes as batches of Kafka, as replies about a Redis stream, or as bookmarks: no crash, and no step
+// back.
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string_view>
+
+#include "probes/common/bookmarks.hpp"
+#include "probes/wire/event.hpp"
+#include "probes/wire/kafka_fetch.hpp"
+#include "probes/wire/redis_stream.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  const qw::wire::EventPointers pointers{"/v", "/n", ""}, inner{"", "", "/v/n"};
+  const auto read = qw::wire::kafka::read_messages(
+      {.aborted = {}, .records = text}, 0,
+      [&](std::int64_t, std::string_view value) { qw::wire::read_event(value, pointers); });
+  if (read.until < 0) std::abort();
+  qw::probes::Bookmarks::parse(text);
+  qw::wire::RespReader reader;
+  reader.feed(text);
+  const auto reply = reader.next().value_or(std::nullopt).value_or(qw::wire::RespValue());
+  static_cast<void>(qw::wire::read_stream_info(reply));
+  static_cast<void>(qw::wire::read_stream_groups(reply));
+  static_cast<void>(qw::wire::read_pending_entries(reply));
+  qw::wire::count_stream_consumers(reply, {});
+  const auto page = qw::wire::read_stream_page(reply).value_or(qw::wire::StreamPage());
+  for (const auto& entry : page.entries) qw::wire::read_event(entry.fields, inner);
+  return 0;
+}

@@ -1,0 +1,21 @@
+// Any bytes as what Pacemaker, HAProxy, multipathd or a name server says, or as a certificate: no crash.
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string_view>
+
+#include "daemon/net/address_reply.hpp"
+#include "daemon/net/certificate.hpp"
+#include "probes/wire/haproxy_stats.hpp"
+#include "probes/wire/multipath_reply.hpp"
+#include "probes/wire/pacemaker_status.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  static_cast<void>(qw::wire::parse_pacemaker_status(text));
+  static_cast<void>(qw::wire::parse_haproxy_stats(text));
+  static_cast<void>(qw::wire::parse_multipath_maps(text));
+  static_cast<void>(qw::net::read_address_reply(text, {.name = "x"}));
+  static_cast<void>(qw::net::parse_certificate(text));
+  return 0;
+}

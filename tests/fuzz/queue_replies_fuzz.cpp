@@ -1,0 +1,27 @@
+// Any text as a reply of RabbitMQ, NATS or Temporal: no crash.
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string_view>
+
+#include "probes/wire/nats_reply.hpp"
+#include "probes/wire/rabbitmq_reply.hpp"
+#include "probes/wire/temporal_reply.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  static_cast<void>(qw::wire::parse_rabbitmq_self(text));
+  static_cast<void>(qw::wire::parse_rabbitmq_nodes(text));
+  static_cast<void>(qw::wire::parse_rabbitmq_queues(text));
+  static_cast<void>(qw::wire::parse_rabbitmq_bindings(text));
+  static_cast<void>(qw::wire::parse_rabbitmq_vhosts(text));
+  static_cast<void>(qw::wire::parse_rabbitmq_replicas(text));
+  static_cast<void>(qw::wire::parse_nats_jsz(text));
+  static_cast<void>(qw::wire::parse_nats_name(text));
+  static_cast<void>(qw::wire::parse_nats_raftz(text));
+  static_cast<void>(qw::wire::parse_temporal_version(text));
+  static_cast<void>(qw::wire::parse_temporal_queue(text));
+  static_cast<void>(qw::wire::parse_temporal_workflows(text));
+  static_cast<void>(qw::wire::parse_temporal_tasks(text));
+  return 0;
+}

@@ -1,0 +1,91 @@
+"""Starts MariaDB or MySQL: a source with replicas, a Galera cluster, or a replication group. The user lab, with the password lab, may do all."""
+import os
+import subprocess
+from pathlib import Path
+
+from . import ask, conda
+from .process import ALL_OR_NONE
+
+PORT = 3306
+
+
+def add_arguments(parser):
+    parser.add_argument("--members", type=int, default=3, help="servers (default 3); the first takes the writes")
+    parser.add_argument("--galera", action="store_true", help="MariaDB's Galera cluster")
+    parser.add_argument("--version", help="MySQL of this version, from conda-forge, in place of Debian's MariaDB")
+    parser.add_argument("--group", action="store_true", help="MySQL's Group Replication, with one primary")
+    parser.add_argument("--tls", action="store_true", help="clients may use TLS, with the lab's certificates")
+
+
+def prepare(options):
+    options.binary = conda.program("mysql-server", options.version, "mysqld") if options.version else "mariadbd"
+
+
+def sql(address, statements):
+    """What the statements print, without headings."""
+    done = subprocess.run(["mariadb", "--no-defaults", "--connect-timeout=2", "-h", address, "-ulab", "-plab", "-NBe", statements],
+                          capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise ask.NotReady(done.stderr)
+    return done.stdout.strip()
+
+
+def follow(replica, source, mariadb=True):
+    sql(replica, "SET GLOBAL read_only = 1; " + (
+        f"STOP REPLICA; SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos; CHANGE MASTER TO master_host = '{source}', master_user = 'lab', "
+        "master_password = 'lab', master_use_gtid = slave_pos, master_connect_retry = 1; START REPLICA" if mariadb else
+        f"STOP REPLICA; CHANGE REPLICATION SOURCE TO source_host = '{source}', source_user = 'lab', source_password = 'lab', "
+        "source_auto_position = 1, source_connect_retry = 1, get_source_public_key = 1; START REPLICA"))
+
+
+def up(keeper, options):
+    names = keeper.fresh_names("galera" if options.galera else "mysql", options.members)
+    addresses = [keeper.network.add_host(name) for name in names]
+    for name, address in zip(names, addresses, strict=True):
+        first = name == names[0]
+        keeper.start(_process(keeper, options, name, addresses), ["--wsrep-new-cluster"] if options.galera and first else [])
+        keeper.wait(lambda address=address: sql(address, "SELECT count(*) FROM mysql.user"), f"{name} to serve", 120)
+        if options.group:
+            sql(address, f"SET GLOBAL group_replication_bootstrap_group = {int(first)}; START GROUP_REPLICATION USER = 'lab', PASSWORD = 'lab'; "
+                         "SET GLOBAL group_replication_bootstrap_group = 0")
+        elif not first and not options.galera:
+            follow(address, addresses[0], not options.version)
+    sql(addresses[0], "CREATE DATABASE lab; CREATE TABLE lab.t (id serial PRIMARY KEY)")
+    for address in addresses:
+        keeper.wait(lambda address=address: sql(address, "SELECT count(*) FROM lab.t"), f"{address} to have the table")
+    return names
+
+
+def _process(keeper, options, name, addresses):
+    folder, address = Path(keeper.data_folder(name)), keeper.network.hosts[name]["address"]
+    small = ["--no-defaults", "--user=root", f"--datadir={folder}/data", "--innodb-buffer-pool-size=32M", "--innodb-flush-log-at-trx-commit=0",
+             "--innodb-redo-log-capacity=8M" if options.version else "--innodb-log-file-size=8M"]
+    install = [options.binary, *small, "--initialize-insecure"] if options.version else ["mariadb-install-db", *small, "--skip-test-db", "--skip-name-resolve"]
+    subprocess.run(install, check=True, capture_output=True)
+    (folder / "init.sql").write_text("SET sql_log_bin = 0;\nCREATE USER IF NOT EXISTS lab IDENTIFIED BY 'lab';\nGRANT ALL ON *.* TO lab WITH GRANT OPTION;\n")
+    command = [options.binary, *small, f"--socket={folder}/socket", f"--server-id={address.rpartition('.')[2]}", "--skip-name-resolve",
+               f"--init-file={folder}/init.sql", f"--report-host={address}", *_replication(options, address, addresses)]
+    if options.tls:
+        server = keeper.make_certificates()["server"]
+        command += [f"--ssl-cert={server['cert']}", f"--ssl-key={server['key']}"]
+    # Galera's copy runs rsync, which as root would turn into nobody, and which waits for a name server that the lab does not have.
+    if options.galera:
+        subprocess.run(["chown", "-R", "mysql:", folder], check=True)
+        os.chmod(keeper.folder, 0o755)
+        command = [*ALL_OR_NONE, "env", "RES_OPTIONS=attempts:0", "sh", "-c", '"$@"; exit', "-", *(word.replace("--user=root", "--user=mysql") for word in command)]
+    process = keeper.process(name, "mysql", name, command)
+    process.facts = {"address": address, "port": PORT}
+    return process
+
+
+def _replication(options, address, addresses):
+    if options.galera:
+        return ["--binlog-format=ROW", "--innodb-autoinc-lock-mode=2", "--wsrep-on", "--wsrep-provider=/usr/lib/galera/libgalera_smm.so",
+                "--wsrep-cluster-address=gcomm://" + ",".join(addresses), f"--wsrep-node-address={address}", f"--wsrep-node-name={address}",
+                "--wsrep-provider-options=gcache.size=16M"]
+    if not options.version:
+        return ["--log-bin=bin", "--log-slave-updates", "--slave-net-timeout=4"]
+    group = ["--plugin-load-add=group_replication.so", "--group-replication-group-name=6c616200-0000-4000-8000-000000000000",
+             "--group-replication-start-on-boot=off", f"--group-replication-local-address={address}:33061", "--group-replication-recovery-get-public-key",
+             "--group-replication-group-seeds=" + ",".join(f"{other}:33061" for other in addresses)]
+    return ["--gtid-mode=on", "--enforce-gtid-consistency", "--mysqlx=off", "--replica-net-timeout=4", *(group if options.group else [])]

@@ -1,0 +1,30 @@
+"""Starts NATS servers with JetStream. Clients connect at port 4222."""
+import json
+import os
+from pathlib import Path
+
+from . import ask
+
+PORT = 8222
+
+
+def add_arguments(parser):
+    parser.add_argument("--members", type=int, default=3, help="servers (default 3); one alone is no cluster")
+    parser.add_argument("--binary", default=os.environ.get("QW_NATS_BINARY", "nats-server"), help="default: $QW_NATS_BINARY, or Debian's")
+
+
+def up(keeper, options):
+    names = keeper.fresh_names("nats", options.members)
+    addresses = {name: keeper.network.add_host(name) for name in names}
+    for name, address in addresses.items():
+        folder = Path(keeper.data_folder(name))
+        settings = {"server_name": name, "listen": f"{address}:4222", "http": f"{address}:{PORT}", "jetstream": {"store_dir": str(folder)}}
+        if len(names) > 1:
+            settings["cluster"] = {"name": "lab", "listen": f"{address}:6222", "routes": [f"nats://{other}:6222" for other in addresses.values()]}
+        (folder / "nats.conf").write_text("".join(f"{key}: {json.dumps(value)}\n" for key, value in settings.items()))
+        process = keeper.process(name, "nats", name, [options.binary, "-c", str(folder / "nats.conf")])
+        process.facts = {"address": address, "port": PORT}
+        keeper.start(process)
+    for name, address in addresses.items():
+        keeper.wait(lambda address=address: ask.get(address, PORT, "/healthz", {}), f"{name} to be current")
+    return names

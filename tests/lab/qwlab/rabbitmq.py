@@ -1,0 +1,56 @@
+"""Starts a RabbitMQ cluster with its management API. The user guest, with the password guest, may do all."""
+import base64
+import os
+from pathlib import Path
+
+from . import ask, conda
+from .process import ALL_OR_NONE
+
+PORT = 15672
+GUEST = {"Authorization": "Basic " + base64.b64encode(b"guest:guest").decode()}
+
+
+def add_arguments(parser):
+    parser.add_argument("--members", type=int, default=3, help="nodes (default 3)")
+    parser.add_argument("--version", default=os.environ.get("QW_RABBITMQ_VERSION"), help="from conda-forge (default: $QW_RABBITMQ_VERSION, or Debian's)")
+    parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="one more line of every rabbitmq.conf")
+
+
+def prepare(options):
+    options.binary = conda.program("rabbitmq-server", options.version, "rabbitmq-server") if options.version else "/usr/lib/rabbitmq/bin/rabbitmq-server"
+
+
+def up(keeper, options):
+    names = keeper.fresh_names("rabbitmq", options.members)
+    addresses = {name: keeper.network.add_host(name) for name in names}
+    first = addresses[names[0]]
+    # The first is up before the others ask it to let them in.
+    for group, count in ((names[:1], 1), (names[1:], len(names))):
+        for name in group:
+            keeper.start(_process(keeper, options, name, first))
+        for name in names[:count]:
+            keeper.wait(lambda name=name, count=count: _running(addresses[name]) == count, f"{name} to see {count} nodes", 180)
+    return names
+
+
+def _process(keeper, options, name, first):
+    folder, address = Path(keeper.data_folder(name)), keeper.network.hosts[name]["address"]
+    (folder / ".erlang.cookie").write_text("lab")
+    (folder / ".erlang.cookie").chmod(0o400)
+    (folder / "plugins").write_text("[rabbitmq_management].\n")
+    (folder / "rabbitmq.conf").write_text("\n".join([
+        "loopback_users = none", "cluster_formation.peer_discovery_backend = classic_config",
+        *(f"cluster_formation.classic_config.nodes.{number} = rabbit@{peer}" for number, peer in enumerate({first, address}, 1)), *options.set]) + "\n")
+    settings = {"USE_LONGNAME": "true", "NODENAME": f"rabbit@{address}", "MNESIA_BASE": folder / "mnesia", "LOG_BASE": folder, "LOGS": "-",
+                "CONFIG_FILE": folder / "rabbitmq.conf", "ENABLED_PLUGINS_FILE": folder / "plugins", "CONF_ENV_FILE": "/dev/null",
+                "SERVER_ADDITIONAL_ERL_ARGS": "+S 1:1 -kernel net_ticktime 8"}
+    command = [*ALL_OR_NONE, "env", f"HOME={folder}", f"PATH={os.path.dirname(options.binary)}:/usr/bin:/bin",
+               *(f"RABBITMQ_{key}={value}" for key, value in settings.items()), options.binary]
+    process = keeper.process(name, "rabbitmq", name, command)
+    process.family = True
+    process.facts = {"address": address, "port": PORT}
+    return process
+
+
+def _running(address):
+    return sum(node["running"] for node in ask.get(address, PORT, "/api/nodes?columns=running", GUEST))

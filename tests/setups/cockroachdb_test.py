@@ -1,0 +1,25 @@
+#!/usr/bin/python3
+"""Web servers that answer as nodes of CockroachDB 19.2 do: the lab has no such server."""
+from watching import Watching, main, printed
+
+
+class Cockroachdb(Watching):
+    def node_says(self, number, live, offset):
+        self.shell(f"mkdir -p {number}/_status; echo '{{}}' >{number}/health")
+        self.write(f"{number}/_status/vars", f'node_id {number}\nliveness_livenodes {live}\nclock_offset_meannanos {offset}\nranges_unavailable{{store="1"}} 0\n')
+
+    def test_a_node_is_cut_off_and_its_clock_drifts(self):
+        addresses = []
+        for number in "123":
+            self.node_says(number, 3, -14326)
+            addresses.append(self.lab("run", f"node-{number}", "--", "/usr/bin/python3", "-m", "http.server", "-d", self.path(number), "8080")["address"])
+        daemon = self.watch(printed("cockroachdb", addresses).replace("15s", "1s"))
+        daemon.shows("q_members_unseen", 0, 0, 0)
+        self.node_says("3", 1, 3e8)
+        self.assertIn(addresses[2], daemon.raises("ClockNearMaxOffset", None))
+        daemon.raises("ViewsDiffer", None)
+        self.assert_lint_passes(daemon)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,120 @@
+#!/usr/bin/python3
+"""Workers of RabbitMQ, Redis Streams, NATS and Temporal meet a poison message, hang and die; nodes are cut off."""
+import os
+import subprocess
+
+from watching import ROOT, Watching, ask, main, printed, until
+
+CLIENT = os.path.join(ROOT, "tests/lab/queue-client")
+WINDOW = "consumer_window: 10s"
+
+
+class Queues(Watching):
+    def client(self, system, *words):
+        subprocess.run([CLIENT, system, self.at[system][0], *words], check=True, timeout=120)
+
+    def work(self, system, queue, *how):
+        self.lab("run", f"{system}-{queue}", "--", CLIENT, system, self.at[system][0], queue, "work", *how)
+
+    def redis(self, *options):
+        addresses = self.servers("redis", "--sentinels", "0", *options)
+        self.variables["REDIS_NODES"] = " ".join(f"{address}:6379" for address in addresses)
+        self.paste("redis")
+        self.paste("redis-streams")
+        return addresses
+
+    def test_workers(self):
+        self.at = {system: self.servers(system) for system in ("rabbitmq", "nats", "temporal")} | {"redis": self.redis("--replicas", "0")}
+        self.variables |= {"RABBITMQ_URL": f"http://{self.at['rabbitmq'][0]}:15672", "RABBITMQ_ADMIN": "guest:guest"}
+        self.paste("rabbitmq")
+        self.declare()
+        flows = printed("rabbitmq", self.at["rabbitmq"]) + printed("nats", self.at["nats"]) + printed("temporal", self.at["temporal"])
+        daemon = self.watch(flows.replace("}", f", {WINDOW}, timeout: 3s}}") + printed("redis-streams", self.at["redis"]) + f"  {WINDOW}\n", interval="3s")
+        daemon.shows('count by (system) (q_consumer_lag_messages{topic="jobs", consumer_group!~"activity|mirror.*"} == 0)', 1, 1, 1, 1)
+        daemon.shows('q_leaders{scope=~"jobs|orders"}', 1, 1)
+        daemon.says("sees 1 of 2 virtual hosts and has no permission on shop")
+        self.poison(daemon)
+        self.death(daemon)
+        self.assert_lint_passes(daemon)
+        self.cut(daemon)
+
+    def declare(self):
+        def dead_letters_to(queue):
+            return 'x-dead-letter-exchange=""', f'x-dead-letter-routing-key="{queue}"'
+
+        self.shell('curl -fsS -u "$RABBITMQ_ADMIN" -X PUT "$RABBITMQ_URL/api/vhosts/shop"')
+        self.client("rabbitmq", "failed", "declare")
+        self.client("rabbitmq", "later", "declare", "x-message-ttl=3600000", *dead_letters_to("jobs"))
+        self.client("rabbitmq", "orders", "declare", 'x-queue-type="quorum"')
+        for queue in ("failed", "later", "orders"):
+            self.client("rabbitmq", queue, "send", "4")
+        self.work("rabbitmq", "orders", "hang")
+        for system in self.at:
+            self.client(system, "jobs", "declare", *{"rabbitmq": dead_letters_to("failed"), "nats": ["num_replicas=3"]}.get(system, []))
+            self.work(system, "jobs")
+            self.client(system, "jobs", "send", "3")
+        self.client("nats", "copy", "declare", 'mirror={"name": "jobs"}')
+
+    def poison(self, daemon):
+        for system in self.at:
+            self.client(system, "jobs", "send", "1", "poison")
+            self.client(system, "jobs", "send", "7")
+        daemon.shows('q_consumer_status{status="poison", topic="jobs"} == 1', 1, 1, 1, 1)
+        daemon.says("jobs: poison; a message is handed out again and again, and never done; 7 more wait behind it")
+        daemon.says(r"\(workflow poison-\w+, \d+ times\)")
+        daemon.says("orders: stalled; 4 messages wait, of which consumers have taken 1 and do not acknowledge")
+        daemon.shows('q_consumer_lag_messages{consumer_group="mirror copy"}', 0)
+        self.assertLessEqual(daemon.fired(), {"ConsumerPoisoned", "ConsumerStalled"})
+
+    def death(self, daemon):
+        for system in self.at:
+            self.lab("kill", f"{system}-jobs")
+            self.client(system, "jobs", "send", "5")
+        until(lambda: len(daemon.alerts("ConsumerStopped", "firing")) >= 4, 200, daemon.page)
+        self.assertCountEqual([(one["labels"]["system"], one["labels"]["topic"]) for one in daemon.alerts("ConsumerStopped")],
+                              [(system, "jobs") for system in self.at])
+        daemon.shows('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)
+        daemon.shows('count(q_consumer_lag_seconds{topic="jobs"} > 55 < 400)', 4)
+        daemon.shows('q_consumer_dead_letters{state="parked"}', 4)
+
+    def cut(self, daemon):
+        self.lab("cut", "rabbitmq-3")
+        self.lab("cut", "nats-3")
+        daemon.shows("q_quorum_failures_tolerated and q_quorum_members == 3", 0, 0, 0)
+        daemon.says(f"(cut off from nodes that live|for dead): rabbit@{self.at['rabbitmq'][2]}")
+        if not os.environ.get("QW_RABBITMQ_VERSION"):
+            self.lab("heal")
+            daemon.raises("MetadataSplit", None)
+        self.assertFalse(daemon.fired() & {"SplitBrain", "ClusterIdentitySplit", "EpochRegression"})
+
+    def test_streams_are_counted_by_ids(self):
+        first, second = self.redis("--replicas", "1")
+        with ask.Redis(first, 6379, timeout=30) as master, ask.Redis(second, 6379, timeout=30) as replica:
+            ids = [master.ask("XADD", "jobs", "*", "n", number) for number in range(200)]
+            for group, start in (("done", "0"), ("middle", ids[149]), ("slow", "0"), ("test", "0")):
+                master.ask("XGROUP", "CREATE", "jobs", group, start)
+            master.ask("XREADGROUP", "GROUP", "done", "a", "STREAMS", "jobs", ">")
+            master.ask("XACK", "jobs", "done", *ids)
+            master.ask("XREADGROUP", "GROUP", "slow", "pod-7", "COUNT", 10, "STREAMS", "jobs", ">")
+            daemon = self.watch(printed("redis-streams", [first]).replace(":6379]", f", {second}]") + "  consumer_window: 1s\n", interval="1s")
+            daemon.shows("q_consumer_lag_messages", 0, 50, 200, 200)
+            daemon.says("slow on jobs: stopped; .*?pod-7 has held one for")
+            daemon.shows('q_consumer_status{status="uncommitted"} == 1', 1, 1)
+            master.ask("XTRIM", "jobs", "MAXLEN", 100)
+            daemon.shows("q_consumer_lost_messages_total", 0, 90)
+            daemon.raises("MessagesLost")
+
+            master.ask("FAILOVER")
+            daemon.shows(f'q_leader_claim{{member="{second}:6379"}}', 1)
+            daemon.shows("q_consumer_lag_messages", 0, 50, 100, 110)
+            replica.ask("ACL", "SETUSER", "quorumwatch", "-xrange")
+            replica.ask("XGROUP", "CREATE", "jobs", "late", ids[120])
+            replica.ask("XGROUP", "CREATECONSUMER", "jobs", "late", "b")
+            daemon.shows('count(q_consumer_lag_seconds{consumer_group="late"} > 0)', 1)
+            daemon.shows('q_consumer_lag_messages{consumer_group="late"}')
+            daemon.shows('q_consumer_lost_messages_total{consumer_group="done"}', 0)
+            daemon.says("XRANGE: NOPERM")
+
+
+if __name__ == "__main__":
+    main()

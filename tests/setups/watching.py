@@ -1,0 +1,115 @@
+"""What the set-ups share: a lab, the accounts of probes/ACCOUNTS.md, and a daemon with the shipped rules."""
+import html
+import json
+import os
+import re
+import subprocess
+import sys
+import unittest
+import urllib.parse
+import urllib.request
+
+sys.dont_write_bytecode = True
+_TESTS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
+sys.path[:0] = [os.path.join(_TESTS, folder) for folder in ("dashboards", "docs", "e2e", "lab")]
+
+import dashboards  # noqa: E402  (the path has to be set first)
+from labs import until  # noqa: E402
+from pasting import BLOCKS, ROOT, Pasting, printed  # noqa: E402
+from qwlab import ask, cassandra, mysql  # noqa: E402
+
+__all__ = ["BLOCKS", "ROOT", "Daemon", "Watching", "ask", "cassandra", "main", "mysql", "printed", "until"]
+PATIENCE = 90
+# Other set-ups start their servers on the same two cores.
+_OF_A_BUSY_MACHINE = {"LoopLag", "RoundsMissed", "Watchdog"}
+
+
+class Daemon:
+    """One that runs. Queries leave out the prefix: `q_leaders`; so do the names of alerts."""
+
+    def __init__(self, address):
+        self.url = f"http://{address}:10979"
+        until(self._is_ready, PATIENCE, "the daemon to be ready")
+
+    def _is_ready(self):
+        try:
+            return self.get("/-/ready")
+        except OSError:
+            return False
+
+    def get(self, path):
+        with urllib.request.urlopen(self.url + path, timeout=30) as reply:
+            return reply.read().decode()
+
+    def values(self, query):
+        asked = urllib.parse.urlencode({"query": re.sub(r"\bq_", "quorumwatch_", query)})
+        return sorted(float(one["value"][1]) for one in json.loads(self.get("/api/v1/query?" + asked))["data"]["result"])
+
+    def page(self):
+        body = re.sub(r"(?s)<(style|script).*?</\1>", "", self.get("/"))
+        return " ".join(html.unescape(re.sub(r"<[^>]*>", " ", body)).split())
+
+    def shows(self, query, *values):
+        until(lambda: self.values(query) == sorted(values), PATIENCE, lambda: f"{query} is {self.values(query)}, not {values}\n{self.page()[:3000]}")
+
+    def says(self, words):
+        until(lambda: re.search(words, self.page()), PATIENCE, lambda: f"the page does not say {words}\n{self.page()[:3000]}")
+
+    def alerts(self, name, state=None):
+        return [one for one in json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
+                if one["labels"]["alertname"] == "Quorumwatch" + name and state in (None, one["state"])]
+
+    def raises(self, name, state="firing"):
+        """Its description. `state` None: pending will do."""
+        found = until(lambda: self.alerts(name, state), 2 * PATIENCE, lambda: f"no {name}\n{self.page()[:3000]}")
+        return found[0]["annotations"]["description"]
+
+    def fired(self):
+        """All that have fired since it started."""
+        events = json.loads(self.get("/api/v1/journal?kind=alert&limit=1000"))["data"]["events"]
+        return {re.search(r"Quorumwatch(\w+)", one["subject"])[1] for one in events if one["what"] == "firing"} - _OF_A_BUSY_MACHINE
+
+    def rounds(self, count):
+        query = "min(q_probe_rounds_total)"
+        first, = until(lambda: self.values(query), PATIENCE, "a round")
+        until(lambda: self.values(query) >= [first + count], PATIENCE, f"{count} rounds")
+
+
+class Watching(Pasting):
+    def setUp(self):
+        super().setUp()
+        self.paste("passwords")
+        self.lab("host", "daemon")
+        self.addCleanup(self.lab, "down")
+
+    def servers(self, system, *options):
+        """Starts them; their addresses."""
+        names = self.lab("up", system, *options, skip=f"{system} cannot be had here")["started"]
+        nodes = self.lab("show")["nodes"]
+        return [nodes[name]["address"] for name in names]
+
+    def watch(self, targets, name="daemon", at=None, prefix=(), interval="2s"):
+        self.shell(f"cp {ROOT}/dashboards/alerts/*.rules.yml .; mkdir -p -m 777 {name}-state")
+        self.write("quorumwatch.yml", f"defaults: {{interval: {interval}}}\nrules: {{files: ['*.rules.yml'], interval: 1s}}\ntargets:\n{targets}")
+        self.shell("./quorumwatch check --config.file=quorumwatch.yml")
+        started = self.lab("run", "--at", at or name, name, "--", *prefix, self.daemon, "run", "--config.file=" + self.path("quorumwatch.yml"),
+                           "--web.listen-address=0.0.0.0:10979", "--storage.path=" + self.path(name + "-state"))
+        return Daemon(started["address"])
+
+    def assert_lint_passes(self, daemon):
+        """promtool takes the metrics, and each panel that is about them, and shows not only faults, has data."""
+        names = set(re.findall(r"(?m)^quorumwatch_\w+", daemon.get("/metrics")))
+        for board in ("queues", "databases", "infrastructure"):
+            for query in dashboards.queries(board, dashboards.load()[board]):
+                text = query.filled({"__rate_interval": "1m"})
+                if set() < set(re.findall(r"quorumwatch_\w+", text)) <= names and not re.search("[<>]|==", text):
+                    self.assertTrue(daemon.values(text), f"{query} shows nothing: {text}")
+        done = subprocess.run(["promtool", "check", "metrics"], input=daemon.get("/metrics"), capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+
+def main():
+    if os.geteuid() != 0:
+        print("NOT TESTED: needs root, to start servers in network namespaces")
+        sys.exit(1 if os.environ.get("CI") else 77)
+    unittest.main(verbosity=2)

@@ -1,0 +1,60 @@
+#include "probes/common/certificate_readings.hpp"
+#include <gmock/gmock.h>
+#include "tests/judged.hpp"
+
+namespace qw::probes {
+namespace {
+
+using namespace std::chrono_literals;
+
+using std::chrono::days;
+constexpr WallTime kToday{days(20'000)};
+
+PlacedCertificate leaf(Nanoseconds life, Nanoseconds left, std::optional<Nanoseconds> habit = {}) {
+  return {"n1:1", "leaf", {"CN=a", kToday + left - life, kToday + left}, habit};
+}
+
+class CertificateReadings : public ::testing::Test {
+ protected:
+  void look(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks = {}) {
+    Facts facts;
+    add_certificate_readings(all, clocks, kToday, facts);
+    seen_.round(facts);
+  }
+  bool is_overdue(const PlacedCertificate& one) {
+    look({one});
+    return seen_("certificate_expiry_seconds") < seen_("certificate_renewal_seconds");
+  }
+  Judged seen_;
+};
+
+TEST_F(CertificateReadings, ARenewalIsOverdueByItsOwnHabit) {
+  EXPECT_FALSE(is_overdue(leaf(24h, 9h)));
+  EXPECT_TRUE(is_overdue(leaf(days(90), days(12), days(30))));
+  EXPECT_FALSE(is_overdue(leaf(days(90), days(18), days(15))));
+  EXPECT_FALSE(is_overdue(leaf(days(90), days(40), days(80))));
+  EXPECT_FALSE(is_overdue(leaf(days(365), days(7), days(7))));
+  EXPECT_TRUE(is_overdue(leaf(days(3650), days(19))));
+}
+
+TEST_F(CertificateReadings, AMemberRefusesOnlyWhereItsWholeIntervalDoes) {
+  look({leaf(days(90), days(2))}, {{"n2:1", {days(3), days(3) + 1s}}, {"n3:1", {days(1), days(3)}}});
+  EXPECT_EQ(seen_("certificate_refused_seconds", "member", "n2:1"), 86400);
+  EXPECT_EQ(seen_("certificate_refused_seconds", "member", "n3:1"), 0);
+  EXPECT_FALSE(seen_("certificate_refused_seconds", "member", "n1:1"));
+  look({leaf(days(90), days(90) - 2min)}, {{"n3:1", {-11min, -10min}}});
+  EXPECT_EQ(seen_("certificate_refused_seconds", "reason", "not_yet_valid"), 480);
+}
+
+TEST_F(CertificateReadings, AFileIsHeldAgainstWhatIsServedUnderItsSubject) {
+  auto file = leaf(days(90), days(89));
+  file.part = "file";
+  look({leaf(days(90), days(1)), file});
+  EXPECT_EQ(seen_("certificate_file_newer"), 1);
+  file.certificate.subject = "CN=client";
+  look({leaf(days(90), days(1)), file});
+  EXPECT_FALSE(seen_("certificate_file_newer"));
+}
+
+}  // namespace
+}  // namespace qw::probes

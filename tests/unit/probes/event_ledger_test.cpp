@@ -1,0 +1,79 @@
+#include "probes/common/event_ledger.hpp"
+#include <gmock/gmock.h>
+#include <malloc.h>
+#include "probes/common/bookmarks.hpp"
+
+namespace qw::probes {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr SteadyTime kBegin{1h};
+
+void enter(EventLedger& ledger, std::initializer_list<std::uint64_t> numbers, Nanoseconds at = {}) {
+  for (const auto number : numbers)
+    ledger.add(wire::Event{7, number, number, number}, {0, ledger.counts().read}, kBegin + at);
+}
+
+TEST(EventLedger, WhatComesLateIsOutOfOrderAndNotMissing) {
+  EventLedger ledger(10min);
+  enter(ledger, {500, 501, 506, 503, 503});
+  ledger.close_gaps(1min, kBegin + 59s);
+  EXPECT_EQ(ledger.counts().missing.total, 0U);
+  ledger.close_gaps(1min, kBegin + 60s);
+  EXPECT_EQ(ledger.counts().missing.total, 3U);
+  EXPECT_EQ(ledger.counts().missing.first.second, 2U);
+  EXPECT_EQ(ledger.counts().out_of_order.total, 1U);
+  EXPECT_EQ(ledger.counts().duplicated.total, 1U);
+}
+
+TEST(EventLedger, ACollisionThatComesTwiceIsOneOfEach) {
+  EventLedger ledger(10min);
+  for (const std::uint64_t content : {1U, 2U, 2U, 1U}) ledger.add(wire::Event{0, {}, 9, content}, {}, kBegin);
+  EXPECT_EQ(ledger.counts().collisions.total, 1U);
+  EXPECT_EQ(ledger.counts().duplicated.total, 2U);
+}
+
+TEST(EventLedger, ForgetsAfterItsWindowAndAfterASkip) {
+  EventLedger ledger(10min);
+  enter(ledger, {1, 2});
+  enter(ledger, {1}, 11min);
+  ledger.forget_sequences();
+  enter(ledger, {900}, 11min);
+  ledger.close_gaps(1min, kBegin + 1h);
+  EXPECT_EQ(
+      ledger.counts().duplicated.total + ledger.counts().out_of_order.total + ledger.counts().missing.total,
+      0U);
+}
+
+TEST(EventLedger, TenMillionStreamsStayUnderTheCap) {
+  const auto taken = [] { return ::mallinfo2().uordblks + ::mallinfo2().hblkhd; };
+  const auto before = taken();
+  // A sanitizer has an allocator of its own, which does not tell.
+  const std::uint64_t streams = before == 0 ? 250'000 : 10'000'000;
+  EventLedger ledger(10min);
+  for (std::uint64_t stream = 0; stream < streams; ++stream) {
+    for (const std::uint64_t number : {1U, 3U})
+      ledger.add(wire::Event{stream, number, 4 * stream + number, 0}, {}, kBegin);
+  }
+  EXPECT_LT(taken() - before, 35'000'000U);
+  EXPECT_TRUE(ledger.counts().overflowed);
+}
+
+TEST(Events, AreReadByTheirPointers) {
+  const wire::EventPointers pointers{"/v", "/n", ""};
+  const auto as_number = wire::read_event(R"({"v":1,"n":7})", pointers),
+             as_text = wire::read_event(R"({"v":"1","n":"7"})", pointers);
+  ASSERT_TRUE(as_number && as_text);
+  EXPECT_EQ(as_number->id, as_text->id);
+  for (const auto* bad : {"", R"({"v":1})", R"({"v":1,"n":-1})", R"({"v":null,"n":1})"})
+    EXPECT_FALSE(wire::read_event(bad, pointers)) << bad;
+}
+
+TEST(Bookmarks, VersionOneIsReadButForALineThatWasCut) {
+  EXPECT_EQ(Bookmarks::parse("quorumwatch-bookmarks 1\r\n0 17\r\n1 2"), (Bookmarks::Values{{"0", "17"}}));
+  EXPECT_TRUE(Bookmarks::parse("0 17\n1 2\n").empty());
+}
+
+}  // namespace
+}  // namespace qw::probes

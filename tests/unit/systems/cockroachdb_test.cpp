@@ -1,0 +1,59 @@
+#include <gmock/gmock.h>
+#include "tests/unit/systems/text_cluster.hpp"
+
+namespace qw::probes {
+
+extern const ProbeKind kCockroachdb;
+
+namespace {
+
+using ::testing::HasSubstr;
+
+/// Names, labels and values are those of a node of 19.2.2, as Netdata recorded it
+/// (github.com/netdata/go.d.plugin, modules/cockroachdb/testdata); the situations vary them.
+Words roach(int id, int live, std::string_view health = "200 OK", std::string_view more = "") {
+  return {{"GET /health", http("{}", health)},
+          {"GET /_status/vars HTTP/1.1", http(fmt::format(R"(ranges_unavailable{{store="1"}} 0.0
+node_id{{advertise_addr="roach1:26257",http_addr="roach1:8080",sql_addr="roach1:26257"}} {}.0
+liveness_livenodes {}.0
+clock_offset_meannanos -14326.0
+{})",
+                                                          id, live, more))}};
+}
+
+TEST(Cockroachdb, ANodeThatDrainsIsNeitherDeadNorCutOff) {
+  const TextCluster three(kCockroachdb, {roach(1, 3, "503 No"), roach(2, 3), roach(5, 3)});
+  EXPECT_EQ(three.value("quorumwatch_member_serving"), 2);
+  EXPECT_EQ(three.value("quorumwatch_members_down"), 0);
+  EXPECT_EQ(three.value("quorumwatch_members_unseen"), 0);
+  EXPECT_DOUBLE_EQ(
+      count(three.round(), "quorumwatch_cockroachdb_clock_offset_ratio", "member", three.name(0)),
+      14326 / 5e8);
+}
+
+TEST(Cockroachdb, TellsASplitOfTheGossipAndADeadNode) {
+  const TextCluster four(kCockroachdb, {roach(1, 1), roach(2, 3), roach(3, 3), {}});
+  EXPECT_EQ(four.value("quorumwatch_members_unseen", "member", four.name(0)), 2);
+  EXPECT_EQ(four.value("quorumwatch_members_down", "member", four.name(1)), 1);
+}
+
+TEST(Cockroachdb, AStalledLivenessRangeIsNotTheDeathOfAll) {
+  const TextCluster two(
+      kCockroachdb,
+      {roach(1, 0, "503 No", R"(requests_slow_lease{store="1",node_id="1"} 70)"), roach(2, 0, "503 No")});
+  EXPECT_FALSE(two.value("quorumwatch_members_down"));
+  EXPECT_EQ(two.value("quorumwatch_cockroachdb_unavailable_ranges"), 1);
+}
+
+TEST(Cockroachdb, ThePublicServiceIsABalancerAndAReplacedNodeIsNone) {
+  TextCluster one(kCockroachdb, {roach(1, 3)});
+  one.member(0) = roach(2, 3);
+  one.look_again();
+  EXPECT_TRUE(one.round().success);
+  one.member(0) = roach(1, 3);
+  one.look_again();
+  EXPECT_THAT(one.round().reason, HasSubstr("load balancer"));
+}
+
+}  // namespace
+}  // namespace qw::probes

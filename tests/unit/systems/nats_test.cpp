@@ -1,0 +1,86 @@
+#include <gmock/gmock.h>
+#include "tests/unit/systems/text_cluster.hpp"
+
+namespace qw::probes {
+
+extern const ProbeKind kNats;
+
+namespace {
+
+using ::testing::HasSubstr;
+
+Words nats_server(const std::string& name, const std::string& meta, const std::string& streams = "",
+                  const std::string& domain = "") {
+  return {
+      {"GET /varz HTTP/1.1", http(R"({"server_name":")" + name + "\"}")},
+      {"GET /raftz HTTP/1.1", http("", "404 No")},
+      {"GET /jsz", http(fmt::format(R"({{"server_id":"{}","config":{{"domain":"{}"}},"meta_cluster":{{{}}},)"
+                                    R"("account_details":[{{"name":"$G","stream_detail":[{}]}}]}})",
+                                    name, domain, meta, streams))}};
+}
+constexpr const char* kLedByA = R"("leader":"a","cluster_size":3)";
+
+TEST(Nats, OnlyAConsumersLeaderTellsItsBacklog) {
+  const auto stream = [](int pending) {
+    return fmt::format(
+        R"({{"name":"S","consumer_detail":[{{"name":"c","num_pending":{},"cluster":{{"leader":"b"}}}}]}})",
+        pending);
+  };
+  TextCluster two(kNats, {nats_server("a", kLedByA, stream(67'000)), nats_server("b", kLedByA, stream(0))});
+  EXPECT_EQ(two.value("quorumwatch_consumer_lag_messages"), 0);
+  two.member(1).clear();
+  two.look_again();
+  EXPECT_FALSE(two.value("quorumwatch_consumer_lag_messages"));
+}
+
+TEST(Nats, TheTermIsExactWhateverTheSystemAccountIsCalled) {
+  auto server = nats_server("a", kLedByA);
+  server["GET /raftz HTTP/1.1"] =
+      http(R"({"AABC":{"_meta_":{"state":"LEADER","term":1191202101440508490}}})");
+  EXPECT_EQ(TextCluster(kNats, {server}).round().facts.claims.at(0).tenure.epoch, 1191202101440508490U);
+}
+
+TEST(Nats, ALeafDomainHasALeaderOfItsOwn) {
+  TextCluster two(kNats, {nats_server("a", kLedByA), nats_server("e", R"("leader":"e")", "", "edge")});
+  two.look_again();
+  EXPECT_EQ(two.value("quorumwatch_leaders", "scope", "edge/_meta_"), 1);
+  EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
+}
+
+TEST(Nats, PeersLongGoneStillCount) {
+  const TextCluster one(
+      kNats,
+      {nats_server(
+          "a", R"("leader":"a","cluster_size":5,"replicas":[{"name":"b","active":9},{"name":"c","active":9},)"
+               R"({"name":"d","offline":true},{"name":"e","offline":true}])")});
+  EXPECT_EQ(one.value("quorumwatch_quorum_failures_tolerated"), 0);
+  EXPECT_THAT(one.warnings(), HasSubstr("peer-remove"));
+}
+
+TEST(Nats, ALeaderInAnotherRegionIsNotMissed) {
+  EXPECT_EQ(TextCluster(kNats, {nats_server("east", kLedByA)}).value("quorumwatch_leader_absent_seconds"), 0);
+}
+
+TEST(Nats, AStreamWhoseOnlyServerDiesHasNoLeader) {
+  TextCluster two(kNats, {nats_server("a", kLedByA),
+                          nats_server("b", kLedByA, R"({"name":"S","cluster":{"leader":"b"}})")});
+  two.member(1).clear();
+  two.look_again();
+  EXPECT_FALSE(two.value("quorumwatch_leader_absent_seconds", "scope", "S")) << "only we miss it";
+  two.member(0) = nats_server("a", R"("leader":"a","replicas":[{"name":"b","offline":true}])");
+  two.look_again();
+  EXPECT_GT(two.value("quorumwatch_leader_absent_seconds", "scope", "S"), 0);
+}
+
+TEST(Nats, AMirrorOfAStreamThatWasMadeAnewStandsStill) {
+  const TextCluster one(
+      kNats,
+      {nats_server(
+          "a", kLedByA,
+          R"({"name":"S","created":"2026-02-01T00:00:00Z","state":{"messages":9,"last_seq":9}},)"
+          R"({"name":"M","created":"2026-01-01T00:00:00Z","state":{"last_seq":500},"config":{"mirror":{"name":"S"}},"mirror":{"lag":0}})")});
+  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages", "consumer_group", "mirror M"), 9);
+}
+
+}  // namespace
+}  // namespace qw::probes
