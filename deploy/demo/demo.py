@@ -66,6 +66,13 @@ def nodes_of(shown, system):
     return {name: node for name, node in shown["nodes"].items() if node["system"] == system}
 
 
+def address_of(shown, name, flag):
+    """Of a part that `flag` of `run` starts."""
+    if name not in shown["nodes"]:
+        raise Trouble(f"this demo runs without {name}: start it with deploy/demo/run {flag}")
+    return shown["nodes"][name]["address"]
+
+
 def etcd_leader(shown):
     """The running member that every answering member can agree is the leader: the one that claims it."""
     for name, node in nodes_of(shown, "etcd").items():

@@ -16,7 +16,7 @@ class _Stop(Exception):
 
 
 @contextlib.contextmanager
-def own_lab(with_build):
+def own_lab(with_build, packages="demo"):
     """What is started within is removed at its end, or by Ctrl-C."""
     if os.geteuid() != 0:
         raise demo.Trouble("needs root, to install packages and to make network namespaces")
@@ -25,7 +25,7 @@ def own_lab(with_build):
         signal.signal(number, _stop)
     try:
         if with_build:
-            build()
+            build(packages)
         if not os.access(os.path.join(demo.BUILD, "quorumwatch"), os.X_OK):
             raise demo.Trouble(f"no {demo.BUILD}/quorumwatch: run without --no-build")
         yield
@@ -55,9 +55,9 @@ def take_folder():
         shutil.rmtree(demo.FOLDER)
 
 
-def build():
+def build(packages):
     step("packages")
-    must([os.path.join(demo.ROOT, "tests", "packages"), "demo"])
+    must([os.path.join(demo.ROOT, "tests", "packages"), packages])
     step("building the daemon (4 to 7 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
     compile_all(["ninja", "-C", demo.BUILD, "quorumwatch", "delayline"])
@@ -89,6 +89,14 @@ def compile_all(command):
         ninja.wait()
     if ninja.returncode != 0:
         raise demo.Trouble(f"{' '.join(command)} failed:\n{''.join(said)}")
+
+
+def start_if_there(system):
+    """The demo goes on without a server that cannot be fetched, and says so."""
+    try:
+        demo.lab("up", system)
+    except demo.NotToBeHad as trouble:
+        step(f"NO {system.upper()} in this demo: {trouble}")
 
 
 def start_daemon(configuration):

@@ -20,6 +20,12 @@ STOPS = {
     "consul-lock-flap": ("quorumwatch", "consul/discovery", "the lock has one holder after the other", "QuorumwatchElectionStorm, 15 s"),
     "consul-lost-watch": ("quorumwatch", "application/transcode", "two lead, and who of them holds the lock", "QuorumwatchLeaderWithoutLock, at once"),
     "zookeeper-kill": ("quorumwatch", "zookeeper/locks", "a new leader in the next epoch; no further voter may fail", "QuorumwatchQuorumAtRisk, 5 min"),
+    "rabbitmq-poison": ("quorumwatch", "rabbitmq/jobs", "poison, and how many wait behind it", "QuorumwatchConsumerPoisoned, 1 min"),
+    **{f"{kind}-dead-worker": ("quorumwatch", f"{system}/jobs", "jobs is stopped: messages wait, and no worker", "QuorumwatchConsumerStopped, 90 s")
+       for kind, system in (("rabbitmq", "rabbitmq"), ("nats", "nats"), ("temporal", "temporal"), ("stream", "redis"))},
+    "mysql-split": ("quorumwatch", "mysql/shop", "two writers, and the transactions that only one has", "QuorumwatchSplitBrain, 5 s"),
+    "galera-cut": ("quorumwatch", "mysql/galera", "one node is in a minority and does not serve", "QuorumwatchMemberNotServing, 5 min"),
+    "cassandra-schema": ("quorumwatch", "cassandra/ring", "views that differ, and the odd schema", "QuorumwatchSchemaDisagreement, 1 min"),
     "link-loss": ("mesh-1", "nodes/mesh", "one packet in five is lost, and in which direction", "QuorumwatchPacketLoss, seconds"),
     "link-delay": ("mesh-1", "nodes/mesh", "40 ms to node-2, the wire is slow", "QuorumwatchRoundTripSlow, 5 min"),
     "link-asymmetric": ("mesh-1", "nodes/mesh", "a longer way one way: the clock's bound grows, no false skew", "QuorumwatchRoundTripSlow, 5 min"),
@@ -33,8 +39,8 @@ def lines(shown):
     """A line each, under the address of the page to look at."""
     page = ""
     for name, (whose, target, seen, alert) in STOPS.items():
-        system = target.partition("/")[0]
-        if system in ("consul", "kafka", "zookeeper") and not demo.nodes_of(shown, system):
+        part = name.partition("-")[0]
+        if part not in ("link", "cpu", "clock") and f"{part}-1" not in shown["nodes"]:
             continue
         if page != (page := f"{demo.url(shown, whose)}/target/{target}"):
             yield page

@@ -21,7 +21,8 @@ sys.path[:0] = [_HERE, os.path.join(_HERE, "..", "dashboards")]
 import dashboards  # noqa: E402  (the path has to be set first)
 from demo_test import DEMO, LAB, SKIPPED, ended_within, output, page_is_clean, until  # noqa: E402
 
-ALERTS = ["QuorumwatchElectionStorm", "QuorumwatchLockCanaryFails", "QuorumwatchConsumerLagging", "QuorumwatchLeaderWithoutLock"]
+ALERTS = ["QuorumwatchElectionStorm", "QuorumwatchLockCanaryFails", "QuorumwatchConsumerLagging", "QuorumwatchLeaderWithoutLock",
+          "QuorumwatchEventsOutOfOrder"]
 
 
 def main():
@@ -71,7 +72,7 @@ def check_daemon(shown):
         return output(["curl", "-sS", "--max-time", "10", f"http://{shown['nodes']['quorumwatch']['address']}:10979{path}"])
 
     page_is_clean(shown)
-    for words in (*ALERTS, "QuorumwatchSplitBrain", "service/transcode/leader", "give the session a lock delay"):
+    for words in (*ALERTS, "QuorumwatchSplitBrain", "service/transcode/leader", "give the session a lock delay", "20 out of order", "20 twice"):
         until(lambda words=words: words in get("/"), 10, f"the page to say {words}")
     for query in dashboards.queries("locks", dashboards.load()["locks"]):
         asked = {"query": query.filled({"__rate_interval": "15s"}), "start": time.time() - 200, "end": time.time(), "step": 2}

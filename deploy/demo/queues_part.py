@@ -1,0 +1,82 @@
+"""The demo's RabbitMQ, NATS, Temporal and Redis stream: each has a queue with a producer and a worker."""
+import functools
+import os
+import pathlib
+import subprocess
+
+import demo
+import stage
+
+PARTS = """\
+rabbitmq-1 nats-1 temporal-1 stream-1   with --queues: four kinds of queue (the last is a Redis), each with a producer and a worker"""
+_CLIENT = os.path.join(demo.ROOT, "tests", "lab", "queue-client")
+_SYSTEMS = {"rabbitmq": "rabbitmq", "nats": "nats", "temporal": "temporal", "stream": "redis"}
+_SETTINGS = {"rabbitmq": "username: guest, password_file: rabbitmq.password, ", "nats": "", "temporal": "task_queues: [jobs], ", "stream": "streams: [jobs], "}
+_POISONED = pathlib.Path(demo.FOLDER, "rabbitmq-poison")
+
+
+def start():
+    stream = demo.lab("run", "stream-1", "--", "redis-server", "--protected-mode", "no", "--save", "", "--dir", demo.FOLDER)
+    demo.until(lambda: demo.redis({**stream, "port": 6379}, "ping") == "PONG", 30, "the Redis of the stream")
+    for system in ("rabbitmq", "nats"):
+        demo.lab("up", system, "--members", "1")
+    stage.start_if_there("temporal")
+    stage.write(os.path.join(demo.FOLDER, "rabbitmq.password"), "guest")
+    shown = demo.lab("show")
+    for kind in _running(shown):
+        stage.must(_client(shown, kind, "declare"))
+        demo.lab("run", f"{kind}-worker", "--", *_client(shown, kind, "work"))
+        demo.lab("run", f"{kind}-producer", "--", *_client(shown, kind, "send", "0"))
+
+
+def targets(shown):
+    """Its lines in the daemon's configuration."""
+    return "".join(f"  - {{system: {_SYSTEMS[kind]}, name: jobs, members: [{_address(shown, kind)}], {_SETTINGS[kind]}"
+                   "consumer_window: 15s, interval: 3s, timeout: 3s}\n" for kind in _running(shown))
+
+
+def kill_worker(kind, shown):
+    _address(shown, kind)
+    demo.lab("kill", f"{kind}-worker")
+    return f"{kind}-worker was killed; its producer goes on."
+
+
+def poison(shown):
+    stage.must(_client(shown, "rabbitmq", "send", "1", "poison"))
+    _POISONED.touch()
+    return "The worker of RabbitMQ rejects one message and gets it again at once; all others wait behind it."
+
+
+def _status(system):
+    return f'quorumwatch_consumer_status{{.*system="{system}".* 1$'
+
+
+# Name: (what it does, the metric to watch, how to break it).
+BREAKS = {
+    "rabbitmq-poison": ("sends a message that is rejected for ever (run --queues)", _status("rabbitmq"), poison),
+    **{f"{kind}-dead-worker": ("kills the worker of its queue (run --queues)", _status(system), functools.partial(kill_worker, kind))
+       for kind, system in _SYSTEMS.items()},
+}
+
+
+def heal(shown):
+    if not _POISONED.exists():
+        return []
+    # A message that a worker holds is not purged.
+    demo.lab("kill", "rabbitmq-worker")
+    subprocess.run(["curl", "-fsS", "-u", "guest:guest", "-X", "DELETE", f"http://{_address(shown, 'rabbitmq')}:15672/api/queues/%2F/jobs/contents"], check=True)
+    demo.lab("start", "rabbitmq-worker")
+    _POISONED.unlink()
+    return ["the queue of RabbitMQ was purged"]
+
+
+def _running(shown):
+    return [kind for kind in _SYSTEMS if f"{kind}-1" in shown["nodes"]]
+
+
+def _address(shown, kind):
+    return demo.address_of(shown, f"{kind}-1", "--queues")
+
+
+def _client(shown, kind, *words):
+    return [_CLIENT, _SYSTEMS[kind], _address(shown, kind), "jobs", *words]
