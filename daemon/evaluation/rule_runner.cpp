@@ -262,8 +262,9 @@ Task<void> RuleRunner::cycle(std::size_t number) {
   const auto points = data_.points();
   throw_away(data_.begin(), points);
   const auto health = this->health();
+  const promql::StoreSource source(parts_.index, parts_.line);
   for (std::size_t rule = 0; rule < group.size(); ++rule) {
-    co_await evaluate(number, rule, health);
+    if (!group.pass_over(rule, source)) co_await evaluate(number, rule, health);
     co_await data_.breathe();
   }
   co_await finish(number, started, static_cast<std::size_t>(late / interval));

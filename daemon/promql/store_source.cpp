@@ -63,14 +63,21 @@ struct StoreIndex::Impl {
     const store::Track* track;
     SeriesLabelsPtr labels;  ///< null: nobody has needed them yet
   };
+  struct Known {
+    std::uint64_t changes = 0;  ///< of the store's values
+    Millis from = 0;
+    store::Spread spread;
+  };
   struct Selector {
     std::optional<std::uint64_t> version;  ///< of the store's tracks
     std::vector<Found> found;
-    bool used = false;  ///< since forget_unused() last ran
+    std::map<Millis, Known> spreads;  ///< by range
+    bool used = false;                ///< since forget_unused() last ran
   };
 
   /// Good until the store's tracks change, or another selector is looked for.
-  std::vector<Found>& find(std::span<const store::Matcher> matchers);
+  Selector& select(std::span<const store::Matcher> matchers);
+  std::vector<Found>& find(std::span<const store::Matcher> matchers) { return select(matchers).found; }
   SeriesLabelsPtr labels_of(const SeriesPtr& series);
   /// What is left to ask the store once the added labels are taken care of; nothing when they do not match.
   std::optional<std::vector<store::Matcher>> for_store(std::span<const store::Matcher> matchers) const;
@@ -116,21 +123,22 @@ std::size_t StoreIndex::labels() const {
   return impl_->labels.size();
 }
 
-std::vector<StoreIndex::Impl::Found>& StoreIndex::Impl::find(std::span<const store::Matcher> matchers) {
+StoreIndex::Impl::Selector& StoreIndex::Impl::select(std::span<const store::Matcher> matchers) {
   auto key = key_of(matchers);
   if (selectors.size() >= room && !selectors.contains(key)) forget_unused();
   auto& selector = selectors[std::move(key)];
   selector.used = true;
   const auto version = store.tracks_version(matchers);
-  if (selector.version == version) return selector.found;
+  if (selector.version == version) return selector;
   selector.version = version;
   selector.found.clear();
+  selector.spreads.clear();
   if (const auto asked = for_store(matchers)) {
     for (const auto* const track : store.find(*asked))
       selector.found.push_back({.track = track, .labels = nullptr});
   }
   if (swept != store.tracks_version()) sweep();
-  return selector.found;
+  return selector;
 }
 
 void StoreIndex::Impl::forget_unused() {
@@ -212,6 +220,31 @@ Source::Selection StoreSource::fetch(std::span<const store::Matcher> matchers, M
     out->push_back({.labels = labels, .points = std::move(points)});
   }
   return out;
+}
+
+std::optional<store::Spread> StoreSource::spread(const VectorSelector& selector, Millis at,
+                                                 Millis range) const {
+  // A spread from earlier on holds what comes later, but also what has passed.
+  constexpr Millis kKept = 60'000;
+  constexpr std::size_t kMostSeries = 5'000, kMostBytes = 512U << 10U;
+  auto& index = *index_.impl_;
+  if (selector.name.empty() || selector.at || index.store.retention().count() == 0) return std::nullopt;
+  const auto changes = index.store.changes_of(selector.name);
+  if (changes == 0) return store::Spread();
+  auto& selected = index.select(selector.matchers);
+  auto& known = selected.spreads[range];
+  const auto from = at - selector.offset - range;
+  if (known.changes == changes && from >= known.from && from - known.from < kKept) return known.spread;
+  if (selected.found.size() > kMostSeries) return std::nullopt;
+  store::Spread made;
+  std::size_t bytes = 0;
+  for (const auto& one : selected.found) {
+    if (from < at) bytes += one.track->bytes();
+    if (bytes > kMostBytes) return std::nullopt;
+    one.track->widen(made, steady(from, offset_, -1));
+  }
+  known = {changes, from, made};
+  return made;
 }
 
 StoreFetch::StoreFetch(StoreIndex& index, Nanoseconds offset, Ask ask)

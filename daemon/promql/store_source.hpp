@@ -12,7 +12,7 @@
 #include "daemon/base/time.hpp"
 #include "daemon/promql/evaluator.hpp"
 #include "daemon/promql/source.hpp"
-#include "daemon/store/store.hpp"
+#include "daemon/store/track.hpp"
 
 namespace qw::promql {
 
@@ -62,6 +62,9 @@ class StoreSource final : public Source {
   Selection fetch(std::span<const store::Matcher> matchers, Millis from, Millis to, Need need) const override;
   /// The series that have a point in [from, to]; with_name() gives their labels, which any thread may do.
   std::vector<SeriesPtr> series(std::span<const store::Matcher> matchers, Millis from, Millis to) const;
+  /// Holds all that the selector finds at `at`, within `range` or, where that is 0, as the newest values. It
+  /// may hold more. Nothing: it is not known, or not quickly.
+  std::optional<store::Spread> spread(const VectorSelector& selector, Millis at, Millis range) const;
   bool exceeded() const { return exceeded_; }
 
  private:

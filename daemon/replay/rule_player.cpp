@@ -71,7 +71,13 @@ std::shared_ptr<const rules::DataHealth> RulePlayer::health() {
 void RulePlayer::evaluate(std::size_t number, Millis at) {
   auto& group = engine_.group(number);
   const promql::StoreSource source(index_, Nanoseconds{});
-  write_series(group, group.evaluate(source, at, *health()));
+  store_.mark();
+  group.begin(at);
+  for (std::size_t rule = 0; rule < group.size(); ++rule) {
+    if (!group.pass_over(rule, source))
+      group.apply(rule, group.prepare(rule, *group.view(source), *health()));
+  }
+  write_series(group, group.finish());
   if (engine_.transitions() == transitions_) return;
   transitions_ = engine_.transitions();
   for (auto& event : watch_.on_cycle(engine_, WallTime(milliseconds(at))))

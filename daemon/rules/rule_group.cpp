@@ -8,6 +8,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "daemon/promql/emptiness.hpp"
 #include "daemon/promql/parser.hpp"
 #include "daemon/rules/written_source.hpp"
 
@@ -106,6 +107,7 @@ ActiveGroup::~ActiveGroup() = default;
 
 void ActiveGroup::begin(Millis at) {
   at_ = at;
+  ++cycles_;
   output_ = {};
   written_->cycle.clear(query_time());
 }
@@ -175,6 +177,21 @@ std::shared_ptr<const void> ActiveGroup::apply(std::size_t rule, Prepared prepar
     output_.ended.push_back(std::move(series));
   }
   return replaced;
+}
+
+bool ActiveGroup::pass_over(std::size_t rule, const promql::StoreSource& source) {
+  // Only an evaluation finds that labels do not match, so each rule has one in so many cycles.
+  constexpr std::size_t kEvaluatedEach = 24;
+  auto& fared = health_[rule];
+  if (!fared.at || !fared.error.empty() || (cycles_ + rule) % kEvaluatedEach == 0) return false;
+  if (!written_->of_rule[rule].empty() || (states_[rule] && !states_[rule]->all().empty())) return false;
+  const auto spread_of = [&](const promql::VectorSelector& selector, Millis range) {
+    const bool just_written = written_->cycle.samples().contains(selector.name);
+    return just_written ? std::nullopt : source.spread(selector, query_time(), range);
+  };
+  if (!promql::is_surely_empty(*group_.rules[rule]->expr, spread_of)) return false;
+  fared.at = at_;
+  return true;
 }
 
 void ActiveGroup::restore(std::size_t rule, std::vector<ActiveAlert> alerts) {

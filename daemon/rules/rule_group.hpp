@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/promql/evaluator.hpp"
+#include "daemon/promql/store_source.hpp"
 #include "daemon/rules/alert_state.hpp"
 #include "daemon/rules/derived_series.hpp"
 
@@ -69,6 +69,9 @@ class ActiveGroup {
                    const DataHealth& health) const;
   /// Makes it the state of the rule: cheap. Returns what it takes the place of, as letting go of that is not.
   std::shared_ptr<const void> apply(std::size_t rule, Prepared prepared);
+  /// In place of prepare() and apply(), for a rule that has no result and is proved to get none
+  /// (promql/emptiness.hpp): most rules, most of the time. False: it has to be evaluated.
+  bool pass_over(std::size_t rule, const promql::StoreSource& source);
   void set_took(std::size_t rule, Nanoseconds took) { health_[rule].took = took; }
 
   /// What the cycle wrote, at query_time().
@@ -111,6 +114,7 @@ class ActiveGroup {
   RuleGroup group_;
   GroupSettings settings_;
   Millis at_ = 0;
+  std::size_t cycles_ = 0;
   std::vector<AlertStatesPtr> states_;  ///< null for recording rules
   std::vector<RuleHealth> health_;
   DerivedFamilies families_;

@@ -20,7 +20,7 @@ std::vector<bool> History::append(const Round& round) {
       continue;
     }
     line->round = target.rounds;
-    line->track.push(number, sample.value);
+    if (line->track.push(number, sample.value)) line->named->changes = ++changes_;
     line->track.drop_before(first_of(*line, target, usual));
   }
   end_vanished(target, number, usual);
@@ -52,6 +52,7 @@ History::Line* History::find_or_make(Target& target, const SeriesPtr& series, st
   const auto name = metric_name(*series);
   if (const auto longer = longer_.find(name); longer != longer_.end()) line->longer = longer->second;
   auto& named = by_name_[name];
+  line->named = &named;
   line->name_index = named.lines.size();
   named.lines.push_back(line.get());
   ++series_;
@@ -106,6 +107,11 @@ std::uint64_t History::version_of(const std::string& name) const {
   return found == by_name_.end() ? 0 : found->second.version;
 }
 
+std::uint64_t History::changes_of(const std::string& name) const {
+  const auto found = by_name_.find(name);
+  return found == by_name_.end() ? 0 : found->second.changes;
+}
+
 void History::mark() {
   for (auto& [id, target] : targets_) target.times.mark();
 }
@@ -119,7 +125,7 @@ void History::forget(const TargetId& target) {
 
 void History::unlist(const Line& line) {
   const auto found = by_name_.find(metric_name(*line.track.series()));
-  auto& [lines, version] = found->second;
+  auto& [lines, version, changes] = found->second;
   lines[line.name_index] = lines.back();
   lines[line.name_index]->name_index = line.name_index;
   lines.pop_back();

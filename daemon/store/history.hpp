@@ -29,6 +29,8 @@ class History {
   std::uint64_t version() const { return version_; }
   /// The same for series of that name alone.
   std::uint64_t version_of(const std::string& name) const;
+  /// Rises when a series of that name gets another value; 0: there is no such series.
+  std::uint64_t changes_of(const std::string& name) const;
   void mark();
   /// Further rounds, and what is there, are kept for so long.
   void set_retention(Nanoseconds retention);
@@ -39,9 +41,11 @@ class History {
   std::size_t bytes() const;
 
  private:
+  struct Named;
   struct Line {
     Line(SeriesPtr series, const RoundTimes& times) : track(std::move(series), times) {}
     Track track;
+    Named* named = nullptr;
     std::uint64_t round = 0;     ///< the last one that had the series
     std::size_t name_index = 0;  ///< where it stands in by_name_
     Nanoseconds longer{0};       ///< as keep_longer() wants it
@@ -71,10 +75,12 @@ class History {
   std::size_t max_series_;
   std::size_t series_ = 0;
   std::uint64_t version_ = 1;
+  std::uint64_t changes_ = 0;
   std::map<TargetId, Target> targets_;
   struct Named {
     std::vector<Line*> lines;
     std::uint64_t version = 0;
+    std::uint64_t changes = 0;
   };
   std::unordered_map<std::string, Named> by_name_;
 };

@@ -137,6 +137,10 @@ std::uint64_t Store::tracks_version(std::span<const Matcher> matchers) const {
   return named == matchers.end() ? impl_->history.version() : impl_->history.version_of(named->value);
 }
 
+std::uint64_t Store::changes_of(const std::string& name) const {
+  return impl_->history.changes_of(name);
+}
+
 void Store::mark() {
   impl_->history.mark();
 }

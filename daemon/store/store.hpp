@@ -81,6 +81,8 @@ class Store {
   std::uint64_t tracks_version() const;
   /// The same for what find() gives for these matchers alone.
   std::uint64_t tracks_version(std::span<const Matcher> matchers) const;
+  /// Rises when a series of that name gets another value; 0: the history has no such series.
+  std::uint64_t changes_of(const std::string& name) const;
   /// Whoever reads in several steps marks first what there is, and then sees one state of all targets.
   void mark();
   /// How far back select() can look from now on. History begins with the last rounds where none was kept; 0

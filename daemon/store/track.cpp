@@ -25,8 +25,9 @@ RoundTimes::Number RoundTimes::after(SteadyTime time) const {
   return base_ + static_cast<Number>(found - times_.begin());
 }
 
-void Track::push(Number round, double value) {
-  if (round < end_) return;
+bool Track::push(Number round, double value) {
+  if (round < end_) return false;
+  const auto before = count_;
   const bool gap = count_ > 0 && round != end_;
   // A gap needs an end to what was before; a series that ends in order has its marker already.
   if (gap && !is_stale_marker(last_value())) {
@@ -36,6 +37,19 @@ void Track::push(Number round, double value) {
   if (count_ == 0 || is_stale_marker(last_value()) || run(count_ - 1).bits != bits)
     append({.first = round, .bits = bits});
   end_ = round + 1;
+  return count_ != before;
+}
+
+void Track::widen(Spread& spread, SteadyTime time) const {
+  const auto first = run_before(times_->after(time, Seen::marked));
+  std::optional<double> before;
+  for (auto index = first == count_ ? 0 : first; index < count_; ++index) {
+    const auto value = run(index).value();
+    if (is_stale_marker(value)) continue;
+    spread = {true, spread.moves || (before && before != value), std::min(spread.low, value),
+              std::max(spread.high, value)};
+    before = value;
+  }
 }
 
 void Track::append(Run added) {

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -42,6 +43,14 @@ class RoundTimes {
   Number marked_ = 0;
 };
 
+/// What some values lie within. NaN counts as a value, and lies nowhere.
+struct Spread {
+  bool any = false;
+  bool moves = false;  ///< one series has had different values
+  double low = std::numeric_limits<double>::infinity();
+  double high = -std::numeric_limits<double>::infinity();
+};
+
 /// The values of one series, round by round. Most of what a cluster says is the same for hours, so a value is
 /// kept once for all the rounds in a row that had it, in twelve bytes.
 class Track {
@@ -51,8 +60,8 @@ class Track {
   Track(SeriesPtr series, const RoundTimes& times) : series_(std::move(series)), times_(&times) {}
 
   /// The value of a round; rounds come in order, and one that is left out had none. The first value of a
-  /// round counts.
-  void push(Number round, double value);
+  /// round counts. Whether it is another than the last.
+  bool push(Number round, double value);
   /// Gives back what the rounds before `first` took.
   void drop_before(Number first);
   /// It has no value from round `first` on.
@@ -67,6 +76,8 @@ class Track {
   void visit(SteadyTime from, SteadyTime to, Visit visit, Seen seen = Seen::all) const;
   /// At least as many as between() gives.
   std::size_t points_between(SteadyTime from, SteadyTime to, Seen seen = Seen::all) const;
+  /// Adds the value that held at `time` among the marked rounds, and all later ones.
+  void widen(Spread& spread, SteadyTime time) const;
   double last_value() const { return run(count_ - 1).value(); }
   std::size_t bytes() const { return sizeof(*this) + capacity_ * sizeof(Run); }
 
