@@ -22,6 +22,7 @@ bool is_http_url(std::string_view url) {
 
 void http_fields(Fields& fields, HttpOptions& options, std::string_view what) {
   fields.required("url", &options.url, what);
+  options.where = fields.where("url");
   fields.check("url", is_http_url(options.url), "expected an address such as http://host:port");
   fields.optional("timeout", &options.timeout, "Deadline of one request, connection included.");
   fields.check("timeout", options.timeout >= std::chrono::milliseconds(100), "must be at least 100ms");
@@ -107,14 +108,14 @@ void alerting_section(Fields& fields, AlertingOptions& options) {
 }  // namespace
 
 void alerting_fields(Fields& fields, AlertingOptions& options) {
-  fields.list(
-      "alertmanagers",
-      "Where alerts are sent. Every one is told everything, each on its own; never name a load balancer.",
-      [&](Fields& inner) {
-        HttpOptions one;
-        http_fields(inner, one, "Address of an Alertmanager; a path is its prefix.");
-        options.alertmanagers.push_back(std::move(one));
-      });
+  fields.short_list("alertmanagers", "url",
+                    "Where alerts are sent. Every one is told everything, each on its own; never name a load "
+                    "balancer. An address alone stands for its `url`.",
+                    [&](Fields& inner) {
+                      HttpOptions one;
+                      http_fields(inner, one, "Address of an Alertmanager; a path is its prefix.");
+                      options.alertmanagers.push_back(std::move(one));
+                    });
   fields.object("alerting", "How alerts are sent.", [&](Fields& inner) { alerting_section(inner, options); });
 }
 

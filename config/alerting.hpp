@@ -18,6 +18,7 @@ struct HttpOptions {
   SecretFile password;
   SecretFile bearer_token;
   std::map<std::string, std::string> headers;
+  std::string where;  ///< Fields::where() of `url`
 };
 
 /// One step of Prometheus' alert relabelling.

@@ -96,6 +96,7 @@ class FileReader {
     if (fields.node() == nullptr) return;
     target.fingerprint = fingerprint(*fields.node(), period);
     target.secrets_fingerprint = reading_.outside;
+    target.where = fields.where("tls");
     target.ports = reading_.ports;
     target.sources = reading_.sources;
     if (!target.sources.empty()) target.read_with = reader_of(fields, kind);

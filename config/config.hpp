@@ -68,6 +68,7 @@ struct TargetConfig {
   std::uint64_t secrets_fingerprint = 0;  ///< equal when its passwords, certificates and keys are the same
   /// What the target is when these addresses were found. Reads secrets again: not on the loop.
   std::function<FoundPlan(const Found&)> read_with = {};
+  std::string where = {};  ///< Fields::where() of `tls`, whose files are loaded when the probe is made
 };
 
 struct Config {

@@ -59,6 +59,13 @@ class Fields {
   /// A list of mappings; `fields` is called once an element (by the describer once).
   virtual void list(std::string_view key, std::string_view doc,
                     const std::function<void(Fields&)>& fields) = 0;
+  /// The same, where a text stands for an element that has only `short_key`, and one element for the list.
+  virtual void short_list(std::string_view key, std::string_view /*short_key*/, std::string_view doc,
+                          const std::function<void(Fields&)>& fields) {
+    list(key, doc, fields);
+  }
+  /// "file:line:column" of the key, else of this mapping: for a problem that shows only when a value is used.
+  virtual std::string where(std::string_view /*key*/) const { return {}; }
   /// A list of addresses, for which a mapping may stand that says where they are found (addresses.hpp); then
   /// `texts` is what was found so far, of which there may be nothing yet, and true is returned.
   virtual bool addresses(std::string_view key, std::vector<std::string>* texts, const AddressRule& rule,

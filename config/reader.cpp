@@ -43,6 +43,29 @@ void Reader::list(std::string_view key, std::string_view, const std::function<vo
   if (reading_.problems.count() != before) troubled_.emplace(key);
 }
 
+void Reader::short_list(std::string_view key, std::string_view short_key, std::string_view /*doc*/,
+                        const std::function<void(Fields&)>& fields) {
+  const Node* given = value(key);
+  if (given == nullptr) return;
+  const auto items = given->kind == Node::Kind::list ? given->items : std::vector{given};
+  for (std::size_t i = 0; const Node* item : items) {
+    Node whole;
+    whole.kind = Node::Kind::mapping;
+    whole.place = item->place;
+    whole.entries = {{std::string(short_key), item->place, item}};
+    Reader element(reading_, item->kind == Node::Kind::scalar ? &whole : item,
+                   join_path(join_path(path_, key), i++));
+    fields(element);
+    element.finish();
+  }
+}
+
+std::string Reader::where(std::string_view key) const {
+  const Entry* entry = keys_.find(key);
+  const auto at = entry != nullptr ? entry->place : place();
+  return fmt::format("{}:{}:{}", sanitize(reading_.file, reading_.file.size()), at.line, at.column);
+}
+
 bool Reader::addresses(std::string_view key, std::vector<std::string>* texts, const AddressRule& rule,
                        std::string_view doc) {
   const Entry* entry = keys_.find(key);

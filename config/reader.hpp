@@ -42,6 +42,9 @@ class Reader final : public Fields {
 
   void required(std::string_view key, FieldRef value, std::string_view doc) override;
   void optional(std::string_view key, FieldRef value, std::string_view doc) override;
+  void short_list(std::string_view key, std::string_view short_key, std::string_view doc,
+                  const std::function<void(Fields&)>& fields) override;
+  std::string where(std::string_view key) const override;
   bool object(std::string_view key, std::string_view doc,
               const std::function<void(Fields&)>& fields) override;
   void list(std::string_view key, std::string_view doc, const std::function<void(Fields&)>& fields) override;

@@ -53,7 +53,9 @@ Result<notify::Options> notify_options(const config::AlertingOptions& alerting, 
   for (const auto& [name, value] : alerting.external_labels) made.external_labels.set(name, value);
   for (std::size_t i = 0; i < alerting.alertmanagers.size(); ++i) {
     auto to = endpoint(alerting.alertmanagers[i]);
-    if (!to) return std::unexpected(to.error().within(fmt::format("alertmanagers[{}]", i)));
+    if (!to)
+      return std::unexpected(
+          to.error().within(fmt::format("{}: alertmanagers[{}]", alerting.alertmanagers[i].where, i)));
     made.alertmanagers.push_back(std::move(*to));
   }
   for (std::size_t i = 0; i < alerting.relabel.size(); ++i) {
@@ -63,7 +65,8 @@ Result<notify::Options> notify_options(const config::AlertingOptions& alerting, 
   }
   if (alerting.mode == "shadow") {
     auto watched = endpoint(alerting.prometheus);
-    if (!watched) return std::unexpected(watched.error().within("alerting.prometheus"));
+    if (!watched)
+      return std::unexpected(watched.error().within(alerting.prometheus.where + ": alerting.prometheus"));
     made.shadow = std::move(*watched);
   }
   return made;

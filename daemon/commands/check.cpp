@@ -27,12 +27,12 @@ bool make_all(const Inputs& inputs) {
     const auto made = make_target(target, {.net = net, .clock = clock});
     if (made) continue;
     good = false;
-    std::cerr << fmt::format("{}: {} {}: {}\n", inputs.config.file, target.common.system, target.common.name,
+    std::cerr << fmt::format("{}: {} {}: {}\n", target.where, target.common.system, target.common.name,
                              made.error().message());
   }
   if (const auto notify = notify_options(inputs.config.alerting, host_name()); !notify) {
     good = false;
-    std::cerr << fmt::format("{}: {}\n", inputs.config.file, notify.error().message());
+    std::cerr << notify.error().message() + '\n';
   }
   if (inputs.web.tls) {
     net::HttpServer server(io.get_executor(), nullptr, net::HttpServer::Limits(),

@@ -72,13 +72,14 @@ WRONG = [
     (f"targets:\n  - {{system: postgres, name: a, username: monitor, members: ['postgres://monitor:{SECRET}@b/postgres']}}\n", 2, "without a scheme"),
     (f"targets:\n  - {{system: redis, name: a, members: {{dns: ['monitor:{SECRET}@b']}}}}\n", 2, "do not belong into an address"),
     (f"targets: []\nalertmanagers: [{{url: 'monitor:{SECRET}@b:9093'}}]\n", 2, "expected an address such as http://host:port"),
-    (f"targets: []\nalertmanagers: [{{url: 'http://monitor:{SECRET}@b:9093'}}]\n", 0, "do not belong into an address"),
+    (f"targets: []\nalertmanagers: [{{url: 'http://monitor:{SECRET}@b:9093'}}]\n", 2, "do not belong into an address"),
     (f"targets: []\nplacement: {{peers: ['monitor:{SECRET}@b']}}\n", 2, "expected an address, a name or a service"),
     (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem}}}}\n", 2, "needs key_file beside it"),
-    (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem, key_file: other.pem}}}}\n", 0, "fit"),
-    (f"targets:\n{TARGET}, tls: {{ca_file: empty}}}}\n", 0, "holds no certificate"),
+    (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem, key_file: other.pem}}}}\n", 2, "fit"),
+    (f"targets:\n{TARGET}, tls: {{ca_file: empty}}}}\n", 2, "holds no certificate"),
     (f"targets:\n{TARGET}, tls: {{ca_file: no.pem}}}}\n", 2, "no such file"),
     # Rules and alerts.
+    ("targets: []\nalertmanagers:\n  - http://a\n  - http://b:99999\n", 4, "the port must be within"),
     ("targets: []\nrules:\n  files: [missing.rules.yml]\n", 3, "no such file"),
     ("targets: []\nrules:\n  files: ['alerts/*.rules.yml']\n", 3, "no rule is loaded by"),
     ("targets: []\nrules:\n  files: [none.rules.yml]\n", 3, "no rule is loaded by"),
@@ -146,6 +147,13 @@ class WrongConfigurations(Folder):
                     self.assertRegex(said[0], rf"\.yml:{line}:")
                 # One mistake is one message.
                 self.assertEqual(1, len(done.stderr.strip().splitlines()), done.stderr)
+
+    def test_one_address_is_a_list_and_a_blank_in_a_secret_is_told(self):
+        self.write("blank", SECRET + " \n")
+        file = self.write("q.yml", f"targets:\n{TARGET}, password_file: blank}}\nalertmanagers: http://b:9093\n")
+        done = subprocess.run([DAEMON, "check", file], capture_output=True, text=True, timeout=20, check=True)
+        self.assertIn("is part of the secret", done.stderr)
+        self.assertNotIn(SECRET, done.stdout + done.stderr)
 
 
 class Refusals(Folder):
