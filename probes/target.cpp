@@ -106,6 +106,16 @@ std::span<const MetricFamily* const> target_families() {
   return kFamilies;
 }
 
+Absences absences_in(const Round& round) {
+  Absences out;
+  for (const auto& [series, value] : round.samples) {
+    if (value > 0 && series->family->name == "quorumwatch_leader_absent_seconds")
+      out.emplace(series->labels.get("scope"), round.finished - std::chrono::duration_cast<Nanoseconds>(
+                                                                    std::chrono::duration<double>(value)));
+  }
+  return out;
+}
+
 Target::Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock, EarlierAbsences earlier)
     : id_(std::move(id)),
       probe_(std::move(probe)),

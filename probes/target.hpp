@@ -16,8 +16,13 @@ namespace qw::probes {
 /// Families that every target reports, whatever its kind, for the metric reference.
 std::span<const MetricFamily* const> target_families();
 
-/// By scope, since when a target had no leader before a restart or reload. Nothing: it is not known yet.
-using EarlierAbsences = std::function<std::optional<std::map<std::string, SteadyTime>>(const TargetId&)>;
+/// By scope, since when nobody leads.
+using Absences = std::map<std::string, SteadyTime>;
+/// An absence that nobody has seen for longer may be another one than that of now.
+inline constexpr Nanoseconds kSameAbsence = std::chrono::minutes(5);
+Absences absences_in(const Round& round);
+/// Those of a target before a restart, a reload or a take-over. Nothing: it is not known yet.
+using EarlierAbsences = std::function<std::optional<Absences>(const TargetId&)>;
 
 /// A probe and the signals that judge what it finds: one measure() is one round, second looks included.
 class Target {

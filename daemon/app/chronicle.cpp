@@ -11,6 +11,7 @@
 #include "daemon/export/api_journal.hpp"
 #include "daemon/journal/event_json.hpp"
 #include "daemon/journal/open_events.hpp"
+#include "probes/target.hpp"
 
 namespace qw {
 namespace {
@@ -25,8 +26,6 @@ constexpr Nanoseconds kPatience = std::chrono::seconds(5);
 constexpr std::size_t kMostSilent = 5;
 /// Rules have evaluated, and what they evaluate has been measured, long before.
 constexpr Nanoseconds kAlertsSettle = std::chrono::minutes(2);
-/// An absence that nobody has seen for longer may be another one than that of now.
-constexpr Nanoseconds kSameAbsence = std::chrono::minutes(5);
 
 journal::Journal::Options options_of(const std::string& folder) {
   journal::Journal::Options options;
@@ -102,7 +101,7 @@ std::optional<std::map<std::string, SteadyTime>> Chronicle::absences(const Targe
   if (early_) return std::nullopt;
   const auto now = clock_.wall();
   std::map<std::string, SteadyTime> out;
-  for (const auto& [scope, since] : watch_.absences(target, now - kSameAbsence)) {
+  for (const auto& [scope, since] : watch_.absences(target, now - probes::kSameAbsence)) {
     if (since < now) out[scope] = clock_.steady() - (now - since);
   }
   return out;

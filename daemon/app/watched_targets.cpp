@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/app/handed_absences.hpp"
 #include "daemon/app/target_plan.hpp"
 #include "daemon/base/log.hpp"
 
@@ -22,7 +23,7 @@ WatchedTargets::WatchedTargets(Parts parts)
            .on_bug = parts_.on_bug,
            .on_move = [this](const placement::Move& move,
                              std::optional<rules::SavedState> alerts) { on_move(move, std::move(alerts)); },
-           .alerts_of = [this](const TargetId& target) { return parts_.rules.alerts_of(target); }}),
+           .alerts_of = [this](const TargetId& target) { return hand_over(target); }}),
       scheduler_(parts_.executor, parts_.clock, *this, parts_.on_bug) {}
 
 probes::ProbeContext WatchedTargets::context() {
@@ -74,8 +75,10 @@ void WatchedTargets::adopt(config::Config& config, std::shared_ptr<members::Targ
 
 /// Runs the targets that are asked by this daemon, all or nothing.
 std::vector<Error> WatchedTargets::schedule(const config::Config& config) {
-  auto entries = make_entries(config, context(), [&chronicle = parts_.chronicle](const TargetId& id) {
-    return chronicle.absences(id);
+  auto entries = make_entries(config, context(), [this](const TargetId& id) {
+    const auto handed = handed_.extract(id);
+    const bool recent = handed && parts_.clock.steady() - handed.mapped().seen < probes::kSameAbsence;
+    return recent ? handed.mapped().absences : parts_.chronicle.absences(id);
   });
   std::erase_if(entries, [this](const schedule::Entry& entry) { return !placement_.asks(entry.id); });
   return scheduler_.replace(std::move(entries));
@@ -126,8 +129,23 @@ void WatchedTargets::on_member_news(const members::News& news) {
   }
 }
 
+/// What another daemon needs to go on with the target.
+std::string WatchedTargets::hand_over(const TargetId& target) const {
+  auto state = parts_.rules.alerts_of(target);
+  if (const auto round = parts_.store.last_round(target)) {
+    const auto absences = probes::absences_in(*round);
+    if (!absences.empty()) state.rules.push_back(pack_absences(absences, parts_.clock.steady()));
+  }
+  return rules::encode_state(state);
+}
+
 /// What is let go is told to the rules once its last round is over.
 void WatchedTargets::on_move(const placement::Move& move, std::optional<rules::SavedState> alerts) {
+  handed_.erase(move.target);
+  if (alerts) {
+    const auto seen = parts_.clock.steady() - std::chrono::milliseconds(boot_time() - alerts->boot_time);
+    handed_[move.target] = {seen, unpack_absences(*alerts, seen)};
+  }
   if (move.taken) parts_.rules.take(move.target, std::move(alerts));
   const auto errors = schedule(*config_);
   for (const auto& error : errors) log::error("target cannot be made", {{"reason", error.message()}});

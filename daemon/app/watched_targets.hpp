@@ -77,6 +77,7 @@ class WatchedTargets final : public schedule::Observer {
   std::vector<Error> schedule(const config::Config& config);
   Result<void> on_members(const TargetId& id, const config::FoundPlan& plan, std::uint64_t fingerprint);
   void on_member_news(const members::News& news);
+  std::string hand_over(const TargetId& target) const;
   void on_move(const placement::Move& move, std::optional<rules::SavedState> alerts);
 
   void on_start(const TargetId& id, Nanoseconds late) override;
@@ -85,7 +86,13 @@ class WatchedTargets final : public schedule::Observer {
   void on_removed(const TargetId& id) override;
   void on_exchanged(const TargetId& id) override;
 
+  struct Handed {
+    SteadyTime seen;
+    probes::Absences absences;
+  };
+
   Parts parts_;
+  std::map<TargetId, Handed> handed_;  ///< from a take-over to the target's first answer
   std::map<std::string, std::weak_ptr<probes::LocalWord>> offered_;  ///< by system
   config::Config* config_ = nullptr;                                 ///< the one in effect; null: none is yet
   probes::PortSystems ports_;                                        ///< of `config_`

@@ -129,8 +129,8 @@ net::ServerReply RuleService::active_alerts() const {
   return net::json_reply(200, exporting::alerts_json(runner_.engine(), runner_.wall_offset()));
 }
 
-std::string RuleService::alerts_of(const TargetId& target) const {
-  return rules::encode_state(runner_.engine().view().save(runner_.now(), target));
+rules::SavedState RuleService::alerts_of(const TargetId& target) const {
+  return runner_.engine().view().save(runner_.now(), target);
 }
 
 /// Whoever reads this page has found this daemon, perhaps by another address than alerts carry.

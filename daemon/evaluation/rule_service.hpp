@@ -50,7 +50,7 @@ class RuleService {
   }
   void let_go(const TargetId& target) { runner_.let_go(target); }
   /// The alerts of a target, for a daemon that is to go on with them.
-  std::string alerts_of(const TargetId& target) const;
+  rules::SavedState alerts_of(const TargetId& target) const;
   /// What the service manager is told about.
   const RuleRunner& runner() const { return runner_; }
 

@@ -15,8 +15,9 @@ Task<void> measure(probes::Target& target, Round& into) {
 }  // namespace
 
 struct SignalPlayer::Played {
-  explicit Played(const TargetId& id)
-      : probe(new RecordedProbe(clock)), target(id, std::unique_ptr<probes::Probe>(probe), clock) {}
+  Played(const TargetId& id, probes::EarlierAbsences earlier)
+      : probe(new RecordedProbe(clock)),
+        target(id, std::unique_ptr<probes::Probe>(probe), clock, std::move(earlier)) {}
 
   PastClock clock;
   RecordedProbe* probe;  ///< owned by the target
@@ -34,7 +35,13 @@ RoundPtr SignalPlayer::play(recording::Recorded recorded) {
   run_ = recorded.run->began;
   auto& played = targets_[was.target];
   // Its configuration changed: it began anew.
-  if (!played || was.number <= played->last) played = std::make_unique<Played>(was.target);
+  if (!played || was.number <= played->last) {
+    played = std::make_unique<Played>(was.target, [this](const TargetId& id) {
+      const auto& before = answered_[id];
+      const bool recent = before && targets_.at(id)->clock.steady() - before->finished < probes::kSameAbsence;
+      return recent ? probes::absences_in(*before) : probes::Absences();
+    });
+  }
   played->last = was.number;
   if (was.new_members) {
     auto next = std::make_unique<RecordedProbe>(played->clock);
@@ -53,6 +60,7 @@ RoundPtr SignalPlayer::play(recording::Recorded recorded) {
   io_.restart();
   while (tasks.size() > 0) io_.run_one();
   now->number = was.number;
+  if (now->success) answered_[was.target] = now;
   return now;
 }
 

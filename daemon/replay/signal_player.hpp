@@ -24,7 +24,8 @@ class SignalPlayer {
 
   asio::io_context io_{1};
   std::map<TargetId, std::unique_ptr<Played>> targets_;
-  WallTime run_;  ///< when that of the last round began
+  std::map<TargetId, RoundPtr> answered_;  ///< the last round of each that was, in whichever run
+  WallTime run_;                           ///< when that of the last round began
 };
 
 }  // namespace qw::replay

@@ -254,6 +254,27 @@ alerting: {{watchdog: false, resend_interval: 2s}}
         self.assertTrue([event for event in journal if event["what"] in ("taken", "let_go")] or
                         not any(after[target] == survivors[0] for target in orphans), journal)
 
+    def test_the_time_without_a_leader_goes_on_at_a_take_over(self):
+        pair = ("first", "second")
+        for name in pair:
+            self.hosts[name] = self.lab("host", name)
+        with open(f"{self.folder}/pair.yml", "w", encoding="utf-8") as file:
+            json.dump({"defaults": {"interval": "1s"}, "placement": {"peers": [self.hosts[name]["address"] for name in pair], "interval": "1s"},
+                       "targets": [{"system": "redis", "name": "orphan", "members": [f"{self.here}:{REPLICA}"], "placement": "one_node"}]}, file)
+        for name in pair:
+            self.lab("run", "--at", name, name, "--", DAEMON, "run", f"--config.file={self.folder}/pair.yml", "--web.listen-address=0.0.0.0:10979")
+
+        def absent(name):
+            try:
+                lines = self.get(name, "/metrics").splitlines()
+            except OSError:
+                return 0
+            return sum(float(line.split()[-1]) for line in lines if line.startswith("quorumwatch_leader_absent_seconds"))
+
+        asker = self.until(lambda: next((name for name in pair if absent(name) > 8), None), 60, lambda: "nobody misses a leader")
+        self.lab("kill", asker)
+        self.assertGreater(self.until(lambda: absent(pair[asker == "first"]), 30, lambda: "no take-over"), 8)
+
     def test_a_partition_makes_two_of_one_and_says_so(self):
         owners, alerts = self.settled()
         over = self.watch_alerts(alerts)

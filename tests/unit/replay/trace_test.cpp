@@ -39,6 +39,19 @@ std::map<std::string, double> values_of(const Round& round) {
 
 class RecordedTrace : public ::testing::TestWithParam<std::string> {};
 
+TEST_P(RecordedTrace, AnAbsenceGoesOnOverAReload) {
+  SignalPlayer player;
+  double before = 0;
+  for (auto recorded : traces::read(GetParam(), find_family).rounds) {
+    if (before > 0) recorded.round.number = 1;
+    auto values = values_of(*player.play(recorded));
+    if (values.contains("leader_absent_seconds") && values["leaders"] == 0 &&
+        values["leader_absent_seconds"] > 0)
+      EXPECT_GT(values["leader_absent_seconds"], before);
+    before = values["leader_absent_seconds"];
+  }
+}
+
 TEST_P(RecordedTrace, ComesOutAsItHappened) {
   const auto trace = traces::read(GetParam(), find_family);
   ASSERT_GE(trace.rounds.size(), 10U);
