@@ -17,6 +17,7 @@
 #include "daemon/export/placement_metrics.hpp"
 #include "daemon/export/reflector_metrics.hpp"
 #include "daemon/export/rule_metrics.hpp"
+#include "daemon/export/runbooks.hpp"
 #include "daemon/export/self_metrics.hpp"
 #include "daemon/export/start_metrics.hpp"
 #include "daemon/model/consumers.hpp"
@@ -97,6 +98,17 @@ std::string account_of(std::string_view system) {
     at = next;
   }
   return "";
+}
+
+/// A line for each shipped alert that reads a metric of its own. A runbook ends with its rule's expression.
+std::string own_alerts(const probes::ProbeKind& kind) {
+  std::string out;
+  for (const auto& [alert, html] : exporting::runbook_sources()) {
+    const auto rule = html.substr(std::min(html.rfind("language-promql"), html.size()));
+    if (std::ranges::any_of(kind.metrics, [rule](const auto* family) { return rule.contains(family->name); }))
+      out += fmt::format("* `{}`\n", alert);
+  }
+  return out.empty() ? out : "\nBesides those of the signals:\n\n" + out;
 }
 
 /// Of those labels that have a few fixed values.
@@ -200,7 +212,8 @@ std::string print_probe(std::string_view system) {
   out += table("Metrics",
                "Besides those of the signals, which are the same for every system (`quorumwatch metrics`).",
                values((*kind)->metrics));
-  return out + "\nWhat may fire, and what to do then: /runbooks/ of the running daemon.\n";
+  return out + "\n## Alerts\n" + own_alerts(**kind) +
+         "\nWhat may fire, and what to do then: /runbooks/ of the running daemon.\n";
 }
 
 }  // namespace qw

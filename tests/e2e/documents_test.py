@@ -52,10 +52,11 @@ class Documents(unittest.TestCase):
                         self.assertTrue(os.path.exists(os.path.join(ROOT, os.path.dirname(path), target)))
 
     def test_caps_are_those_of_the_code(self):
-        rows = re.findall(r"^\|.*\| (`.*`) in `([a-z_/.]+)` \|$", read("SECURITY.md"), re.M)
-        self.assertGreater(len(rows), 10)
-        for words, path in rows:
-            for word in re.findall(r"`([^`]+)`", words):
+        """Each line of caps.tsv has a row of the page, a file, and what stands there."""
+        rows = [line.split("\t") for line in read("tests/docs/caps.tsv").splitlines()]
+        self.assertEqual(re.findall(r"(?m)^\| (.*) \| (.*) \|$", read("SECURITY.md"))[1:], [tuple(row[:2]) for row in rows])
+        for _, _, path, *words in rows:
+            for word in words:
                 with self.subTest(path, word=word):
                     self.assertIn(word, read(path))
 

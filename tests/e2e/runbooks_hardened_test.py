@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """The runbooks where nothing is as in the demo: TLS, logins and client certificates, secrets as credentials, settings of one's own.
-Set up as dashboards/runbooks/VARIABLES.md says. Kafka's tools, a JVM a command, are left to runbooks_test.py, as are clocks and the network.
+Set up as dashboards/runbooks/VARIABLES.md says. ZooKeeper, clocks and the network know no login, and are left to runbooks_test.py.
 
     QW_BUILD_DIR=build/release tests/e2e/runbooks_hardened_test.py
 """
@@ -131,6 +131,41 @@ targets:
         for command, block in commands.items():
             with self.subTest(block.where()):
                 self.assertRegex(self.said(command), block.page if "/explain?" in command else ".")
+
+    @staticmethod
+    def blocks_of(variable, kind):
+        return [block.text for page in PAGES.values() for block in page.blocks if block.kind == kind and variable in block.text]
+
+    def test_alertmanager_with_tls_and_a_login(self):
+        address = f"127.0.0.1:{web_config_test.free_port()}"
+        self.write("alertmanager.yml", "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n")
+        self.write("client.yml", f"basic_auth: {{username: oncall, password: {PASSWORD}}}\ntls_config: {{ca_file: {self.given['CURL_CA_BUNDLE']}}}\n")
+        server = subprocess.Popen(["prometheus-alertmanager", "--config.file=alertmanager.yml", "--storage.path=silences", "--web.config.file=web.yml",
+                                   "--web.listen-address=" + address, "--cluster.listen-address="], cwd=self.home, stderr=subprocess.DEVNULL)
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+        labs.until(lambda: self.paste(f"curl -nf https://{address}/-/ready").returncode == 0, PATIENCE, "no Alertmanager")
+        silence = runbook_pages.read_page(os.path.join(runbook_pages.FOLDER, "VARIABLES.md")).blocks[-1].text.strip() + " --http.config.file=client.yml"
+        for text in (*self.blocks_of("$ALERTMANAGER", "look"), silence):
+            self.assertTrue(self.said(text, ALERTMANAGER_URL="https://" + address), text)
+
+    def test_kafka_with_tls_and_a_login(self):
+        labs.lab(str(self.home / "lab"), "up", "kafka", "--nodes", "1", "--sasl", "--tls", skip="Kafka's jars cannot be had here")
+        self.addCleanup(self.lab, "kill", "kafka-1")
+        address = self.lab("show")["nodes"]["kafka-1"]["address"]
+        looks = {part for text in self.blocks_of("$KAFKA", "look") for part in COMMAND.findall(text) if "$KAFKA" in part}
+        self.write("tools/admin.properties", "security.protocol=SASL_SSL\nssl.truststore.type=PEM\nssl.truststore.location=lab/certs/ca.crt\nsasl.mechanism=PLAIN\n"
+                   'sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="lab" password="lab-lab";\n')
+        for tool in {"kafka-leader-election.sh", *re.findall(r"kafka-[a-z-]+\.sh", " ".join(looks))}:
+            (self.home / "tools" / tool).symlink_to(os.path.join(HERE, "../../deploy/demo/kafka-tool"))
+        given = {"KAFKA": f"--bootstrap-server {address}:9092 --command-config tools/admin.properties", "KAFKA_GROUP": "billing", "KAFKA_TOPIC": "own",
+                 "KAFKA_CANARY_TOPIC": "own", "PATH": f"{self.home}/tools:{self.given['PATH']}"}
+        client = f"{HERE}/../lab/kafka-client --bootstrap {address}:9094"
+        self.said(f"{client} topic create own --partitions 1 --copies 1 --set retention.ms=2592000000; {client} commit --group billing own/0=0")
+        for text in (*looks, *set(self.blocks_of("--election-type preferred", "fix"))):
+            self.assertNotIn("Exception", self.said(text, **given), text)
+        printed = self.repair("RetentionOvertakes", **given)
+        labs.until(lambda: "retention.ms=5184000000" in self.said("kafka-topics.sh $KAFKA --describe --topic own", **given), PATIENCE, printed)
 
     def test_repairs_leave_a_healthy_cluster_as_it_is(self):
         revision = json.loads(self.said("etcdctl put key old -w json; etcdctl put key new >/dev/null"))["header"]["revision"]

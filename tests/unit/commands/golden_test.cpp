@@ -52,5 +52,10 @@ TEST(SystemPage, HasAccountKeysAndMetricsOfOneSystem) {
   EXPECT_EQ(print_probe("re"), "");
 }
 
+TEST(SystemPage, NamesItsOwnAlerts) {
+  EXPECT_TRUE(print_probe("postgres").contains("* `QuorumwatchSlotLost`"));
+  EXPECT_FALSE(print_probe("redis").contains("QuorumwatchSlotLost"));
+}
+
 }  // namespace
 }  // namespace qw
