@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::array<ClockProfile, 15> kProfiles{{
+constexpr std::array<ClockProfile, 16> kProfiles{{
     // Our own choice: logs can be put in order, and nothing that is listed here is hurt.
     {"default", 100ms, 500ms, "events of different nodes change their order"},
     // Amazon documents 5 minutes for most services, 15 for S3.
@@ -35,6 +35,8 @@ constexpr std::array<ClockProfile, 15> kProfiles{{
     {"kerberos", 1min, 5min, "tickets are refused (KRB_AP_ERR_SKEW)"},
     // --max_clock_sync_error_usec is 10 s.
     {"kudu", 5s, 10s, "a server stops itself"},
+    // Our own choice, for what shows its clock by an HTTP Date alone, which cannot prove less.
+    {"queues", 5s, std::nullopt, "advice: ages of messages and timers are off"},
     // Vault dates certificates back by 30 s, Teleport by 60 s, Kubernetes' controllers by 5 minutes
     // (hashicorp/vault#1035, gravitational/teleport#68051): beyond it they are not yet valid.
     {"tls", 10s, 30s, "fresh certificates are not yet valid"},

@@ -15,6 +15,8 @@ class Certificates final : public Probe {
   Task<Result<Facts>> ask(Question /*question*/, SteadyTime deadline) override {
     Facts facts;
     facts.unanswered = co_await watch_.ask(members_, facts, deadline);
+    if (members_.empty() && facts.readings.empty() && !facts.warnings.empty())
+      co_return fail(ErrorKind::config, facts.warnings.front().text);
     co_return facts;
   }
   void inherit(Probe& before) override {

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <cmath>
 #include <set>
-#include "probes/clock_profile.hpp"
 #include "probes/common/balancers.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/http_member.hpp"
@@ -40,7 +39,6 @@ constexpr const MetricFamily* kCockroachFamilies[] = {
 struct CockroachOptions {
   Access access;
   Nanoseconds max_offset = std::chrono::milliseconds(500);
-  std::string clock_profile = "cockroachdb";
 };
 
 struct CockroachSaid {
@@ -76,7 +74,6 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
 
   Facts read(std::span<const Said> answers) override {
     Facts facts;
-    facts.traits.clock_profile = options_.clock_profile;
     double most = 0;
     for (const auto& answer : answers) {
       same_.hear(answer.member, answer.said.identity());
@@ -105,7 +102,11 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     return facts;
   }
 
-  void finish(Facts& facts, bool /*second_look*/) override { same_.join(facts); }
+  void finish(Facts& facts, bool /*second_look*/) override {
+    same_.join(facts);
+    // A Date cannot prove what its limit asks for; the offsets that the nodes measure can.
+    facts.clocks.clear();
+  }
 
   CockroachOptions options_;
   SameServer same_;
@@ -119,7 +120,6 @@ ProbeMaker read_cockroachdb(config::Fields& fields) {
                                     "the port is 8080 if not given.");
   fields.optional("max_offset", &options.max_offset, "--max-offset of the nodes.");
   fields.check("max_offset", options.max_offset > Nanoseconds{}, "must be longer than 0");
-  clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access);
     if (!members) return std::unexpected(members.error());

@@ -76,6 +76,9 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     co_return Said{proxy.name(), {sent, clock().steady()}, std::move(*stats)};
   }
 
+  /// A Date is that of a web server in front of it.
+  void finish(Facts& facts, bool /*second_look*/) override { facts.clocks.clear(); }
+
   Facts read(std::span<const Said> answers) override {
     Facts facts;
     for (const auto& answer : answers) add_backends(answer, facts);

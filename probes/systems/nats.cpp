@@ -25,7 +25,7 @@ struct NatsOptions {
   std::string path;
   NameFilter wanted;
   QueueOptions queues;
-  std::string clock_profile = "default";
+  std::string clock_profile = "queues";
 };
 
 bool is_heard(const wire::NatsPeer& peer) {

@@ -23,7 +23,7 @@ struct RabbitmqOptions {
   Login login;
   NameFilter wanted;
   QueueOptions queues;
-  std::string clock_profile = "default";
+  std::string clock_profile = "queues";
 };
 
 struct RabbitmqSaid {

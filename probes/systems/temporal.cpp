@@ -14,7 +14,7 @@ struct TemporalOptions {
   config::SecretFile token;
   std::vector<std::string> namespaces{"default"}, task_queues;
   QueueOptions queues;
-  std::string clock_profile = "default";
+  std::string clock_profile = "queues";
 };
 
 class Temporal final : public MemberProbe<HttpMember, std::string> {

@@ -202,6 +202,9 @@ class Refusals(Folder):
         self.assertIn("name the authority that signed it in ca_file", self.refusal(f"{member}, tls: {{}}"))
         self.assertIn("none is configured: cert_file and key_file", self.refusal(f"{member}, tls: {{ca_file: cert.crt}}"))
 
+    def test_a_watched_file_that_is_no_certificate(self):
+        self.assertIn("no certificate in PEM form", self.refusal("system: certificates, files: [token]"))
+
     def test_another_service_at_the_port(self):
         port = self.redis()
         self.assertIn("perhaps", self.refusal(f"system: etcd, members: ['127.0.0.1:{port}']"))

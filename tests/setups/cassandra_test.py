@@ -50,7 +50,7 @@ class Cassandra(Watching):
         self.assertIn(third, daemon.raises("StaleReads", None))
         self.assertIn(third, daemon.raises("SchemaDisagreement"))
         self.assertEqual(len(daemon.alerts("SchemaDisagreement", "firing")), 1)
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
         self.lab("kill", "cassandra-3")
         daemon.shows("q_members_down", 1, 1)

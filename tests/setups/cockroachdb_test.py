@@ -18,7 +18,7 @@ class Cockroachdb(Watching):
         self.node_says("3", 1, 3e8)
         self.assertIn(addresses[2], daemon.raises("ClockNearMaxOffset", None))
         daemon.raises("ViewsDiffer", None)
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
 
 if __name__ == "__main__":

@@ -66,7 +66,7 @@ class Events(Watching):
             daemon.raises(alert)
         self.assertIn("first at entry", daemon.get("/api/v1/journal"))
         self.assertNotIn("secret-", "".join(map(daemon.get, ("/", "/api/v1/journal", "/api/v1/targets"))))
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
         # It goes on where it was, and reads nothing that was aborted.
         self.lab("kill", "daemon")

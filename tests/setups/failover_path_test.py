@@ -87,7 +87,7 @@ class FailoverPath(Watching):
 
         self.lab("start", "postgres-1")
         daemon.shows('q_split_brain{kind="unfenced", scope="pg"}', 1)
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
     def test_a_clock_three_days_ahead_refuses_a_good_certificate(self):
         address, *_ = self.servers("chrony", "--offset", str(3 * 86400))
@@ -99,7 +99,7 @@ class FailoverPath(Watching):
         self.assertIn(f"by the clock of {address}:443", daemon.raises("CertificateRefused"))
         daemon.says(r"its clock is [23] d.*? ahead, and CN=api.example of \S+ is good for (2 d|1 d 23 h) by ours")
         daemon.shows("q_certificate_file_newer", 1)
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
     def test_a_target_with_tls_watches_its_certificates(self):
         address, = self.servers("postgres", "--standbys", "0", "--tls")

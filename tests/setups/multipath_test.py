@@ -52,7 +52,7 @@ class Multipath(Watching):
         self.has(FAULTY, FAULTY)
         daemon.says("mpatha: it has no path left, and I/O hangs")
         daemon.raises("PathsLost", None)
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
         self.shell("rmdir sys/fs/xfs/dm-0")
         daemon.shows("q_multipath_leftover", 1)

@@ -40,7 +40,7 @@ class Mysql(Watching):
         self.lab("heal")
         daemon.says("a thread of its replication does not run: .*?(Duplicate entry|failed executing transaction)")
         daemon.raises("ErrantTransactions", None)
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
     def test_mariadb_switch_overs_and_a_second_writer(self):
         daemon = self.cluster(interval="250ms")
@@ -108,7 +108,7 @@ class Mysql(Watching):
         self.assertEqual((daemon.fired(), daemon.values("q_leaders")), (set(), []))
         sql(third, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'")
         daemon.shows("q_mysql_primary_components and on () count(q_member_serving == 1) == 3", 2)
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
     def test_mysql_second_writer(self):
         daemon = self.cluster(*MYSQL)

@@ -32,7 +32,7 @@ class Pacemaker(Watching):
         cut = time.monotonic()
         self.assertIn("pacemaker pair vip: two members are proven", daemon.raises("SplitBrain"))
         print(f"proven {time.monotonic() - cut:.1f} s after the cut")
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
 
     def test_where_the_daemons_are_cut_too_it_is_a_danger(self):
         daemon = self.pair()

@@ -35,7 +35,7 @@ class Queues(Watching):
         daemon.says("sees 1 of 2 virtual hosts and has no permission on shop")
         self.poison(daemon)
         self.death(daemon)
-        self.assert_lint_passes(daemon)
+        self.assert_metrics_are_sound(daemon)
         self.cut(daemon)
 
     def declare(self):

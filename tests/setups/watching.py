@@ -96,8 +96,9 @@ class Watching(Pasting):
                            "--web.listen-address=0.0.0.0:10979", "--storage.path=" + self.path(name + "-state"))
         return Daemon(started["address"])
 
-    def assert_lint_passes(self, daemon):
-        """promtool takes the metrics, and each panel that is about them, and shows not only faults, has data."""
+    def assert_metrics_are_sound(self, daemon):
+        """No clock is held to more than a Date can prove, promtool takes the metrics, and each panel that is about them, and shows not only faults, has data."""
+        daemon.shows('q_clock_state{state="cannot_prove"} == 1 and ignoring (state, source) q_clock_bound_seconds{source="http_date"}')
         names = set(re.findall(r"(?m)^quorumwatch_\w+", daemon.get("/metrics")))
         for board in ("queues", "databases", "infrastructure"):
             for query in dashboards.queries(board, dashboards.load()[board]):
