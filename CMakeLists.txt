@@ -90,6 +90,8 @@ target_sources(qw_commands PRIVATE ${PROJECT_BINARY_DIR}/accounts.cpp)
 
 add_executable(quorumwatch daemon/main.cpp)
 target_link_libraries(quorumwatch PRIVATE qw_commands)
+# What is not in the program takes no memory.
+target_link_options(quorumwatch PRIVATE -Wl,--gc-sections $<$<BOOL:${QW_HARDEN}>:-Wl,--icf=safe>)
 set_target_properties(quorumwatch PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 include(cmake/package.cmake)
 

@@ -1,4 +1,5 @@
 #include <malloc.h>
+#include <sys/resource.h>
 
 #include <cstdio>
 #include <exception>
@@ -16,7 +17,10 @@ void give_large_blocks_back() {
   constexpr int kLarge = 128 * 1024;
   ::mallopt(M_MMAP_THRESHOLD, kLarge);
   // One heap for the loop and one for all other threads: each keeps what it had at most at one time.
-  ::mallopt(M_ARENA_MAX, 2);
+  // The second takes addresses by 64 MiB, so there is none where those are limited.
+  rlimit addresses{};
+  ::getrlimit(RLIMIT_AS, &addresses);
+  ::mallopt(M_ARENA_MAX, addresses.rlim_cur == RLIM_INFINITY ? 2 : 1);
 }
 
 }  // namespace

@@ -77,10 +77,14 @@ Task<void> StateKeeper::save() {
   // Both clocks at the same instant, or the next run would move all times by what lies between.
   co_await parts_.pool.run([saved, view = parts_.alerts(), at = parts_.now(), boot = boot_id(),
                             time = boot_time(), store = store_] {
-    auto what = view.save(at);
-    what.boot_id = boot;
-    what.boot_time = time;
-    *saved = store.save(what);
+    try {
+      auto what = view.save(at);
+      what.boot_id = boot;
+      what.boot_time = time;
+      *saved = store.save(what);
+    } catch (const std::bad_alloc&) {
+      *saved = fail(ErrorKind::too_large, "there is no memory for it at the moment");
+    }
   });
   const auto ended = parts_.clock.steady();
   saving_.reset();

@@ -9,22 +9,42 @@ namespace qw {
 Labels::Labels(std::initializer_list<Pair> pairs) : Labels(std::vector<Pair>(pairs)) {}
 
 Labels::Labels(std::vector<Pair> pairs) {
-  pairs_.reserve(pairs.size());
+  if (pairs.empty()) return;
+  pairs_ = std::make_shared<std::vector<Pair>>();
+  pairs_->reserve(pairs.size());
   for (auto& [name, value] : pairs) set(name, value);
 }
 
 void Labels::set(std::string_view name, std::string_view value) {
-  auto at = std::ranges::lower_bound(pairs_, name, {}, &Pair::first);
-  if (at != pairs_.end() && at->first == name) {
+  const bool alone = pairs_.use_count() == 1;
+  // The copy keeps `name` and `value` alive, and its atomic count orders us after the last reader on another
+  // thread.
+  const auto before = pairs_;
+  if (!alone) {
+    auto own = std::make_shared<std::vector<Pair>>();
+    own->reserve(size() + 2);
+    own->assign(begin(), end());
+    pairs_ = std::move(own);
+  }
+  auto at = std::ranges::lower_bound(*pairs_, name, {}, &Pair::first);
+  if (at != pairs_->end() && at->first == name) {
     at->second = value;
   } else {
-    pairs_.emplace(at, name, value);
+    pairs_->emplace(at, name, value);
   }
 }
 
 std::string_view Labels::get(std::string_view name) const {
-  auto at = std::ranges::lower_bound(pairs_, name, {}, &Pair::first);
-  return at != pairs_.end() && at->first == name ? std::string_view(at->second) : std::string_view();
+  const auto* const at = std::ranges::lower_bound(*this, name, {}, &Pair::first);
+  return at != end() && at->first == name ? std::string_view(at->second) : std::string_view();
+}
+
+bool Labels::operator==(const Labels& other) const {
+  return pairs_ == other.pairs_ || std::ranges::equal(*this, other);
+}
+
+std::strong_ordering Labels::operator<=>(const Labels& other) const {
+  return std::lexicographical_compare_three_way(begin(), end(), other.begin(), other.end());
 }
 
 PackedLabels::PackedLabels(const Labels& labels) : count_(static_cast<std::uint32_t>(labels.size())) {

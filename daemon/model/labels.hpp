@@ -1,4 +1,5 @@
 #pragma once
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -12,7 +13,8 @@ namespace qw {
 /// The label that holds the name of a metric.
 inline constexpr std::string_view kNameLabel = "__name__";
 
-/// Label pairs in order of name, each name once.
+/// Label pairs in order of name, each name once. Copies share them until one is changed: an alert is in many
+/// places.
 class Labels {
  public:
   using Pair = std::pair<std::string, std::string>;
@@ -26,14 +28,15 @@ class Labels {
   /// Empty when the name is not there, as in PromQL.
   std::string_view get(std::string_view name) const;
 
-  auto begin() const { return pairs_.begin(); }
-  auto end() const { return pairs_.end(); }
-  std::size_t size() const { return pairs_.size(); }
-  bool empty() const { return pairs_.empty(); }
-  auto operator<=>(const Labels&) const = default;
+  const Pair* begin() const { return pairs_ ? pairs_->data() : nullptr; }
+  const Pair* end() const { return begin() + size(); }
+  std::size_t size() const { return pairs_ ? pairs_->size() : 0; }
+  bool empty() const { return size() == 0; }
+  bool operator==(const Labels& other) const;
+  std::strong_ordering operator<=>(const Labels& other) const;
 
  private:
-  std::vector<Pair> pairs_;
+  std::shared_ptr<std::vector<Pair>> pairs_;  ///< null: none
 };
 
 /// Labels that never change, in one piece of memory: a third of what Labels take, of which there would be

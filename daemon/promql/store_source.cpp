@@ -39,6 +39,8 @@ bool holds(const store::Matcher& matcher, std::string_view value) {
 
 /// What reading the labels of a new series costs, in points.
 constexpr std::size_t kPointsOfLabels = 100;
+/// The labels of a query over more series are given back with its answer: they take 600 bytes each.
+constexpr std::size_t kMostRemembered = 20'000;
 
 /// `millis` later than `offset` before the steady clock's zero, as far as 64 bits reach.
 SteadyTime steady(Millis millis, Nanoseconds offset, std::int64_t further) {
@@ -216,8 +218,9 @@ Source::Selection StoreSource::fetch(std::span<const store::Matcher> matchers, M
                    [&](SteadyTime at, double value) { points.push_back(point({.at = at, .value = value})); });
     }
     if (points.empty()) continue;
-    if (!labels) labels = index.labels_of(track->series());
-    out->push_back({.labels = labels, .points = std::move(points)});
+    if (!labels && found.size() <= kMostRemembered) labels = index.labels_of(track->series());
+    out->push_back({.labels = labels ? labels : share(with_name(*track->series(), index.added)),
+                    .points = std::move(points)});
   }
   return out;
 }

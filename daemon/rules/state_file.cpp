@@ -172,7 +172,8 @@ std::string encode_state(const SavedState& state) {
     body.number(rule.alerts.size());
     for (const auto& alert : rule.alerts) body.alert(alert);
   }
-  return fmt::format("{}{:08x} {:016x}\n{}", kMagic, crc32c(body.out), body.out.size(), body.out);
+  body.out.insert(0, fmt::format("{}{:08x} {:016x}\n", kMagic, crc32c(body.out), body.out.size()));
+  return std::move(body.out);
 }
 
 Result<SavedState> decode_state(std::string_view bytes) {

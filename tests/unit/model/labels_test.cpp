@@ -12,6 +12,17 @@ TEST(Labels, AreInOrderOfNameWhateverTheOrderOfAdding) {
   EXPECT_EQ(one.begin()->first, "member");
 }
 
+TEST(Labels, ACopySharesThemUntilItIsChanged) {
+  const Labels first{{"a", "1"}};
+  auto copy = first;
+  EXPECT_EQ(copy.begin(), first.begin());
+  copy.set("b", copy.get("a"));
+  copy.set("a", "2");
+  EXPECT_EQ(first, (Labels{{"a", "1"}}));
+  EXPECT_EQ(copy, (Labels{{"a", "2"}, {"b", "1"}}));
+  EXPECT_LT(Labels(), first);
+}
+
 TEST(Labels, SetReplacesTheValueOfANameThatIsThere) {
   Labels labels{{"a", "1"}, {"b", "2"}};
   labels.set("b", "3");
