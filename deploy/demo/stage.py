@@ -56,11 +56,15 @@ def take_folder():
 
 
 def build(packages):
+    """Servers are fetched while the compiler works. Where Kafka's jars cannot be had, its part says so."""
     step("packages")
-    must([os.path.join(demo.ROOT, "tests", "packages"), packages])
+    must(["tests/packages", "build"])
     step("building the daemon (4 to 7 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
-    compile_all(["ninja", "-C", demo.BUILD, "quorumwatch", "delayline"])
+    with subprocess.Popen(["sh", "-c", 'tests/packages "$0" && { tests/lab/kafka-jars >/dev/null 2>&1 || true; }', packages], cwd=demo.ROOT) as servers:
+        compile_all(["ninja", "-C", demo.BUILD, "quorumwatch", "delayline"])
+    if servers.returncode != 0:
+        raise demo.Trouble(f"tests/packages {packages} failed")
 
 
 def must(command):
