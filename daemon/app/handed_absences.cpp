@@ -8,7 +8,7 @@ rules::SavedRule pack_absences(const probes::Absences& absences, SteadyTime now)
   rules::SavedRule out;
   for (const auto& [scope, since] : absences) {
     auto& one = out.alerts.emplace_back();
-    one.labels.set("scope", scope);
+    one.labels = {{"alertname", "absence"}, {"scope", scope}};
     one.value = seconds(now - since);
   }
   return out;

@@ -260,7 +260,7 @@ alerting: {{watchdog: false, resend_interval: 2s}}
             self.hosts[name] = self.lab("host", name)
         with open(f"{self.folder}/pair.yml", "w", encoding="utf-8") as file:
             json.dump({"defaults": {"interval": "1s"}, "placement": {"peers": [self.hosts[name]["address"] for name in pair], "interval": "1s"},
-                       "targets": [{"system": "redis", "name": "orphan", "members": [f"{self.here}:{REPLICA}"], "placement": "one_node"}]}, file)
+                       "targets": [{"system": "redis", "name": "orphan", "members": [f"{self.here}:{REPLICA}", f"{self.here}:{NOBODY}"], "placement": "one_node"}]}, file)
         for name in pair:
             self.lab("run", "--at", name, name, "--", DAEMON, "run", f"--config.file={self.folder}/pair.yml", "--web.listen-address=0.0.0.0:10979")
 
