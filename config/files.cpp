@@ -13,7 +13,6 @@
 #include <system_error>
 
 #include "config/problems.hpp"
-#include "daemon/base/log.hpp"
 #include "daemon/base/text.hpp"
 
 namespace qw::config {
@@ -115,9 +114,6 @@ Result<Secret> read_secret_file(const std::string& path) {
   auto secret = is_utf16(*text) ? Result<Secret>(unreadable(path, "it is UTF-16; save it as UTF-8"))
                                 : make_secret(without_marks(*text), path);
   wipe(*text);
-  // It may be meant, so it is neither cut off nor refused.
-  if (secret && trim(secret->reveal()) != secret->reveal())
-    log::warning("a blank at the beginning or end of this file is part of the secret", {{"file", path}});
   return secret;
 }
 

@@ -42,8 +42,9 @@ FileStamp stamp_of(const std::string& path);
 /// A secret, certificate or key that a configuration took its content from.
 struct FileRead {
   std::string path;
-  FileStamp stamp;  ///< from before it was read
-  bool operator==(const FileRead&) const = default;
+  FileStamp stamp;         ///< from before it was read
+  bool has_blank = false;  ///< a secret that begins or ends with one, which may be meant
+  bool operator==(const FileRead& other) const { return path == other.path && stamp == other.stamp; }
 };
 
 /// A hash that changes when the file does: of its content, or of its time and size when it is larger than 1

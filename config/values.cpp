@@ -128,6 +128,7 @@ class ValueReader {
     if (!secret && may_be_the_secret(path)) return problem(kNotRepeated);
     if (!secret) return problem(secret.error().message());
     mix(reading_.outside, stable_hash(secret->reveal()));
+    if (!path.empty()) reading_.files.back().has_blank = trim(secret->reveal()) != secret->reveal();
     value->value = std::move(*secret);
   }
 

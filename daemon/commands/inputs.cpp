@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
+#include "daemon/base/text.hpp"
 
 namespace qw {
 namespace {
@@ -20,6 +21,11 @@ bool read_inputs(const Flags& flags, Inputs& into) {
   find_credentials();
   into = read_inputs(flags.config_file, flags.web_config_file);
   for (const auto& problem : into.problems) std::cerr << problem.print() << '\n';
+  for (const auto& file : into.config.secrets) {
+    if (file.has_blank)
+      std::cerr << sanitize(file.path, file.path.size())
+                << ": the blank at its beginning or end is part of the secret\n";
+  }
   return into.problems.empty();
 }
 

@@ -150,7 +150,9 @@ targets:
             self.assertTrue(self.said(text, ALERTMANAGER_URL="https://" + address), text)
 
     def test_kafka_with_tls_and_a_login(self):
-        labs.lab(str(self.home / "lab"), "up", "kafka", "--nodes", "1", "--sasl", "--tls", skip="Kafka's jars cannot be had here")
+        if self.paste(f"{HERE}/../lab/kafka-jars", **os.environ).returncode == 77 and not os.environ.get("CI"):
+            self.skipTest("Kafka's jars cannot be had here")
+        self.lab("up", "kafka", "--nodes", "1", "--sasl", "--tls")
         self.addCleanup(self.lab, "kill", "kafka-1")
         address = self.lab("show")["nodes"]["kafka-1"]["address"]
         looks = {part for text in self.blocks_of("$KAFKA", "look") for part in COMMAND.findall(text) if "$KAFKA" in part}
