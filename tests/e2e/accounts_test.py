@@ -223,7 +223,7 @@ class Accounts(Pasting):
         # The lab's own way around the authorizer.
         client = f"{ROOT}/tests/lab/kafka-client --bootstrap {self.nodes[0]}:9094"
         self.shell(f"{client} topic create orders --partitions 1 --copies 1 --set retention.ms=3600000")
-        self.shell(f"{client} produce orders --count 20 --rate 1000 && {client} commit --group billing orders/0=1")
+        self.shell(f"seq 20 | kcat -P -b {self.nodes[0]}:9094 -t orders && {client} commit --group billing orders/0=1")
 
     def test_kafka(self):
         self.kafka(3)

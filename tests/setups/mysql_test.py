@@ -103,7 +103,8 @@ class Mysql(Watching):
         self.lab("cut", "galera-3")
         daemon.says(f"{third}:3306: it answers, and is not serving: it is in a minority")
         daemon.shows("q_mysql_primary_components", 1)
-        sql(first, WRITE)
+        # The majority refuses writes too, until it has agreed on its new members.
+        self.shell(f"until $MYSQL -e '{WRITE}'; do :; done", ["timeout", "60"])
         self.assertRaises(ask.NotReady, sql, third, WRITE)
         self.assertEqual((daemon.fired(), daemon.values("q_leaders")), (set(), []))
         sql(third, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'")
