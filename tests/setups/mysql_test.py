@@ -100,6 +100,8 @@ class Mysql(Watching):
         until(lambda: self.lab("show")["nodes"]["galera-2"]["state"] == "dead", 60, "the shutdown")
         self.lab("start", "galera-2")
         daemon.shows("q_mysql_group_size and q_member_serving == 1", 3, 3, 3)
+        # A node that has just joined may still reach one peer through the other.
+        daemon.rounds(8)
         self.lab("cut", "galera-3")
         daemon.says(f"{third}:3306: it answers, and is not serving: it is in a minority")
         daemon.shows("q_mysql_primary_components", 1)
