@@ -2,7 +2,9 @@
 
 #include <zlib.h>
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <limits>
 #include <new>
 #include <stdexcept>
@@ -10,16 +12,19 @@
 namespace qw {
 namespace {
 
-constexpr int kGzipWindow = 15 + 16;
+/// Windows are given in bits; zlib reads this much more as the wish for gzip's header.
+constexpr int kLeastWindow = 10, kGzipHeader = 16;
 
-/// One compressor a thread: its state is 260 kB, which would otherwise be allocated and cleared for every
-/// scrape.
+/// Its state is as large as the text needs, 260 kB at most, and goes with it.
 class Deflater {
  public:
-  Deflater() {
-    constexpr int kMemoryLevel = 8;
+  explicit Deflater(std::size_t text_bytes) {
+    const int window = std::clamp(static_cast<int>(std::bit_width(text_bytes)), kLeastWindow, MAX_WBITS);
+    // With this, zlib's tables take as much as its window does (zconf.h).
+    const int memory_level = window - 7;
     // Level 1 costs a third of level 6 for 15 % more bytes.
-    if (deflateInit2(&stream_, 1, Z_DEFLATED, kGzipWindow, kMemoryLevel, Z_DEFAULT_STRATEGY) != Z_OK) {
+    if (deflateInit2(&stream_, 1, Z_DEFLATED, window + kGzipHeader, memory_level, Z_DEFAULT_STRATEGY) !=
+        Z_OK) {
       throw std::bad_alloc();
     }
   }
@@ -30,7 +35,6 @@ class Deflater {
   std::string compress(std::string_view page) {
     if (page.size() > std::numeric_limits<uInt>::max() / 2)
       throw std::length_error("page too large to compress");
-    deflateReset(&stream_);
     stream_.next_in = const_cast<Bytef*>(reinterpret_cast<const Bytef*>(page.data()));
     stream_.avail_in = static_cast<uInt>(page.size());
     std::string out;
@@ -54,13 +58,12 @@ class Deflater {
 }  // namespace
 
 std::string gzip(std::string_view text) {
-  thread_local Deflater deflater;
-  return deflater.compress(text);
+  return Deflater(text.size()).compress(text);
 }
 
 struct Gunzip::Impl {
   Impl() {
-    if (inflateInit2(&stream, kGzipWindow) != Z_OK) throw std::bad_alloc();
+    if (inflateInit2(&stream, MAX_WBITS + kGzipHeader) != Z_OK) throw std::bad_alloc();
   }
   ~Impl() { inflateEnd(&stream); }
   Impl(const Impl&) = delete;

@@ -2,8 +2,8 @@
 
 #include <poll.h>
 #include <signal.h>
-#include <spdlog/async_logger.h>
-#include <spdlog/details/thread_pool.h>
+#include <spdlog/details/null_mutex.h>
+#include <spdlog/logger.h>
 #include <spdlog/sinks/base_sink.h>
 #include <unistd.h>
 
@@ -12,34 +12,80 @@
 #include <cerrno>
 #include <chrono>
 #include <climits>
+#include <condition_variable>
+#include <deque>
 #include <limits>
 #include <memory>
 #include <mutex>
+#include <thread>
 
 #include "daemon/base/log_line.hpp"
 
 namespace qw::log {
 namespace {
 
-constexpr std::size_t kQueue = 1024;  // each place takes 400 bytes from the start
+constexpr std::size_t kQueue = 1024;
 constexpr auto kStopWithin = std::chrono::seconds(1);
 constexpr auto kLookAgain = std::chrono::milliseconds(50);
 constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
 
+// No signal is for the log's thread; above all not SIGPIPE, which a reader that went away would cause.
+void block_signals() {
+  sigset_t all;
+  sigfillset(&all);
+  pthread_sigmask(SIG_BLOCK, &all, nullptr);
+}
+
 // Writes each line to standard error as soon as it comes, on the log's own thread. A reader that does not
-// read holds up only this thread, and that only until give_up_at().
-class StderrSink final : public spdlog::sinks::base_sink<std::mutex> {
+// read holds up only this thread, and that only until stop() gives up. The queue holds only lines that wait;
+// that of spdlog's asynchronous logger takes 400 bytes for each place from the start.
+class StderrSink final : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
  public:
-  void give_up_at(std::chrono::steady_clock::time_point at) { give_up_at_ = at.time_since_epoch().count(); }
+  StderrSink() : thread_([this] { write_lines(); }) {}
+  ~StderrSink() override { stop(); }
+  StderrSink(const StderrSink&) = delete;
+  StderrSink& operator=(const StderrSink&) = delete;
+
+  /// Writes what is queued, for kStopWithin at most. Later lines are lost.
+  void stop() {
+    if (!thread_.joinable()) return;
+    {
+      const std::lock_guard lock(queue_mutex_);
+      give_up_at_ = (std::chrono::steady_clock::now() + kStopWithin).time_since_epoch().count();
+    }
+    queued_.notify_one();
+    thread_.join();
+  }
   std::uint64_t lost() const { return lost_; }
 
  private:
   void sink_it_(const spdlog::details::log_msg& message) override {
     std::string line(message.payload.data(), message.payload.size());
     line += '\n';
-    if (!write_all(line)) ++lost_;
+    {
+      const std::lock_guard lock(queue_mutex_);
+      if (queue_.size() == kQueue) {
+        queue_.pop_front();
+        ++lost_;
+      }
+      queue_.push_back(std::move(line));
+    }
+    queued_.notify_one();
   }
   void flush_() override {}
+
+  void write_lines() {
+    block_signals();
+    for (;;) {
+      std::unique_lock lock(queue_mutex_);
+      queued_.wait(lock, [this] { return !queue_.empty() || give_up_at_ != kNever; });
+      if (queue_.empty()) return;
+      const auto line = std::move(queue_.front());
+      queue_.pop_front();
+      lock.unlock();
+      if (!write_all(line)) ++lost_;
+    }
+  }
 
   // Standard error is shared with whoever started us, so it must not be made non-blocking. A pipe that poll()
   // calls writable takes PIPE_BUF bytes without blocking (pipe(7)).
@@ -66,40 +112,21 @@ class StderrSink final : public spdlog::sinks::base_sink<std::mutex> {
 
   std::atomic<std::int64_t> give_up_at_ = kNever;  // steady clock, ns
   std::atomic<std::uint64_t> lost_ = 0;
+  std::mutex queue_mutex_;
+  std::condition_variable queued_;
+  std::deque<std::string> queue_;
+  std::thread thread_;  // last: it uses all the others
 };
 
-// No signal is for the log's thread; above all not SIGPIPE, which a reader that went away would cause.
-void block_signals() {
-  sigset_t all;
-  sigfillset(&all);
-  pthread_sigmask(SIG_BLOCK, &all, nullptr);
-}
-
-// spdlog's default policy would block the caller when the queue is full.
 struct Running {
-  explicit Running(const Options& given)
-      : options(given),
-        sink(std::make_shared<StderrSink>()),
-        pool(std::make_shared<spdlog::details::thread_pool>(kQueue, 1, block_signals)),
-        logger(std::make_shared<spdlog::async_logger>("quorumwatch", sink, pool,
-                                                      spdlog::async_overflow_policy::overrun_oldest)) {
-    logger->set_level(spdlog::level::trace);
+  explicit Running(const Options& given) : options(given) {
     // The default handler prints to standard error, and so would block where the sink does not.
-    logger->set_error_handler([](const std::string&) {});
+    logger.set_error_handler([](const std::string&) {});
   }
-  ~Running() {
-    sink->give_up_at(std::chrono::steady_clock::now() + kStopWithin);
-    // Writes the queue and joins. The logger goes after that, here, and never on the pool's thread with the
-    // last message.
-    pool.reset();
-    logger.reset();
-  }
-  std::uint64_t dropped() const { return pool->overrun_counter() + sink->lost(); }
 
   Options options;
-  std::shared_ptr<StderrSink> sink;
-  std::shared_ptr<spdlog::details::thread_pool> pool;
-  std::shared_ptr<spdlog::async_logger> logger;
+  std::shared_ptr<StderrSink> sink = std::make_shared<StderrSink>();
+  spdlog::logger logger{"quorumwatch", sink};
 };
 
 // A log is the one thing that everybody may reach from everywhere, and from the worker threads too: hence a
@@ -137,12 +164,9 @@ void stop() {
     the_log().running = nullptr;
   }
   if (!running) return;
-  const auto sink = running->sink;
-  // Nothing overruns the queue from here on: only the end is queued, and that waits for room.
-  const std::uint64_t overrun = running->pool->overrun_counter();
-  running.reset();
+  running->sink->stop();
   const std::lock_guard lock(the_log().mutex);
-  the_log().dropped_before += sink->lost() + overrun;
+  the_log().dropped_before += running->sink->lost();
 }
 
 void write(Level level, std::string_view message, std::initializer_list<Field> fields) {
@@ -150,13 +174,13 @@ void write(Level level, std::string_view message, std::initializer_list<Field> f
   if (!running || level < running->options.level) return;
   const auto line =
       make_line(running->options.format, std::chrono::system_clock::now(), level, message, fields);
-  running->logger->log(spdlog::level::info, spdlog::string_view_t(line.data(), line.size()));
+  running->logger.log(spdlog::level::info, spdlog::string_view_t(line.data(), line.size()));
 }
 
 std::uint64_t dropped() {
   const auto running = the_log().current();
   const std::lock_guard lock(the_log().mutex);
-  return the_log().dropped_before + (running ? running->dropped() : 0);
+  return the_log().dropped_before + (running ? running->sink->lost() : 0);
 }
 
 }  // namespace qw::log

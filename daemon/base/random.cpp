@@ -1,12 +1,15 @@
 #include "daemon/base/random.hpp"
 
 #include <fmt/format.h>
+#include <sys/random.h>
 
 #include <random>
 
 namespace qw {
 
 std::uint64_t random_number() {
+  // A random_device first asks the processor what it can do, which a virtual machine makes slow.
+  if (std::uint64_t bits = 0; ::getrandom(&bits, sizeof bits, GRND_NONBLOCK) == sizeof bits) return bits;
   std::random_device device;
   const std::uint64_t high = device();
   return high << 32U | device();

@@ -28,6 +28,16 @@ TEST(Gzip, IsReadBackAsItWasAgainAndAgain) {
   }
 }
 
+TEST(Gzip, PacksNoiseOnEitherSideOfEachSizeOfItsWindow) {
+  std::seed_seq seed{1};
+  std::mt19937 random(seed);
+  for (std::size_t size = 256; size <= 65'536; size *= 2) {
+    std::string noise(size, '\0');
+    for (auto& c : noise) c = static_cast<char>(random());
+    for (const auto& text : {noise, noise.substr(1)}) EXPECT_EQ(unzipped(gzip(text)), text) << text.size();
+  }
+}
+
 TEST(Gzip, SeveralPackedTextsAreOne) {
   const auto packed = gzip("one ") + gzip("") + gzip("two");
   for (const std::size_t piece : {1UL, 7UL, 1000UL}) EXPECT_EQ(unzipped(packed, piece), "one two") << piece;
