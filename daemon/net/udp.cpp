@@ -21,7 +21,7 @@ namespace {
 
 using boost::system::error_code;
 
-constexpr std::size_t kBatch = 64;
+constexpr std::size_t kMostUndelivered = 64;
 /// Transmit stamps and reports taken at once; a socket that sends in batches has as many as it has sent.
 constexpr std::size_t kMostStamps = 1024;
 
@@ -29,14 +29,16 @@ constexpr std::size_t kMostStamps = 1024;
 /// use.
 class Batch {
  public:
-  explicit Batch(std::size_t bytes_each) : bytes_each_(bytes_each), bytes_(kBatch * bytes_each) {
-    for (std::size_t i = 0; i < kBatch; ++i) blocks_[i] = {bytes_.data() + i * bytes_each, bytes_each};
+  Batch(std::size_t size, std::size_t bytes_each)
+      : bytes_each_(bytes_each), bytes_(size * bytes_each), messages_(size), places_(size), dirty_(size) {
+    for (std::size_t i = 0; i < size; ++i) places_[i].block = {bytes_.data() + i * bytes_each, bytes_each};
   }
 
   /// How many messages the kernel handed over; -1 and errno where it handed over none.
   int receive(int descriptor, int flags) {
     for (std::size_t i = 0; i < dirty_; ++i) clean(i);
-    const int count = ::recvmmsg(descriptor, messages_.data(), kBatch, flags | MSG_DONTWAIT, nullptr);
+    const int count = ::recvmmsg(descriptor, messages_.data(), static_cast<unsigned>(messages_.size()),
+                                 flags | MSG_DONTWAIT, nullptr);
     dirty_ = count > 0 ? static_cast<std::size_t>(count) : std::max(dirty_, std::size_t(1));
     return count;
   }
@@ -50,29 +52,35 @@ class Batch {
     Endpoint out;
     const std::size_t size = messages_[i].msg_hdr.msg_namelen;
     if (size > out.capacity()) return out;
-    std::memcpy(out.data(), &names_[i], size);
+    std::memcpy(out.data(), &places_[i].name, size);
     if (size > 0) out.resize(size);
     return out;
   }
 
  private:
+  /// What a message points to.
+  struct Place {
+    iovec block;
+    sockaddr_storage name;
+    alignas(cmsghdr) ControlRoom room;
+  };
+
   void clean(std::size_t i) {
-    messages_[i].msg_hdr = {.msg_name = &names_[i],
-                            .msg_namelen = sizeof names_[i],
-                            .msg_iov = &blocks_[i],
+    auto& place = places_[i];
+    messages_[i].msg_hdr = {.msg_name = &place.name,
+                            .msg_namelen = sizeof place.name,
+                            .msg_iov = &place.block,
                             .msg_iovlen = 1,
-                            .msg_control = rooms_[i].data(),
-                            .msg_controllen = rooms_[i].size(),
+                            .msg_control = place.room.data(),
+                            .msg_controllen = place.room.size(),
                             .msg_flags = 0};
   }
 
   std::size_t bytes_each_;
   std::vector<std::byte> bytes_;
-  std::array<mmsghdr, kBatch> messages_{};
-  std::array<iovec, kBatch> blocks_{};
-  std::array<sockaddr_storage, kBatch> names_{};
-  alignas(cmsghdr) std::array<ControlRoom, kBatch> rooms_{};
-  std::size_t dirty_ = kBatch;  ///< messages that the kernel may have changed, from the first on
+  std::vector<mmsghdr> messages_;
+  std::vector<Place> places_;
+  std::size_t dirty_;  ///< messages that the kernel may have changed, from the first on
 };
 
 }  // namespace
@@ -106,11 +114,14 @@ struct DatagramSocket::Impl {
   std::shared_ptr<Watch> watch;
   asio::steady_timer timer;
 
-  Batch data{options.largest_datagram};
-  Batch errors{1};
-  std::array<mmsghdr, kBatch> outgoing{};
-  std::array<iovec, kBatch> outgoing_blocks{};
-  alignas(cmsghdr) std::array<ControlRoom, kBatch> outgoing_rooms{};
+  Batch data{options.batch, options.largest_datagram};
+  Batch errors{options.batch, 1};
+  struct Departing {
+    iovec block;
+    alignas(cmsghdr) ControlRoom room;
+  };
+  std::vector<mmsghdr> outgoing{options.batch};
+  std::vector<Departing> departing{options.batch};
 
   std::vector<Datagram> datagrams;
   std::vector<TransmitStamp> stamps;
@@ -128,7 +139,7 @@ DatagramSocket::~DatagramSocket() = default;
 
 Result<std::unique_ptr<DatagramSocket>> DatagramSocket::open(asio::any_io_executor executor,
                                                              DatagramOptions options) {
-  assert(options.largest_datagram > 0);
+  assert(options.largest_datagram > 0 && options.batch > 0);
   auto opened = open_datagram(options);
   if (!opened) return std::unexpected(opened.error());
   auto impl = std::make_unique<Impl>(std::move(executor), std::move(options));
@@ -182,21 +193,21 @@ Sent DatagramSocket::send(std::span<const Outgoing> packets) {
   return sent;
 }
 
-/// How many of the first 64 the kernel took; 0 and errno when it refused the first.
+/// How many of the first batch the kernel took; 0 and errno when it refused the first.
 std::size_t DatagramSocket::Impl::hand_over(std::span<const Outgoing> packets) {
-  const std::size_t size = std::min(packets.size(), kBatch);
+  const std::size_t size = std::min(packets.size(), options.batch);
   for (std::size_t i = 0; i < size; ++i) {
     const auto& packet = packets[i];
-    outgoing_blocks[i] = {const_cast<std::byte*>(packet.bytes.data()), packet.bytes.size()};
+    departing[i].block = {const_cast<std::byte*>(packet.bytes.data()), packet.bytes.size()};
     msghdr& header = outgoing[i].msg_hdr;
     header = {};
-    header.msg_iov = &outgoing_blocks[i];
+    header.msg_iov = &departing[i].block;
     header.msg_iovlen = 1;
     if (!options.connect) {
       header.msg_name = const_cast<Endpoint&>(packet.to).data();
       header.msg_namelen = static_cast<socklen_t>(packet.to.size());
     }
-    if (packet.from) leave_from(*packet.from, outgoing_rooms[i], header);
+    if (packet.from) leave_from(*packet.from, departing[i].room, header);
   }
   const int count =
       ::sendmmsg(number(), outgoing.data(), static_cast<unsigned>(size), MSG_DONTWAIT | MSG_NOSIGNAL);
@@ -272,7 +283,7 @@ Arrivals DatagramSocket::take() {
                               .ttl = facts.ttl,
                               .to = facts.to});
   }
-  const bool more = count == static_cast<int>(kBatch);
+  const bool more = count == static_cast<int>(self.options.batch);
   if (!more) self.empty_at = read.steady;
   self.take_errors();
   self.taken = true;
@@ -294,10 +305,10 @@ std::span<const TransmitStamp> DatagramSocket::take_transmitted() {
 /// Empties the error queue into the lists that the next take() hands out.
 void DatagramSocket::Impl::take_errors() {
   taken = false;
-  for (std::size_t seen = 0; seen < kMostStamps; seen += kBatch) {
+  for (std::size_t seen = 0; seen < kMostStamps; seen += options.batch) {
     const int count = errors.receive(number(), MSG_ERRQUEUE);
     for (int i = 0; i < count; ++i) take_error(errors, static_cast<std::size_t>(i));
-    if (count < static_cast<int>(kBatch)) return;
+    if (count < static_cast<int>(options.batch)) return;
   }
 }
 
@@ -306,7 +317,7 @@ void DatagramSocket::Impl::take_error(Batch& batch, std::size_t i) {
   if (facts.stamp_id && facts.stamp && *facts.stamp >= restarted) {
     if (stamps.size() < kMostStamps)
       stamps.push_back({.id = restarted_at + *facts.stamp_id, .at = *facts.stamp});
-  } else if (facts.undelivered && undelivered.size() < kBatch) {
+  } else if (facts.undelivered && undelivered.size() < kMostUndelivered) {
     undelivered.push_back(
         {.to = batch.name(i), .error = socket_error({*facts.undelivered, boost::system::system_category()})});
   }

@@ -35,6 +35,7 @@ struct DatagramOptions {
   std::uint8_t ttl = 64;
   std::uint16_t echo_id = 0;           ///< icmp_raw only
   std::size_t largest_datagram = 512;  ///< longer ones are cut (`Datagram::cut`)
+  std::size_t batch = 64;              ///< datagrams in one system call; each takes its room from the start
   int buffer_bytes = 0;                ///< wanted receive buffer; 0: the system's
   bool local_addresses = false;  ///< fill `Datagram::to`, needed to answer from the address that was asked
   /// Only this peer may send to us, and its "port unreachable" ends a wait with ErrorKind::refused.
@@ -104,7 +105,7 @@ class DatagramSocket {
   Endpoint local() const;
   const DatagramOptions& options() const;
 
-  /// Hands packets to the kernel, in one call for each 64, until one is refused.
+  /// Hands packets to the kernel, in one call for each batch, until one is refused.
   Sent send(std::span<const Outgoing> packets);
 
   /// Until something may be taken. Errors: timeout (the deadline), canceled.
@@ -114,7 +115,7 @@ class DatagramSocket {
   void wake();
   /// Ends the wait() that is under way with an error, and everything after it.
   void close();
-  /// What is there, at most 64 datagrams; never waits. The spans are valid until the next call.
+  /// What is there, at most one batch; never waits. The spans are valid until the next call.
   Arrivals take();
   /// Only the transmit stamps that are there; the datagrams of the take() before stay valid. What this hands
   /// out, and reports of undelivered packets that it meets, take() does not hand out again.

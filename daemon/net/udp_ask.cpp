@@ -8,6 +8,8 @@ namespace {
 
 /// More datagrams that are no answer than this, and somebody is flooding us.
 constexpr unsigned kMostOthers = 1000;
+/// One answer is expected, and perhaps a duplicate or a late one before it.
+constexpr std::size_t kFew = 4;
 
 Error disturbed(Disturbance why) {
   switch (why) {
@@ -35,6 +37,7 @@ Task<Result<UdpAnswer>> ask_udp(asio::any_io_executor executor, UdpQuestion ques
   DatagramOptions options;
   options.local = Endpoint(question.to.protocol(), 0);
   options.largest_datagram = question.largest_answer;
+  options.batch = kFew;
   options.connect = question.to;
   auto opened = DatagramSocket::open(executor, options);
   if (!opened) co_return std::unexpected(opened.error());

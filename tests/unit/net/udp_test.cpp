@@ -174,6 +174,15 @@ TEST_P(UdpFamilyTest, DeadPeersInABatchSpoilNeitherThePacketsNorTheStampsOfOther
   }
 }
 
+TEST_F(UdpTest, SmallBatchesLoseNeitherPacketsNorStamps) {
+  auto sender = open("127.0.0.1", {.batch = 2});
+  auto receiver = open("127.0.0.1", {.batch = 2});
+  const auto text = bytes_of("packet");
+  EXPECT_EQ(sender->send(std::vector<Outgoing>(7, {.to = receiver->local(), .bytes = text})).count, 7U);
+  EXPECT_EQ(loop().run(collect(*sender, 0, 7, 0, in(milliseconds(2000)))).transmitted.size(), 7U);
+  EXPECT_EQ(loop().run(collect(*receiver, 7, 0, 0, in(milliseconds(2000)))).texts.size(), 7U);
+}
+
 TEST_F(UdpTest, AWaitEndsAtItsDeadlineAndTheNextOneWorks) {
   auto socket = open("127.0.0.1");
   auto sender = open("127.0.0.1");
