@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <mutex>
 #include <utility>
 
 #include "daemon/base/utf8.hpp"
@@ -380,7 +381,25 @@ void visit_operands(const TemplateNodes& nodes, const Visit& visit) {
   }
 }
 
+bool calls(const TemplateTree& tree, std::string_view function) {
+  bool found = false;
+  const auto look = [&found, function](const TemplateOperand& operand) {
+    found = found || (operand.kind == Kind::function && operand.name == function);
+  };
+  visit_operands(tree.root, look);
+  for (const auto& [name, nodes] : tree.defined) visit_operands(nodes, look);
+  return found;
+}
+
 }  // namespace
+
+/// A tree takes ten times its text, and most rules never fire: it is made again when it is first needed.
+struct Template::Actions {
+  bool queries = false;
+  bool asks_time = false;
+  std::once_flag parsed;
+  std::unique_ptr<const TemplateTree> tree;
+};
 
 std::expected<Template, TemplateError> Template::parse(std::string_view text) {
   Template out;
@@ -388,7 +407,9 @@ std::expected<Template, TemplateError> Template::parse(std::string_view text) {
   if (!text.contains("{{")) return out;
   auto tree = parse_template(text);
   if (!tree) return std::unexpected(std::move(tree.error()));
-  out.tree_ = std::make_shared<const TemplateTree>(std::move(*tree));
+  out.actions_ = std::make_shared<Actions>();
+  out.actions_->queries = calls(*tree, "query");
+  out.actions_->asks_time = calls(*tree, "now");
   return out;
 }
 
@@ -400,34 +421,30 @@ Template Template::plain(std::string_view text) {
 
 Result<std::string> Template::expand(const std::shared_ptr<const TemplateData>& data,
                                      const TemplateContext& context) const {
-  if (!tree_) return text_;
+  if (!actions_) return text_;
+  std::call_once(actions_->parsed, [this] {
+    actions_->tree = std::make_unique<const TemplateTree>(parse_template(text_).value());
+  });
   try {
     // A letter can be cut in two (`slice`).
-    return made_valid(Expansion(*tree_, data, context).run());
+    return made_valid(Expansion(*actions_->tree, data, context).run());
   } catch (const Failure& failure) {
     return fail(ErrorKind::rejected, failure.message);
   }
 }
 
 bool Template::queries() const {
-  return calls("query");
+  return actions_ && actions_->queries;
 }
 
-bool Template::calls(std::string_view function) const {
-  bool found = false;
-  const auto look = [&found, function](const TemplateOperand& operand) {
-    found = found || (operand.kind == Kind::function && operand.name == function);
-  };
-  if (!tree_) return false;
-  visit_operands(tree_->root, look);
-  for (const auto& [name, nodes] : tree_->defined) visit_operands(nodes, look);
-  return found;
+bool Template::is_pure() const {
+  return !actions_ || (!actions_->queries && !actions_->asks_time);
 }
 
 std::vector<Template::LabelUse> Template::labels_used() const {
   std::vector<LabelUse> out;
-  if (!tree_) return out;
-  visit_operands(tree_->root, [&out](const TemplateOperand& operand) {
+  if (!actions_) return out;
+  visit_operands(parse_template(text_).value().root, [&out](const TemplateOperand& operand) {
     const auto& fields = operand.fields;
     if (operand.kind == Kind::variable && operand.name == "$labels" && fields.size() == 1) {
       out.push_back({fields[0], operand.position});

@@ -12,8 +12,6 @@
 
 namespace qw::rules {
 
-struct TemplateTree;
-
 /// Where a template is wrong: a byte in its text.
 struct TemplateError {
   std::size_t offset = 0;
@@ -29,7 +27,7 @@ struct TemplateContext {
 };
 
 /// The text of a label or an annotation: Go's text/template with Prometheus' functions and variables
-/// ($labels, $value, $externalLabels, $externalURL), missingkey=zero. Parsed once; cheap to copy.
+/// ($labels, $value, $externalLabels, $externalURL), missingkey=zero. Cheap to copy, and safe on any thread.
 class Template {
  public:
   Template() = default;
@@ -52,16 +50,16 @@ class Template {
   /// Whether it calls `query`.
   bool queries() const;
   /// Whether it has no action at all.
-  bool is_plain() const { return !tree_; }
+  bool is_plain() const { return !actions_; }
   /// Whether the labels and the value are all that its text can depend on: it neither queries nor asks for
   /// the time.
-  bool is_pure() const { return !calls("query") && !calls("now"); }
+  bool is_pure() const;
 
  private:
-  bool calls(std::string_view function) const;
+  struct Actions;
 
   std::string text_;
-  std::shared_ptr<const TemplateTree> tree_;  ///< null when the text has no action
+  std::shared_ptr<Actions> actions_;  ///< null when the text has no action
 };
 
 }  // namespace qw::rules

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <cmath>
+#include <future>
 #include <limits>
 
 #include "daemon/rules/go_format.hpp"
@@ -194,6 +195,23 @@ TEST(Template, IsBounded) {
   EXPECT_TRUE(expand("{{ range 20000 }}{{ printf \"%1000d\" 1 }}{{ end }}").contains("larger than"));
   EXPECT_TRUE(
       expand("{{" + std::string(200, '(') + "1" + std::string(200, ')') + "}}").contains("nested deeper"));
+}
+
+TEST(Template, CopiesAreFirstExpandedOnSeveralThreadsAtOnce) {
+  const auto parsed = Template::parse("{{ $labels.a }} {{ $value }}");
+  ASSERT_TRUE(parsed);
+  std::vector<std::future<std::string>> texts(4);
+  for (auto& text : texts) {
+    text = std::async(std::launch::async, [copy = *parsed] { return copy.expand(data(), {}).value_or(""); });
+  }
+  for (auto& text : texts) EXPECT_EQ(text.get(), "1 1.5");
+}
+
+TEST(Template, IsPureUnlessItQueriesOrAsksTheTime) {
+  EXPECT_TRUE(Template::parse("{{ $value }}")->is_pure());
+  EXPECT_FALSE(Template::parse("{{ now }}")->is_pure());
+  EXPECT_FALSE(Template::parse("{{ now }}")->queries());
+  EXPECT_TRUE(Template::parse(R"({{ define "x" }}{{ query "up" }}{{ end }})")->queries());
 }
 
 TEST(Template, KnowsTheLabelsItUses) {
