@@ -17,24 +17,24 @@ Evidence evidence_of(const ClockRow& row, const ClocksRow& all) {
 
 void find_member(const ClockRow& row, const ClocksRow& all, Findings& out) {
   const auto member = subject_of(row.member);
-  const auto evidence = evidence_of(row, all);
   if (row.proof == ClockProof::proved_skewed) {
     out.holds({.kind = Kind::clock,
                .severity = Severity::critical,
                .what = "skewed",
                .subject = member,
                .text = describe(row, all),
-               .evidence = evidence});
-  } else if (row.proof == ClockProof::proved_in_sync) {
-    out.fine(Kind::clock, "skewed", member, "its clock is proved to be right again", evidence);
+               .evidence = evidence_of(row, all)});
+  } else if (row.proof == ClockProof::proved_in_sync && out.is_open("skewed", member)) {
+    out.fine(Kind::clock, "skewed", member, "its clock is proved to be right again", evidence_of(row, all));
   }
   const auto judge = [&](const std::optional<double>& flag, std::string_view what, std::string_view text) {
+    if (!out.matters(flag, what, member)) return;
     out.judge(flag, {.kind = Kind::clock,
                      .severity = Severity::warning,
                      .what = std::string(what),
                      .subject = member,
                      .text = std::string(text),
-                     .evidence = evidence});
+                     .evidence = evidence_of(row, all)});
   };
   judge(row.outlier, "outlier", "its clock is proved to be out of step with every majority of the members");
   judge(row.slewing, "slewing", "its clock runs so much too fast or too slow that it must be slewed");
@@ -102,6 +102,7 @@ void find_apart(const Picked& samples, const ClocksRow& all, Findings& out) {
     if (state == "proved_skewed") apart = sample.value;
     if (state == "proved_in_sync") together = sample.value;
   }
+  if (apart != 1.0 && !out.is_open("apart", "")) return;
   Evidence evidence;
   add_evidence(evidence, "quorumwatch_clock_skew_seconds{bound=\"lower\"}", all.skew_lower_seconds);
   add_evidence(evidence, "quorumwatch_clock_skew_seconds{bound=\"upper\"}", all.skew_upper_seconds);

@@ -10,7 +10,8 @@
 namespace qw::journal {
 
 std::string print_number(double value) {
-  if (std::trunc(value) == value && std::abs(value) < 1e15) return fmt::format("{:.0f}", value);
+  if (std::trunc(value) == value && std::abs(value) < 1e15)
+    return fmt::to_string(static_cast<std::int64_t>(value));
   return fmt::format("{:.6g}", value);
 }
 

@@ -51,6 +51,10 @@ class Findings {
                    const std::string& text);
   /// `wrong`: 1 holds, 0 fine, nothing: unknown.
   void judge(const std::optional<double>& wrong, Finding finding);
+  /// Whether judge() would make anything of it. Nearly always it would not, and the words can be saved.
+  bool matters(const std::optional<double>& wrong, std::string_view what, std::string_view subject) const {
+    return wrong && (*wrong == 1 || (!open_.empty() && is_open(what, subject)));
+  }
   void happened(Finding finding) { happened_.push_back(std::move(finding)); }
 
   std::vector<Finding>& wrong() { return wrong_; }

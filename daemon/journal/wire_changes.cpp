@@ -54,13 +54,13 @@ std::string time_words(const Way& way) {
 }
 
 void judge_loss(const Way& way, const std::string& subject, Findings& out) {
-  const auto words = loss_words(way);
   const auto judge = [&](const std::optional<double>& flag, std::string_view what, std::string_view where) {
+    if (!out.matters(flag, what, subject)) return;
     out.judge(flag, {.kind = Kind::round_trip,
                      .severity = Severity::warning,
                      .what = std::string(what),
                      .subject = subject,
-                     .text = fmt::format("packets are lost{}{}", where, words),
+                     .text = fmt::format("packets are lost{}{}", where, loss_words(way)),
                      .evidence = evidence_of(way)});
   };
   judge(way.forward, "loss_forward", " on the way there");
@@ -74,13 +74,13 @@ void judge_loss(const Way& way, const std::string& subject, Findings& out) {
 constexpr double kLongHeld = 0.001;
 
 void judge_slow(const Way& way, const std::string& subject, Findings& out) {
-  const auto words = time_words(way);
   const auto judge = [&](const std::optional<double>& flag, std::string_view what, std::string_view text) {
+    if (!out.matters(flag, what, subject)) return;
     out.judge(flag, {.kind = Kind::round_trip,
                      .severity = Severity::warning,
                      .what = std::string(what),
                      .subject = subject,
-                     .text = std::string(text) + words,
+                     .text = std::string(text) + time_words(way),
                      .evidence = evidence_of(way),
                      .flickers = true});
   };
