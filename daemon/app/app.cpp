@@ -141,9 +141,9 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
              .on_alerts = [this](const rules::RuleEngine& engine,
                                  bool restored) { chronicle.on_alerts(engine, restored); },
              .own_metrics =
-                 [this] {
+                 [this](SteadyTime after) {
                    refresh();
-                   return self.collect();
+                   return self.collect_since(after, clock.steady());
                  },
              .silenced = [this](const Labels& labels) { return notifier.is_silenced(labels); },
              .folder = state_folder(options.storage_path)}),

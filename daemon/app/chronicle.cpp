@@ -217,7 +217,7 @@ void Chronicle::look_at_deliveries() {
 
 Task<void> Chronicle::watch_deliveries() {
   while (true) {
-    const bool awake = co_await async::sleep_until(clock_.steady() + kLookAtDeliveries);
+    const bool awake = co_await async::sleep_until(next_tick(clock_.steady(), kLookAtDeliveries));
     if (!awake) co_return;
     // A disk that hangs must not keep the timeline from people.
     if (early_ && clock_.steady() - started_ > kPatience) on_past({});

@@ -140,8 +140,9 @@ Task<void> Configuration::renew_secrets() {
   };
   const auto look = std::make_shared<Look>();
   while (true) {
-    const bool slept = co_await async::sleep_until(parts_.clock.steady() + kLookAtSecrets);
+    const bool slept = co_await async::sleep_until(next_tick(parts_.clock.steady(), kLookAtSecrets));
     if (!slept) co_return;
+    if (config_.secrets.empty() && web_.secrets.empty()) continue;
     const auto before = taken_;
     co_await parts_.pool.run(
         [look, text = config_.text, file = config_.file, files = config_.secrets, web_files = web_.secrets] {

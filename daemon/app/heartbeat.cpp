@@ -35,7 +35,7 @@ std::optional<Nanoseconds> JumpFinder::observe(SteadyTime steady, WallTime wall)
 
 Task<void> heartbeat(const Clock& clock, exporting::SelfMetrics& self) {
   JumpFinder finder;
-  auto due = clock.steady() + kInterval;
+  auto due = next_tick(clock.steady(), kInterval);
   while (true) {
     const bool awake = co_await async::sleep_until(due);
     if (!awake) co_return;

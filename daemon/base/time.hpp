@@ -20,6 +20,12 @@ constexpr double seconds(WallTime t) {
   return seconds(t.time_since_epoch());
 }
 
+/// The first whole multiple of `every` after `now`. Chores that wait for it share one wake-up of the loop,
+/// which costs more than most of them do.
+constexpr SteadyTime next_tick(SteadyTime now, Nanoseconds every) {
+  return now - now.time_since_epoch() % every + every;
+}
+
 /// Where time comes from. Signals, rules and the store never see a Clock: they get times.
 class Clock {
  public:

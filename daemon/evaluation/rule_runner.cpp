@@ -43,15 +43,38 @@ std::size_t part_of(const promql::SeriesLabels& series, std::size_t parts) {
 }
 
 /// In any state.
-std::size_t alerts_of(const rules::RuleEngine& engine) {
+std::size_t alerts_of(const rules::ActiveGroup& group) {
   std::size_t sum = 0;
-  for (std::size_t i = 0; i < engine.size(); ++i) {
-    for (std::size_t rule = 0; rule < engine.group(i).size(); ++rule) {
-      const auto& states = engine.group(i).alerts(rule);
-      if (states) sum += states->all().size();
-    }
+  for (std::size_t rule = 0; rule < group.size(); ++rule) {
+    const auto& states = group.alerts(rule);
+    if (states) sum += states->all().size();
   }
   return sum;
+}
+
+std::size_t alerts_of(const rules::RuleEngine& engine) {
+  std::size_t sum = 0;
+  for (std::size_t i = 0; i < engine.size(); ++i) sum += alerts_of(engine.group(i));
+  return sum;
+}
+
+/// In how long the next `for` or `keep_firing_for` of an alert ends, if that is within the group's interval.
+std::optional<rules::Millis> next_time_up(const rules::ActiveGroup& group, rules::Millis now) {
+  std::optional<rules::Millis> first;
+  const auto ends = [&](rules::Millis since, rules::Millis length) {
+    const auto left = length - (now - since);
+    if (left > 0 && left <= first.value_or(group.interval())) first = left;
+  };
+  for (std::size_t i = 0; i < group.size(); ++i) {
+    if (!group.alerts(i)) continue;
+    const auto& rule = *group.group().rules[i];
+    for (const auto& entry : group.alerts(i)->all()) {
+      const auto& alert = *entry.alert;
+      if (alert.state == rules::AlertState::pending) ends(alert.active_at, rule.hold);
+      if (alert.keep_firing_since) ends(*alert.keep_firing_since, rule.keep_firing);
+    }
+  }
+  return first;
 }
 
 }  // namespace
@@ -267,6 +290,13 @@ Task<void> RuleRunner::cycle(std::size_t number) {
     if (!group.pass_over(rule, source)) co_await evaluate(number, rule, health);
     co_await data_.breathe();
   }
+  // Groups run together, and alone where an alert's time is up. One with many alerts keeps its own beat.
+  if (alerts_of(group) <= kAlertsOnLoop) {
+    due.regular = next_tick(started, interval);
+    if (const auto up = next_time_up(group, at(started)))
+      due.regular = started + std::min<Nanoseconds>(due.regular - started, milliseconds(*up));
+    due.at = std::min(due.at, due.regular);
+  }
   co_await finish(number, started, static_cast<std::size_t>(late / interval));
 }
 
@@ -328,7 +358,8 @@ Task<void> RuleRunner::finish(std::size_t number, SteadyTime started, std::size_
   co_await data_.breathe();
   const bool transitions = engine_.transitions() != seen_;
   seen_ = engine_.transitions();
-  if (transitions || (engine_.any_pending() && state_.is_old())) state_.want_save();
+  const auto hold = engine_.shortest_pending_hold();
+  if (transitions || (hold && state_.is_old(*hold))) state_.want_save();
   co_await publish_alerts(transitions);
   co_await empty_trash();
 }

@@ -22,9 +22,9 @@
 
 namespace qw {
 
-/// Evaluates the rules: each group on its interval, and right after a round that it looks at and in which
-/// something began or ended. One group at a time; the loop is held for a millisecond or two at most, and what
-/// takes longer is done by a worker.
+/// Evaluates the rules: each group on its interval, when the `for` of an alert ends, and right after a round
+/// that it looks at and in which something began or ended. One group at a time; the loop is held for a
+/// millisecond or two at most, and what takes longer is done by a worker.
 class RuleRunner {
  public:
   struct Parts {

@@ -19,6 +19,10 @@ namespace {
 
 /// Samples that a query makes, at any one time: some 50 bytes each until its answer is written.
 constexpr std::size_t kMostOfQuery = 1'000'000;
+/// The daemon's own metrics are not collected again where a scrape has done so within this time.
+constexpr Nanoseconds kOldestScrape = std::chrono::seconds(5);
+/// They are taken in the same wake-up as the rules that look at them, and first.
+constexpr Nanoseconds kBeforeRules = std::chrono::microseconds(1);
 
 }  // namespace
 
@@ -91,17 +95,20 @@ void RuleService::start() {
 
 /// As often as rules look, and so that a first value is there before they do.
 Task<void> RuleService::remember_own_metrics() {
+  auto last = SteadyTime::min();
   while (true) {
     if (store_.retention() > Nanoseconds{}) {
+      const auto own = own_metrics_(std::max(last, clock_.steady() - kOldestScrape));
       Round round;
       round.target = {.system = "daemon", .name = "own"};
-      round.started = round.finished = clock_.steady();
-      round.at = clock_.wall();
+      last = round.started = round.finished = own.at;
+      round.at = clock_.wall() - (clock_.steady() - own.at);
       round.success = true;
-      round.samples = own_samples_.read(own_metrics_());
+      round.samples = own_samples_.read(own.families);
       store_.remember(round);
     }
-    const bool slept = co_await async::sleep_until(clock_.steady() + interval_);
+    const bool slept =
+        co_await async::sleep_until(next_tick(clock_.steady() + kBeforeRules, interval_) - kBeforeRules);
     if (!slept) co_return;
   }
 }

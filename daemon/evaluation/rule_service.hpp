@@ -8,6 +8,7 @@
 #include "daemon/evaluation/rule_runner.hpp"
 #include "daemon/export/own_samples.hpp"
 #include "daemon/export/query_api.hpp"
+#include "daemon/export/self_metrics.hpp"
 #include "daemon/net/http_server.hpp"
 #include "daemon/status/alert_view.hpp"
 
@@ -17,6 +18,8 @@ namespace qw {
 /// HTTP.
 class RuleService {
  public:
+  /// The daemon's own metrics as of some time after this one.
+  using OwnMetrics = std::function<exporting::SelfMetrics::Collected(SteadyTime)>;
   struct Parts {
     asio::any_io_executor executor;
     const Clock& clock;
@@ -28,7 +31,7 @@ class RuleService {
     /// As RuleRunner's.
     std::function<void(const rules::RuleEngine&, bool restored)> on_alerts;
     /// The daemon's own metrics, which rules see as they see those of targets.
-    std::function<std::vector<prometheus::MetricFamily>()> own_metrics;
+    OwnMetrics own_metrics;
     /// Whether nobody is told of an alert of these labels, since somebody has silenced it.
     std::function<bool(const Labels&)> silenced;
     std::string folder;  ///< of the state; empty: none is kept
@@ -85,7 +88,7 @@ class RuleService {
   promql::Options promql_;
   std::string own_url_;  ///< as alerts carry it
   store::Store& store_;
-  std::function<std::vector<prometheus::MetricFamily>()> own_metrics_;
+  OwnMetrics own_metrics_;
   std::function<bool(const Labels&)> silenced_;
   exporting::OwnSamples own_samples_;
   Nanoseconds interval_ = std::chrono::seconds(5);

@@ -1,5 +1,6 @@
 #include "daemon/evaluation/state_keeper.hpp"
 
+#include <algorithm>
 #include <memory>
 
 #include "daemon/base/log.hpp"
@@ -11,6 +12,9 @@ using std::chrono::milliseconds;
 
 /// Transitions that come together are saved together.
 constexpr Nanoseconds kSaveAfter = milliseconds(50);
+/// A crash costs a pending alert the time since the last save, and each save waits for the disk twice. So it
+/// may cost a twentieth of `for`, and a fifth of the run, which lets a daemon that crashes often get on.
+constexpr int kPartOfHold = 20, kPartOfRun = 5;
 constexpr Nanoseconds kRetryAfter = std::chrono::seconds(4);
 constexpr Nanoseconds kLogAgainAfter = std::chrono::minutes(1);
 
@@ -19,7 +23,8 @@ constexpr Nanoseconds kLogAgainAfter = std::chrono::minutes(1);
 StateKeeper::StateKeeper(Parts parts, StateStore store)
     : parts_(std::move(parts)),
       store_(std::move(store)),
-      saved_(parts_.clock.steady()),
+      began_(parts_.clock.steady()),
+      saved_(began_),
       failure_logged_(parts_.clock.steady() - kLogAgainAfter) {}
 
 Task<std::optional<rules::SavedState>> StateKeeper::restore() {
@@ -48,8 +53,11 @@ void StateKeeper::want_save() {
   wanted_.notify_all();
 }
 
-bool StateKeeper::is_old() const {
-  return parts_.clock.steady() - saved_ >= milliseconds(rules::kStateRefresh) - kSaveAfter * 4;
+bool StateKeeper::is_old(rules::Millis shortest_hold) const {
+  const auto now = parts_.clock.steady();
+  const auto spared =
+      std::min<Nanoseconds>(milliseconds(shortest_hold) / kPartOfHold, (now - began_) / kPartOfRun);
+  return now - saved_ >= std::max<Nanoseconds>(spared, milliseconds(rules::kStateRefresh)) - kSaveAfter * 4;
 }
 
 Task<void> StateKeeper::run() {

@@ -29,7 +29,8 @@ class StateKeeper {
   /// Something has changed. What changes together is saved together.
   void want_save();
   /// Whether what was saved last tells too little of how long alerts have been pending.
-  bool is_old() const;
+  /// `shortest_hold`: the least `for` among them.
+  bool is_old(rules::Millis shortest_hold) const;
   /// Saves what changes until it is cancelled.
   Task<void> run();
   /// Saves at once. After a failure run() tries again.
@@ -43,6 +44,7 @@ class StateKeeper {
   async::ConditionVariable wanted_;  ///< something is to be saved
   bool save_ = false;
   bool restored_ = false;
+  SteadyTime began_;
   SteadyTime saved_;
   SteadyTime failure_logged_;
   std::optional<SteadyTime> saving_;

@@ -89,6 +89,7 @@ struct LivePage::Impl {
   std::map<TargetId, unsigned> keys;
   bool hurry = false;  ///< since the last renewal
   async::ConditionVariable hurried;
+  async::ConditionVariable opened;  ///< a stream was opened
 };
 
 LivePage::LivePage(store::Store& store, async::WorkerPool& pool, Source source)
@@ -193,6 +194,10 @@ Task<void> LivePage::renew() {
 Task<void> LivePage::run() {
   auto& impl = *impl_;
   while (true) {
+    if (impl.hub->streams() == 0) {
+      const bool going_on = co_await impl.opened.wait();
+      if (!going_on) co_return;
+    }
     const auto renewed = impl.clock.steady();
     const auto rest = std::max(kRenewAfter, kRestForEach * static_cast<std::int64_t>(impl.hub->streams()));
     const bool rested = co_await async::sleep_until(renewed + rest);
@@ -215,6 +220,7 @@ Task<std::shared_ptr<net::ServerStream>> LivePage::open(std::string query) {
   if (impl_->hub->streams() >= kMostStreams) co_return nullptr;
   const Form form(query, "");
   const auto seen = parse_uint64(form.get("since")).value_or(0);
+  impl_->opened.notify_all();
   // A page of the future is one of another process.
   co_return std::make_shared<PageHub::Stream>(impl_->hub, seen > impl_->number ? 0 : seen);
 }

@@ -1,5 +1,6 @@
 #include "daemon/export/own_samples.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -48,34 +49,59 @@ std::string print_bound(double bound, PageFormat format) {
   return out;
 }
 
+/// One line of a family.
+struct OwnLine {
+  const prometheus::ClientMetric& metric;
+  std::string_view suffix;
+  std::string_view bound;  ///< empty: it is no bucket
+
+  bool is(const Series& series) const {
+    const auto has = [&series](const auto& label) { return series.labels.has(label.name, label.value); };
+    return series.suffix == suffix && series.labels.size() == metric.label.size() + (bound.empty() ? 0 : 1) &&
+           std::ranges::all_of(metric.label, has) && (bound.empty() || series.labels.has("le", bound));
+  }
+
+  /// The series keeps its family alive.
+  SeriesPtr make(std::shared_ptr<const MetricFamily> family) const {
+    Labels labels;
+    for (const auto& label : metric.label) labels.set(label.name, label.value);
+    if (!bound.empty()) labels.set("le", bound);
+    struct Owned {
+      Series series;
+      std::shared_ptr<const MetricFamily> family;
+    };
+    const auto owned = std::make_shared<Owned>(
+        Owned{.series = {.family = family.get(), .suffix = suffix, .labels = PackedLabels(labels)},
+              .family = std::move(family)});
+    return {owned, &owned->series};
+  }
+};
+
 }  // namespace
 
-OwnSamples::FamilyPtr OwnSamples::find_or_make(const prometheus::MetricFamily& family) {
-  if (const auto known = families_.find(family.name); known != families_.end()) return known->second;
+OwnSamples::Known& OwnSamples::find_or_make(const prometheus::MetricFamily& family) {
+  auto& known = families_[family.name];
+  if (known.family) return known;
   const auto made = std::make_shared<Family>();
   made->name = family.name;
   made->help = family.help;
   made->family = {.name = made->name, .type = type_of(family.type), .help = made->help, .labels = ""};
-  return families_.emplace(made->name, made).first->second;
+  known.family = made;
+  return known;
 }
 
-std::vector<Sample> OwnSamples::read(std::span<const prometheus::MetricFamily> families, PageFormat format) {
+std::vector<Sample> OwnSamples::read(std::span<const prometheus::MetricFamily> families) {
   std::vector<Sample> out;
   for (const auto& family : families) {
-    const auto owner = find_or_make(family);
+    auto& known = find_or_make(family);
+    std::size_t place = 0;
     const auto add = [&](const prometheus::ClientMetric& metric, std::string_view suffix, double value,
-                         const std::string& bound = "") {
-      Labels labels;
-      for (const auto& label : metric.label) labels.set(label.name, label.value);
-      if (!bound.empty()) labels.set("le", bound);
-      struct Owned {
-        FamilyPtr family;
-        Series series;
-      };
-      const auto owned = std::make_shared<Owned>(
-          Owned{.family = owner,
-                .series = {.family = &owner->family, .suffix = suffix, .labels = PackedLabels(labels)}});
-      out.push_back({SeriesPtr(owned, &owned->series), value});
+                         std::string_view bound = {}) {
+      const OwnLine line{.metric = metric, .suffix = suffix, .bound = bound};
+      if (place == known.lines.size()) known.lines.emplace_back();
+      auto& series = known.lines[place++];
+      if (!series || !line.is(*series)) series = line.make({known.family, &known.family->family});
+      out.push_back({series, value});
     };
     for (const auto& metric : family.metric) {
       if (family.type == prometheus::MetricType::Counter) add(metric, "", metric.counter.value);
@@ -85,14 +111,24 @@ std::vector<Sample> OwnSamples::read(std::span<const prometheus::MetricFamily> f
       for (const auto& bucket : metric.histogram.bucket) {
         if (bucket.upper_bound == kInfinity) continue;
         add(metric, "_bucket", static_cast<double>(bucket.cumulative_count),
-            print_bound(bucket.upper_bound, format));
+            print_bound(bucket.upper_bound, format_));
       }
-      add(metric, "_bucket", count, print_bound(kInfinity, format));
+      add(metric, "_bucket", count, print_bound(kInfinity, format_));
       add(metric, "_sum", metric.histogram.sample_sum);
       add(metric, "_count", count);
     }
+    known.lines.resize(place);
   }
   return out;
+}
+
+Round OwnSamples::read_for_page(std::span<const prometheus::MetricFamily> families) {
+  Round round;
+  round.samples = read(families);
+  if (!layout_ || !layout_->is_of(round.samples))
+    layout_ = std::make_shared<const PageLayout>(round.samples, layout_.get());
+  round.layout = layout_;
+  return round;
 }
 
 }  // namespace qw::exporting

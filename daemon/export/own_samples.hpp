@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "daemon/export/page.hpp"
-#include "daemon/model/metric.hpp"
+#include "daemon/model/round.hpp"
 
 namespace qw::exporting {
 
@@ -16,16 +16,25 @@ namespace qw::exporting {
 /// rules and to queries.
 class OwnSamples {
  public:
-  /// One for each line of the page. `format`: OpenMetrics spells the bounds of histograms in its own way.
-  std::vector<Sample> read(std::span<const prometheus::MetricFamily> families,
-                           PageFormat format = PageFormat::text);
+  /// `format`: OpenMetrics spells the bounds of histograms in its own way.
+  explicit OwnSamples(PageFormat format = PageFormat::text) : format_(format) {}
+
+  /// One for each line of the page. A line that the call before had in its place is the same series.
+  std::vector<Sample> read(std::span<const prometheus::MetricFamily> families);
+  /// The same with its layout, for write_page().
+  Round read_for_page(std::span<const prometheus::MetricFamily> families);
 
  private:
   struct Family;
-  using FamilyPtr = std::shared_ptr<const Family>;
-  FamilyPtr find_or_make(const prometheus::MetricFamily& family);
+  struct Known {
+    std::shared_ptr<const Family> family;
+    std::vector<SeriesPtr> lines;  ///< of the last read()
+  };
+  Known& find_or_make(const prometheus::MetricFamily& family);
 
-  std::map<std::string, FamilyPtr, std::less<>> families_;
+  PageFormat format_;
+  std::map<std::string, Known, std::less<>> families_;
+  PageLayoutPtr layout_;
 };
 
 }  // namespace qw::exporting

@@ -10,7 +10,6 @@
 
 #include "daemon/base/stable_sort.hpp"
 #include "daemon/export/number.hpp"
-#include "daemon/export/own_samples.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -101,6 +100,10 @@ class Survey {
 
 /// OpenMetrics escapes quotes, too.
 void append_help(std::string& out, std::string_view text, bool quotes) {
+  if (!text.contains('\\') && !text.contains('\n') && !(quotes && text.contains('"'))) {
+    out += text;
+    return;
+  }
   for (const char c : text) {
     if (c == '\\' || (c == '"' && quotes)) out += '\\';
     if (c == '\n') {
@@ -131,7 +134,9 @@ class Heads {
       if (is_counter) name = base;
       if (!is_counter) type = "unknown";
     }
+    constexpr std::size_t kKeywords = 48;
     std::string out;
+    out.reserve(kKeywords + 3 * name.size() + block.help.size());
     start(out, "# HELP ", name);
     append_help(out, block.help, open_metrics);
     out += '\n';
@@ -171,11 +176,8 @@ char* copy(char* to, std::string_view text) {
 
 }  // namespace
 
-std::string write_page(const store::Snapshot& snapshot, const std::vector<prometheus::MetricFamily>& own,
-                       PageFormat format) {
-  Round daemon;
-  daemon.samples = OwnSamples().read(own, format);
-  const Survey survey(snapshot, daemon);
+std::string write_page(const store::Snapshot& snapshot, const Round& own, PageFormat format) {
+  const Survey survey(snapshot, own);
   const auto& blocks = survey.blocks;
 
   const Heads heads(blocks, format);

@@ -17,10 +17,9 @@ PageFormat negotiate_format(std::string_view accept);
 bool accepts_gzip(std::string_view accept_encoding);
 std::string_view content_type(PageFormat format);
 
-/// The whole page: the samples of the store and the daemon's own families, sorted by name, each family once.
+/// The whole page: the samples of the store and the daemon's own, sorted by name, each family once.
 /// Pure and safe on a worker; `own` must not contain a family of the store.
-std::string write_page(const store::Snapshot& snapshot, const std::vector<prometheus::MetricFamily>& own,
-                       PageFormat format);
+std::string write_page(const store::Snapshot& snapshot, const Round& own, PageFormat format);
 
 /// The store seen through prometheus-cpp, sample by sample; the slow twin that tests hold write_page()
 /// against.

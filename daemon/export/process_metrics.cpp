@@ -1,15 +1,16 @@
 #include "daemon/export/process_metrics.hpp"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include <array>
-#include <fstream>
 #include <optional>
-#include <sstream>
+
+#include "daemon/base/text.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -62,20 +63,30 @@ std::optional<double> open_descriptors() {
   return entries - kDotsAndOwn;
 }
 
+/// The start of a file of /proc; empty where it cannot be read.
+std::string read_proc(const char* path) {
+  std::array<char, 1024> text{};
+  const int file = ::open(path, O_RDONLY | O_CLOEXEC);
+  if (file < 0) return {};
+  const auto size = ::read(file, text.data(), text.size());
+  ::close(file);
+  return {text.data(), size > 0 ? static_cast<std::size_t>(size) : 0};
+}
+
+/// One of the numbers that stand in a line with blanks between them, times its unit.
+std::optional<double> proc_field(std::string_view line, std::size_t index, double unit) {
+  const auto fields = split(line, ' ');
+  const auto number = index < fields.size() ? parse_uint64(fields[index]) : std::nullopt;
+  return number ? std::optional(static_cast<double>(*number) * unit) : std::nullopt;
+}
+
 /// proc(5): field 22 of /proc/self/stat, after the command name, which may itself hold blanks and brackets.
 std::optional<double> start_ticks() {
-  std::ifstream in("/proc/self/stat");
-  std::string line;
-  std::getline(in, line);
+  const auto line = read_proc("/proc/self/stat");
   const auto bracket = line.rfind(')');
   if (bracket == std::string::npos) return std::nullopt;
-  std::istringstream fields(line.substr(bracket + 1));
-  std::string field;
-  constexpr int kFieldsBetween = 20;  // from 3 (state) up to 22
-  for (int i = 0; i < kFieldsBetween; ++i) fields >> field;
-  double ticks = 0;
-  std::istringstream number(field);
-  return number >> ticks ? std::optional(ticks) : std::nullopt;
+  constexpr std::size_t kFieldsBetween = 20;  // from 2 (the name) up to 22
+  return proc_field(std::string_view(line).substr(bracket), kFieldsBetween, 1);
 }
 
 }  // namespace
@@ -99,14 +110,10 @@ std::vector<prometheus::MetricFamily> collect_process_metrics(double start_time)
   rusage usage{};
   if (::getrusage(RUSAGE_SELF, &usage) == 0)
     add(out, kCpu, seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime));
-  std::ifstream statm("/proc/self/statm");
-  double total_pages = 0;
-  double resident_pages = 0;
-  if (statm >> total_pages >> resident_pages) {
-    const auto page = static_cast<double>(::sysconf(_SC_PAGESIZE));
-    add(out, kResident, resident_pages * page);
-    add(out, kVirtual, total_pages * page);
-  }
+  const auto pages = read_proc("/proc/self/statm");
+  const auto page = static_cast<double>(::sysconf(_SC_PAGESIZE));
+  add(out, kResident, proc_field(pages, 1, page));
+  add(out, kVirtual, proc_field(pages, 0, page));
   add(out, kOpenFds, open_descriptors());
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) == 0) add(out, kMaxFds, static_cast<double>(limit.rlim_cur));

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <mutex>
 #include <utility>
 
 #include "daemon/base/version.hpp"
@@ -195,6 +196,8 @@ struct SelfMetrics::Impl {
   prometheus::Gauge& live_coroutines = add_gauge(registry, kLiveCoroutines).Add({});
   prometheus::Counter& log_dropped = add_counter(registry, kLogDropped).Add({});
   std::map<TargetId, Target> targets_by_id;
+  std::mutex left_mutex;
+  std::optional<Collected> left;
 };
 
 SelfMetrics::SelfMetrics(const Clock& clock) : impl_(std::make_unique<Impl>(clock)) {}
@@ -297,6 +300,20 @@ std::vector<prometheus::MetricFamily> SelfMetrics::collect() const {
   auto process = collect_process_metrics(impl_->start_time);
   std::ranges::move(process, std::back_inserter(families));
   return families;
+}
+
+void SelfMetrics::leave(Collected collected) {
+  std::optional<Collected> older = std::move(collected);
+  const std::lock_guard lock(impl_->left_mutex);
+  impl_->left.swap(older);  // which is freed after the lock
+}
+
+SelfMetrics::Collected SelfMetrics::collect_since(SteadyTime after, SteadyTime now) {
+  std::unique_lock lock(impl_->left_mutex);
+  auto left = std::exchange(impl_->left, std::nullopt);
+  lock.unlock();
+  if (left && left->at > after) return std::move(*left);
+  return {.at = now, .families = collect()};
 }
 
 prometheus::Registry& SelfMetrics::registry() {

@@ -41,6 +41,14 @@ class SelfMetrics {
 
   /// All families, process_* and build_info included, read from the system at the time of the call.
   std::vector<prometheus::MetricFamily> collect() const;
+  struct Collected {
+    SteadyTime at;
+    std::vector<prometheus::MetricFamily> families;
+  };
+  /// Leaves what a scrape has collected to collect_since(). Safe on a worker.
+  void leave(Collected collected);
+  /// What a scrape has left, if that is newer than `after`; otherwise what collect() gives at `now`.
+  Collected collect_since(SteadyTime after, SteadyTime now);
   prometheus::Registry& registry();
   /// name, type and help of each family, for the metric reference.
   static std::vector<MetricFamily> families();

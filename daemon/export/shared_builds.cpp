@@ -52,7 +52,11 @@ Task<SharedBuilds::Body> SharedBuilds::build(Slot& slot, Plan plan) {
   running->generation = plan.generation;
   slot.running = running;
   try {
-    co_await pool_.run([running, job = std::move(plan.job)] { running->page = job(); });
+    if (plan.small) {
+      running->page = plan.job();
+    } else {
+      co_await pool_.run([running, job = std::move(plan.job)] { running->page = job(); });
+    }
     running->body = std::make_shared<const std::string>(std::move(running->page));
     alive_.push_back(running->body);
     slot.newest = running->body;

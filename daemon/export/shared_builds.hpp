@@ -22,6 +22,7 @@ class SharedBuilds {
         : generation(generation_), job(std::move(job_)) {}
     std::uint64_t generation;          ///< of the data that the job reads
     std::function<std::string()> job;  ///< runs on the worker
+    bool small = false;                ///< the job runs on the loop: it costs less than waking a worker does
   };
 
   explicit SharedBuilds(async::WorkerPool& pool) : pool_(pool) {}

@@ -1,11 +1,13 @@
 #include "daemon/export/site.hpp"
 
 #include <algorithm>
+#include <mutex>
 #include <utility>
 
 #include "daemon/base/gzip.hpp"
 #include "daemon/export/auth.hpp"
 #include "daemon/export/live_page.hpp"
+#include "daemon/export/own_samples.hpp"
 #include "daemon/export/shared_builds.hpp"
 #include "daemon/status/page.hpp"
 
@@ -18,6 +20,28 @@ using net::ServerRequest;
 enum class Page : std::uint8_t { text, open_metrics, targets };
 
 constexpr std::string_view kTargetPages = "/target/";
+/// A page of so many is written and packed within a millisecond.
+constexpr std::size_t kSeriesOnLoop = 1'000;
+
+/// Writes /metrics in one format, on any thread.
+class MetricsPage {
+ public:
+  explicit MetricsPage(PageFormat format) : format_(format), own_(format) {}
+
+  std::string write(const store::Snapshot& snapshot, SelfMetrics& self, SteadyTime now) {
+    auto families = self.collect();
+    std::unique_lock lock(mutex_);
+    const auto own = own_.read_for_page(families);
+    lock.unlock();
+    self.leave({.at = now, .families = std::move(families)});
+    return write_page(snapshot, own, format_);
+  }
+
+ private:
+  PageFormat format_;
+  std::mutex mutex_;  ///< guards own_: the packed page and the plain one may be written at once
+  OwnSamples own_;
+};
 
 ServerReply with_header(ServerReply reply, std::string name, std::string value) {
   reply.headers.emplace_back(std::move(name), std::move(value));
@@ -110,6 +134,9 @@ struct Site::Impl {
   SharedBuilds builds;
   QueryApi queries;
   LivePage live;
+  // Shared with the jobs of workers.
+  std::shared_ptr<MetricsPage> text = std::make_shared<MetricsPage>(PageFormat::text);
+  std::shared_ptr<MetricsPage> open_metrics = std::make_shared<MetricsPage>(PageFormat::open_metrics);
   std::vector<BasicAuthUser> users;
   bool alerts = true;
 };
@@ -170,19 +197,14 @@ SharedBuilds::Plan Site::Impl::plan(Page which, bool compressed) {
   if (!alerts && which != Page::targets) snapshot = without_alerts(*snapshot);
   const SystemClock clock;
   const auto generation = snapshot->generation;
-  auto write = [this, which, snapshot = std::move(snapshot), wall = clock.wall(), now = clock.steady()] {
-    switch (which) {
-      case Page::targets:
-        return targets_json(*snapshot, wall, now);
-      case Page::text:
-        return write_page(*snapshot, self.collect(), PageFormat::text);
-      case Page::open_metrics:
-        break;
-    }
-    return write_page(*snapshot, self.collect(), PageFormat::open_metrics);
+  auto write = [&own = self, which, metrics = which == Page::text ? text : open_metrics,
+                snapshot = std::move(snapshot), wall = clock.wall(), now = clock.steady()] {
+    return which == Page::targets ? targets_json(*snapshot, wall, now) : metrics->write(*snapshot, own, now);
   };
-  if (!compressed) return {generation, std::move(write)};
-  return {generation, [write = std::move(write)] { return gzip(write()); }};
+  SharedBuilds::Plan out(
+      generation, [write = std::move(write), compressed] { return compressed ? gzip(write()) : write(); });
+  out.small = which != Page::targets && store.series() <= kSeriesOnLoop;
+  return out;
 }
 
 Task<ServerReply> Site::status_page(ServerRequest request) {

@@ -243,7 +243,7 @@ Task<void> Journal::run() {
   const SystemClock clock;
   while (true) {
     if (self.waiting.empty()) {
-      const bool going_on = co_await self.added.wait_until(clock.steady() + kTouchEvery);
+      const bool going_on = co_await self.added.wait_until(next_tick(clock.steady(), kTouchEvery));
       if (!going_on) co_return;
     }
     if (self.waiting.empty()) {

@@ -92,7 +92,7 @@ void Watch::adopt(std::shared_ptr<Targets> targets) {
 
 Task<void> Watch::run() {
   while (true) {
-    const bool awake = co_await async::sleep_until(tools_.clock.steady() + kLookEvery);
+    const bool awake = co_await async::sleep_until(next_tick(tools_.clock.steady(), kLookEvery));
     if (!awake) co_return;
     co_await look_once();
   }

@@ -1,5 +1,6 @@
 #include "daemon/recording/recorder.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "daemon/base/gzip.hpp"
@@ -10,8 +11,12 @@
 namespace qw::recording {
 namespace {
 
-/// What is lost where the process is killed.
+/// What waits is lost where the process is killed; where the power fails, also what the kernel still holds.
 constexpr Nanoseconds kWriteEvery = std::chrono::seconds(5);
+/// While all answer, fewer rounds a tick than this wait for more, for so many ticks at most: a write costs
+/// the same for them, and they pack badly.
+constexpr std::size_t kFewRounds = 5;
+constexpr int kMostTicks = 3;
 /// While the disk stands still; then the rounds that come are left out.
 constexpr std::size_t kMostWaiting = 20'000;
 
@@ -46,9 +51,14 @@ void Recorder::on_round(const RoundPtr& round) {
 
 Task<void> Recorder::run() {
   if (!files_) co_return;
-  while (true) {
-    const bool slept = co_await async::sleep_until(clock_.steady() + kWriteEvery);
+  for (int ticks = 1;; ++ticks) {
+    const bool slept = co_await async::sleep_until(next_tick(clock_.steady(), kWriteEvery));
     if (!slept) co_return;
+    const bool few = waiting_.size() < kFewRounds * static_cast<std::size_t>(ticks);
+    const bool all_well = std::ranges::all_of(
+        waiting_, [](const RoundPtr& round) { return round->success && round->facts.unanswered.empty(); });
+    if (few && all_well && !forgets_ && ticks < kMostTicks) continue;
+    ticks = 0;
     co_await flush();
   }
 }

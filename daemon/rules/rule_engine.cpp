@@ -282,8 +282,17 @@ std::uint64_t RuleEngine::transitions() const {
   return sum;
 }
 
-bool RuleEngine::any_pending() const {
-  return std::ranges::any_of(groups_, [](const auto& group) { return group->any_pending(); });
+std::optional<Millis> RuleEngine::shortest_pending_hold() const {
+  std::optional<Millis> shortest;
+  for (const auto& group : groups_) {
+    for (std::size_t rule = 0; rule < group->size(); ++rule) {
+      const auto& states = group->alerts(rule);
+      if (!states || !states->any_pending()) continue;
+      const auto hold = group->group().rules[rule]->hold;
+      shortest = std::min(hold, shortest.value_or(hold));
+    }
+  }
+  return shortest;
 }
 
 }  // namespace qw::rules

@@ -87,7 +87,8 @@ class RuleEngine {
   bool is_handed_over(const Labels& alert) const;
   /// Rises with every transition of an alert.
   std::uint64_t transitions() const;
-  bool any_pending() const;
+  /// The least `for` among the alerts that are pending; nothing: none is.
+  std::optional<Millis> shortest_pending_hold() const;
 
  private:
   /// By group, rule and labels; several where rules are the same.

@@ -361,10 +361,6 @@ std::uint64_t ActiveGroup::transitions() const {
   return sum;
 }
 
-bool ActiveGroup::any_pending() const {
-  return std::ranges::any_of(states_, [](const auto& states) { return states && states->any_pending(); });
-}
-
 ActiveGroup::Output ActiveGroup::finish() {
   // A series that moved from one rule to another has not ended.
   std::erase_if(output_.ended, [this](const DerivedSeriesPtr& series) {

@@ -98,7 +98,6 @@ class ActiveGroup {
   const RuleHealth& health(std::size_t rule) const { return health_[rule]; }
   /// Rises whenever an alert of the group begins, fires, ends, or its target stops or starts to answer.
   std::uint64_t transitions() const;
-  bool any_pending() const;
 
  private:
   struct Written;

@@ -26,7 +26,7 @@ struct SavedState {
   bool operator==(const SavedState&) const = default;
 };
 
-/// While an alert is pending the state is saved this often, so that its age is known that exactly.
+/// While an alert is pending the state is saved at most this often, so that its age is known after a crash.
 inline constexpr Millis kStateRefresh = 5'000;
 /// Across a reboot wall time is all there is; a step of the clock while the daemon is down counts at most as
 /// this much downtime.

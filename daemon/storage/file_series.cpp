@@ -200,7 +200,7 @@ Result<void> FileSeries::append(std::string_view added, const Limits& limits) {
   torn_ = false;
   sizes_[number_] = before + whole.size();
   // What fails here was written all the same: to write it again would be to have it twice.
-  ::fdatasync(descriptor_);
+  if (content_ == Content::lines) ::fdatasync(descriptor_);
   return {};
 }
 

@@ -43,7 +43,8 @@ class FileSeries {
   FileSeries(const FileSeries&) = delete;
   FileSeries& operator=(const FileSeries&) = delete;
 
-  /// All of it or nothing; on disk when it returns. The folder is made where it is missing.
+  /// All of it or nothing. Lines are on disk when it returns; blocks, which come all the time, when the
+  /// kernel writes them. The folder is made where it is missing.
   Result<void> append(std::string_view added, const Limits& limits);
   /// Shows in the file's time that we live, and deletes what is too old.
   void touch(const Limits& limits);

@@ -3,10 +3,10 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <filesystem>
 
 namespace qw::storage {
 namespace {
@@ -60,7 +60,8 @@ Result<void> replace_file(const std::string& path, std::string_view bytes) {
     return written;
   }
   if (::rename(temporary.c_str(), path.c_str()) != 0) return failed("rename", temporary, errno);
-  return sync_folder(std::filesystem::path(path).parent_path());
+  const auto slash = path.rfind('/');
+  return sync_folder(slash == std::string::npos ? "." : path.substr(0, std::max<std::size_t>(slash, 1)));
 }
 
 }  // namespace qw::storage

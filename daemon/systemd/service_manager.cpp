@@ -79,7 +79,7 @@ Task<void> ServiceManager::run() {
   last_tick_ = clock_.steady();
   while (true) {
     tick();
-    const bool slept = co_await async::sleep_until(clock_.steady() + pause);
+    const bool slept = co_await async::sleep_until(next_tick(clock_.steady(), pause));
     if (!slept) co_return;
   }
 }

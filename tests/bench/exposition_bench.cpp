@@ -16,7 +16,7 @@
 namespace qw::exporting {
 namespace {
 
-const std::vector<prometheus::MetricFamily> kNone;
+const Round kNone;
 
 store::SnapshotPtr snapshot_of(std::int64_t series) {
   static std::map<std::int64_t, store::SnapshotPtr> made;

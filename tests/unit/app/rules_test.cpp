@@ -82,6 +82,16 @@ TEST(Rules, AreEvaluatedExportedExplainedAndReloaded) {
   EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
 }
 
+TEST(Rules, AnAlertFiresWhenItsForEndsAndNotAtTheNextInterval) {
+  const TempFolder folder;
+  folder.write("a.rules.yml", "groups:\n- name: g\n  rules:\n  - {alert: Soon, expr: vector(1), for: 1s}\n");
+  const auto config = folder.write("q.yml", "targets: []\nrules: {files: ['*.rules.yml'], interval: 1h}\n");
+  Child daemon({"run", "--config.file=" + config, "--web.listen-address=127.0.0.1:0"});
+  const auto address = daemon.address();
+  ASSERT_NE(address, "") << daemon.output();
+  EXPECT_TRUE(comes_to_say(address, "/api/v1/alerts", "\"firing\""));
+}
+
 TEST(Rules, AreCheckedAndTestedByCommands) {
   const TempFolder folder;
   const auto rules = folder.write("r.yml", kRules);

@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "tests/unit/ahead_clock.hpp"
+
 namespace qw {
 namespace {
 
@@ -45,7 +47,7 @@ class StateKeeperTest : public testing::Test {
 
   std::string folder_;
   asio::io_context io_{1};
-  SystemClock clock_;
+  test::AheadClock clock_;
   async::WorkerPool pool_{1};
   prometheus::Registry registry_;
   exporting::RuleMetrics metrics_{registry_};
@@ -78,9 +80,26 @@ TEST_F(StateKeeperTest, SavesWhatChangesWhileItRuns) {
   tasks_.spawn("state", keeper->run());
   keeper->want_save();
   while (!saved_at()) io_.run_one();
-  EXPECT_FALSE(keeper->is_old());
+  EXPECT_FALSE(keeper->is_old(0));
   tasks_.cancel();
   while (tasks_.size() > 0) io_.run_one();
+}
+
+TEST_F(StateKeeperTest, ALongForIsSavedLessOftenOnceTheDaemonHasRunForAWhile) {
+  using std::chrono::seconds;
+  constexpr rules::Millis kShort = 30'000, kLong = 900'000;
+  const auto keeper = this->keeper(folder_);
+  std::optional<rules::SavedState> state;
+  finish(restore(*keeper, state));
+  clock_.ahead = seconds(5);
+  EXPECT_TRUE(keeper->is_old(kLong)) << "it may crash at each start";
+  clock_.ahead = seconds(3600);
+  finish(keeper->save());
+  clock_.ahead += seconds(5);
+  EXPECT_TRUE(keeper->is_old(kShort));
+  EXPECT_FALSE(keeper->is_old(kLong));
+  clock_.ahead += seconds(40);
+  EXPECT_TRUE(keeper->is_old(kLong));
 }
 
 TEST_F(StateKeeperTest, WithoutAFolderNothingIsKept) {

@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <limits>
 
+#include "daemon/export/own_samples.hpp"
 #include "daemon/export/self_metrics.hpp"
 #include "tests/unit/export/exposition.hpp"
 
@@ -48,7 +49,7 @@ store::Snapshot snapshot_of_two_targets() {
   return snapshot;
 }
 
-const std::vector<prometheus::MetricFamily> kNone;
+const Round kNone;
 
 TEST(Page, WritesTheTextFormatExactly) {
   store::Snapshot snapshot;
@@ -123,8 +124,9 @@ TEST_P(BothFormats, EachFamilyComesOnceAndInOrderWithTheDaemonsOwnInBetween) {
   SystemClock clock;
   SelfMetrics self(clock);
   self.loop_lag(std::chrono::milliseconds(3));
-  auto read = read_exposition(write_page(snapshot_of_two_targets(), self.collect(), GetParam()),
-                              GetParam() == PageFormat::open_metrics);
+  auto read = read_exposition(
+      write_page(snapshot_of_two_targets(), OwnSamples(GetParam()).read_for_page(self.collect()), GetParam()),
+      GetParam() == PageFormat::open_metrics);
   EXPECT_TRUE(read.problems.empty()) << read.problems.front();
   EXPECT_TRUE(std::ranges::is_sorted(read.order));
   for (const auto* name : {"process_open_fds", "quorumwatch_build_info", "quorumwatch_leaders"}) {
@@ -221,7 +223,7 @@ TEST(Page, PromtoolFindsNothingToSay) {
   snapshot.rounds = {etcd.build()};
   FILE* promtool = ::popen("promtool check metrics", "w");
   ASSERT_NE(promtool, nullptr);
-  const auto page = write_page(snapshot, self.collect(), PageFormat::text);
+  const auto page = write_page(snapshot, OwnSamples().read_for_page(self.collect()), PageFormat::text);
   std::fwrite(page.data(), 1, page.size(), promtool);
   EXPECT_EQ(::pclose(promtool), 0);
 }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "daemon/export/own_samples.hpp"
 #include "daemon/export/page.hpp"
 #include "tests/unit/export/exposition.hpp"
 
@@ -12,7 +13,8 @@ TEST(ReflectorMetrics, CountOnWhenTheReflectorIsOpenedAnew) {
   prometheus::Registry registry;
   ReflectorMetrics metrics(registry);
   const auto read = [&] {
-    return read_exposition(write_page({}, registry.Collect(), PageFormat::text), false);
+    return read_exposition(write_page({}, OwnSamples().read_for_page(registry.Collect()), PageFormat::text),
+                           false);
   };
   EXPECT_TRUE(read().samples.empty()) << "there is no reflector yet";
   metrics.set({.reflected = 10, .refused = {{"malformed", 2}}, .sessions = 3});

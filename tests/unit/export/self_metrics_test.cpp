@@ -7,6 +7,7 @@
 #include <cmath>
 #include <set>
 
+#include "daemon/export/own_samples.hpp"
 #include "daemon/export/page.hpp"
 #include "tests/unit/export/exposition.hpp"
 
@@ -15,7 +16,10 @@ namespace {
 
 class SelfMetricsTest : public testing::Test {
  protected:
-  Exposition read() { return read_exposition(write_page({}, self_.collect(), PageFormat::text), false); }
+  Exposition read() {
+    return read_exposition(write_page({}, OwnSamples().read_for_page(self_.collect()), PageFormat::text),
+                           false);
+  }
   static bool has(const Exposition& page, const std::string& name) {
     return std::ranges::any_of(page.samples, [&](const auto& sample) { return sample.name == name; });
   }
@@ -38,6 +42,19 @@ std::map<std::string, std::string> with_reason(std::string reason) {
   auto labels = kTarget;
   labels["reason"] = std::move(reason);
   return labels;
+}
+
+TEST_F(SelfMetricsTest, WhatAScrapeLeftIsTakenOnceAndOnlyIfItIsNewer) {
+  const auto at = [](int second) { return SteadyTime(std::chrono::seconds(second)); };
+  self_.leave({.at = at(3), .families = {}});
+  const auto left = self_.collect_since(at(0), at(5));
+  EXPECT_EQ(left.at, at(3));
+  EXPECT_TRUE(left.families.empty());
+  const auto fresh = self_.collect_since(at(0), at(10));
+  EXPECT_EQ(fresh.at, at(10));
+  EXPECT_FALSE(fresh.families.empty());
+  self_.leave({.at = at(9), .families = {}});
+  EXPECT_EQ(self_.collect_since(at(10), at(15)).at, at(15));
 }
 
 TEST_F(SelfMetricsTest, CountsRoundsByTargetAndReason) {
