@@ -22,4 +22,14 @@ void keep_receive_buffer_small(int descriptor) {
   ::setsockopt(descriptor, SOL_SOCKET, SO_RCVBUF, &size, sizeof size);
 }
 
+Cork::Cork(int descriptor) : descriptor_(descriptor) {
+  const int on = 1;
+  ::setsockopt(descriptor_, IPPROTO_TCP, TCP_CORK, &on, sizeof on);
+}
+
+Cork::~Cork() {
+  const int off = 0;
+  ::setsockopt(descriptor_, IPPROTO_TCP, TCP_CORK, &off, sizeof off);
+}
+
 }  // namespace qw::probes

@@ -10,4 +10,16 @@ std::uint64_t bytes_received(int descriptor);
 /// Keeps what the kernel holds ready for one reading small: libpq reads until there is nothing left.
 void keep_receive_buffer_small(int descriptor);
 
+/// While it lives, what is written to the TCP socket is held back to leave in full packets.
+class Cork {
+ public:
+  explicit Cork(int descriptor);
+  ~Cork();
+  Cork(const Cork&) = delete;
+  Cork& operator=(const Cork&) = delete;
+
+ private:
+  int descriptor_;
+};
+
 }  // namespace qw::probes

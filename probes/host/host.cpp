@@ -18,7 +18,7 @@ namespace {
 constexpr MetricFamily kSourceUp{
     .name = "quorumwatch_host_source_up",
     .type = MetricType::gauge,
-    .help = "Whether a source about this machine answered in the last round: kernel_clock, tcp, chrony.",
+    .help = "Whether a source about this machine answered when it was last asked: kernel_clock, tcp, chrony.",
     .labels = "source"};
 
 /// The only member of such a target.
@@ -33,6 +33,10 @@ constexpr Nanoseconds kLookAtSockets = std::chrono::seconds(30);
 constexpr Nanoseconds kEarly = std::chrono::milliseconds(500);
 /// On the same machine an answer takes less, and a firewall that swallows the question must not cost a round.
 constexpr Nanoseconds kChronyPatience = std::chrono::milliseconds(300);
+
+/// A chronyd that starts with this daemon is found in its first rounds, and a later one within this time.
+constexpr std::uint64_t kFirstChronyTries = 6;
+constexpr Nanoseconds kLookForChrony = std::chrono::seconds(30);
 
 struct Options {
   std::uint64_t peers = RetransmitsLedger::Limits().lines;
@@ -72,11 +76,18 @@ class Host final : public Probe {
   /// Most machines without chronyd have another way to keep their time: one that never answered is no news,
   /// but one that answers no more is.
   Task<void> ask_chrony(Facts& facts, SteadyTime deadline) {
-    auto told = co_await chrony_->ask(std::min(deadline, clock_.steady() + kChronyPatience));
+    const auto now = clock_.steady();
+    if (now < ask_chrony_from_) {
+      note(facts, "chrony", false);
+      co_return;
+    }
+    auto told = co_await chrony_->ask(std::min(deadline, now + kChronyPatience));
     const bool up = !told.clock_states.empty();
     note(facts, "chrony", up);
     if (up || chrony_answered_) facts.append(std::move(told));
     chrony_answered_ = chrony_answered_ || up;
+    if (!chrony_answered_ && ++chrony_tries_ >= kFirstChronyTries)
+      ask_chrony_from_ = now + kLookForChrony - kEarly;
   }
 
   Task<void> look_at_sockets(Facts& facts, SteadyTime deadline) {
@@ -107,6 +118,8 @@ class Host final : public Probe {
   const Clock& clock_;
   std::unique_ptr<ClockMember> chrony_;
   bool chrony_answered_ = false;
+  std::uint64_t chrony_tries_ = 0;  ///< before its first answer
+  SteadyTime ask_chrony_from_ = SteadyTime::min();
   std::optional<SteadyTime> looked_;  ///< at the sockets; nothing: that failed, or was never tried
   Retransmits retransmits_;
 };

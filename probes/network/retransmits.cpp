@@ -13,6 +13,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <cstring>
 #include <optional>
+#include <utility>
 
 namespace qw::probes {
 namespace {
@@ -62,6 +63,8 @@ constexpr unsigned kReportBatch = 256;
 /// Between two goes, so that a machine that closes thousands of connections a second does not wake us for
 /// each.
 constexpr auto kReportPause = std::chrono::milliseconds(5);
+/// Reports that are further apart than this need no pause, which would be a wake-up of its own.
+constexpr auto kReportsInARow = std::chrono::milliseconds(50);
 
 enum class Got : std::uint8_t { datagram, nothing, overrun, failed };
 
@@ -113,7 +116,9 @@ struct Retransmits::Impl : std::enable_shared_from_this<Retransmits::Impl> {
   std::uint32_t sequence = 0;
   std::uint64_t lost = 0;
   bool looked = false;
-  std::string buffer = std::string(kBuffer, '\0');
+  SteadyTime reported;  ///< when reports last woke the loop
+  /// It is not cleared: the pages that the kernel never writes to take no memory.
+  std::unique_ptr<char[]> buffer = std::make_unique_for_overwrite<char[]>(kBuffer);
   std::size_t received = 0;
 };
 
@@ -218,7 +223,7 @@ Result<bool> Retransmits::Impl::take_dump() {
     const auto got = receive(dump.native_handle());
     if (got == Got::nothing) return false;
     if (got != Got::datagram) return std::unexpected(refused(errno));
-    const auto sockets = wire::parse_tcp_sockets({buffer.data(), received}, sequence);
+    const auto sockets = wire::parse_tcp_sockets({buffer.get(), received}, sequence);
     if (!sockets) return std::unexpected(sockets.error());
     if (sockets->refusal != 0) return std::unexpected(refused(sockets->refusal));
     for (const auto& socket : sockets->sockets) ledger.open(socket, systems);
@@ -233,6 +238,9 @@ void Retransmits::Impl::await_reports() {
                        const auto self = weak.lock();
                        if (error || !self || !self->reports.is_open()) return;
                        self->take_reports();
+                       const auto now = self->clock.steady();
+                       const bool alone = now - std::exchange(self->reported, now) > kReportsInARow;
+                       if (alone) return self->await_reports();
                        self->pause.expires_after(kReportPause);
                        self->pause.async_wait([weak](const boost::system::error_code& stopped) {
                          const auto again = weak.lock();
@@ -247,7 +255,7 @@ void Retransmits::Impl::take_reports() {
     if (got == Got::overrun) ++lost;
     if (got == Got::nothing || got == Got::failed) return;
     if (got != Got::datagram) continue;
-    const auto sockets = wire::parse_tcp_sockets({buffer.data(), received}, 0);
+    const auto sockets = wire::parse_tcp_sockets({buffer.get(), received}, 0);
     if (!sockets) continue;  // from the kernel itself: one that we do not know the shape of tells us nothing
     for (const auto& socket : sockets->sockets) ledger.closed(socket, systems);
   }
@@ -257,7 +265,7 @@ Got Retransmits::Impl::receive(int descriptor) {
   sockaddr_nl from{};
   socklen_t size = sizeof from;
   const auto count =
-      ::recvfrom(descriptor, buffer.data(), buffer.size(), 0, reinterpret_cast<sockaddr*>(&from), &size);
+      ::recvfrom(descriptor, buffer.get(), kBuffer, 0, reinterpret_cast<sockaddr*>(&from), &size);
   if (count < 0) {
     if (errno == EAGAIN || errno == EINTR) return Got::nothing;
     return errno == ENOBUFS ? Got::overrun : Got::failed;

@@ -231,8 +231,12 @@ Task<Result<PostgresExchange>> PostgresConnection::talk(std::vector<std::string>
     return PQsendQueryParams(conn, statement.c_str(), 0, nullptr, nullptr, nullptr, nullptr, 0) == 1;
   };
   const std::string limits = postgres_limits(deadline - exchange.sent);
-  for (const std::string& statement : statements) {
-    queued = queued && send(limits) && send(statement) && PQpipelineSync(conn) == 1;
+  {
+    // libpq writes at each sync. The first, by which the round trip is timed, has left alone.
+    const Cork cork(PQsocket(conn));
+    for (const std::string& statement : statements) {
+      queued = queued && send(limits) && send(statement) && PQpipelineSync(conn) == 1;
+    }
   }
   if (!queued) co_return std::unexpected(failure(PQerrorMessage(conn), "could not ask"));
   const auto flushed = co_await flush(deadline);
