@@ -27,7 +27,7 @@ pkg_check_modules(CODECS REQUIRED IMPORTED_TARGET liblz4 libzstd snappy)
 
 # Asio and Beast are compiled once, here.
 add_library(qw_asio STATIC cmake/asio.cpp)
-target_link_libraries(qw_asio PUBLIC qw_flags Boost::headers OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+target_link_libraries(qw_asio PUBLIC qw_flags Boost::headers OpenSSL::SSL OpenSSL::Crypto Threads::Threads PRIVATE qw_small)
 
 # <linux/tcp.h> knows more of a connection than <netinet/tcp.h>, which Asio includes, and does not go with it.
 set_source_files_properties(probes/common/socket_bytes.cpp probes/wire/inet_diag.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
@@ -35,7 +35,7 @@ set_source_files_properties(probes/common/socket_bytes.cpp probes/wire/inet_diag
 set_source_files_properties(probes/registry.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # pure: no Asio, no clock reads; time is a parameter
-qw_precompile(system_headers)
+qw_precompile(system_headers OURS daemon/base/text.hpp daemon/model/round.hpp daemon/promql/evaluator.hpp config/fields.hpp)
 qw_library(qw_base daemon/base LINK spdlog::spdlog PRIVATE_LINK PkgConfig::RE2 ZLIB::ZLIB)
 execute_process(COMMAND git rev-parse --short=12 HEAD WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
   OUTPUT_VARIABLE revision OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET RESULT_VARIABLE no_revision)
@@ -56,7 +56,8 @@ qw_library(qw_discover daemon/discover LINK qw_base PRIVATE_LINK qw_config)
 qw_library(qw_placement daemon/placement LINK qw_model PRIVATE_LINK Boost::json)
 
 # on the loop
-qw_precompile(loop_headers)
+qw_precompile(loop_headers LINK qw_small
+  OURS probes/probe.hpp daemon/net/http_client.hpp daemon/net/http_server.hpp daemon/rules/rule_engine.hpp daemon/journal/event.hpp config/config.hpp)
 qw_library(qw_async daemon/async LINK qw_base qw_asio)
 qw_library(qw_net daemon/net LINK qw_async PRIVATE_LINK PkgConfig::CARES Boost::url)
 qw_library(qw_members daemon/members LINK qw_config qw_model qw_net)
@@ -89,13 +90,20 @@ std::string_view qw::accounts() {
 target_sources(qw_commands PRIVATE ${PROJECT_BINARY_DIR}/accounts.cpp)
 
 add_executable(quorumwatch daemon/main.cpp)
-target_link_libraries(quorumwatch PRIVATE qw_commands)
+# fmt comes first: spdlog has copies of some of its functions, and the loader takes the first that it finds.
+target_link_libraries(quorumwatch PRIVATE $<TARGET_FILE:fmt::fmt> qw_commands)
 # What is not in the program takes no memory.
-target_link_options(quorumwatch PRIVATE -Wl,--gc-sections $<$<BOOL:${QW_HARDEN}>:-Wl,--icf=safe>)
+target_link_options(quorumwatch PRIVATE -Wl,--gc-sections,--export-dynamic-symbol=_gnutls_global_init_skip)
+if(QW_HARDEN)
+  # Nor does what never runs, if it lies apart from what runs in each round. tests/bench/hot_code writes the list.
+  set(hot_code ${PROJECT_SOURCE_DIR}/cmake/hot_code.txt)
+  target_link_options(quorumwatch PRIVATE -Wl,--icf=safe,--symbol-ordering-file=${hot_code},--no-warn-symbol-ordering)
+  set_target_properties(quorumwatch PROPERTIES LINK_DEPENDS ${hot_code})
+endif()
 set_target_properties(quorumwatch PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 include(cmake/package.cmake)
 
-qw_precompile(test_headers qw_test_flags GTest::gmock GTest::gtest)
+qw_precompile(test_headers LINK qw_test_flags GTest::gmock GTest::gtest)
 if(TARGET qw_test_headers)
   # As in a program, not in a library.
   target_compile_options(qw_test_headers PRIVATE -fPIE)

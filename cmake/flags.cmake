@@ -11,9 +11,9 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
-option(QW_LINE_TABLES "Lines in the stack traces of a debug build" ON)
-if(NOT QW_LINE_TABLES)
-  set(CMAKE_CXX_FLAGS_DEBUG "-O0")
+option(QW_DIAGNOSTICS "Warnings, checks of format strings, and lines in the stack traces of a debug build" ON)
+if(NOT QW_DIAGNOSTICS)
+  set(CMAKE_CXX_FLAGS_DEBUG "-O0 -w -DFMT_CONSTEVAL=")
 endif()
 
 option(QW_HARDEN "Hardening flags of the shipped build" OFF)
@@ -54,6 +54,11 @@ if(QW_HARDEN)
     -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -D_GLIBCXX_ASSERTIONS -fstack-protector-strong -fstack-clash-protection
     ${QW_HARDEN_JUMPS} -ftrivial-auto-var-init=zero)
   target_link_options(qw_flags INTERFACE -pie -Wl,-z,relro,-z,now,-z,noexecstack)
+  # The linker can drop and place only whole sections.
+  target_compile_options(qw_flags INTERFACE -ffunction-sections -fdata-sections)
+  # An assertion that fails names its file, line and condition, and an error of Asio its cause. The signatures of the templates
+  # that they come from would be half of the program's constants.
+  target_compile_definitions(qw_flags INTERFACE __PRETTY_FUNCTION__="" BOOST_DISABLE_CURRENT_LOCATION)
 endif()
 if(QW_ASSERTIONS)
   target_compile_definitions(qw_flags INTERFACE _GLIBCXX_ASSERTIONS)

@@ -4,20 +4,30 @@
 # Headers of others, parsed once for the libraries after it in CMakeLists.txt, or for all test programs, whose flags differ.
 option(QW_PRECOMPILED_HEADERS "Parse the headers that most files include once" ON)
 
-# qw_precompile(NAME LINK...): cmake/NAME.hpp, owned by a target of that name.
+option(QW_TOGETHER "Compile files of a folder together, and precompile headers of ours: quicker from nothing, slower after a change" OFF)
+
+# qw_precompile(NAME [LINK targets...] [OURS headers...]): cmake/NAME.hpp, owned by a target of that name. The libraries after it are
+# compiled with it and with the options of those targets. OURS go into it with QW_TOGETHER, and into each later one.
 function(qw_precompile name)
+  cmake_parse_arguments(ARG "" "" "LINK;OURS" ${ARGN})
+  set(ours ${QW_OUR_HEADERS} ${ARG_OURS})
+  set(QW_OUR_HEADERS ${ours} PARENT_SCOPE)
+  set(QW_OPTIONS ${ARG_LINK} PARENT_SCOPE)
   if(QW_PRECOMPILED_HEADERS)
     add_library(qw_${name} OBJECT ${PROJECT_SOURCE_DIR}/cmake/headers.cpp)
-    target_link_libraries(qw_${name} PRIVATE qw_flags spdlog::spdlog Boost::headers ${ARGN})
+    target_link_libraries(qw_${name} PRIVATE qw_flags spdlog::spdlog Boost::headers ${ARG_LINK})
     # Without a time stamp in it, another clone can take it from the cache.
     target_compile_options(qw_${name} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
+    set(headers cmake/${name}.hpp)
+    if(QW_TOGETHER)
+      list(APPEND headers ${ours})
+    endif()
     # As text, so that no clone's path stands in it.
-    target_precompile_headers(qw_${name} PRIVATE "\"cmake/${name}.hpp\"")
+    list(TRANSFORM headers REPLACE ".+" "\"\\0\"")
+    target_precompile_headers(qw_${name} PRIVATE ${headers})
     set(QW_HEADERS qw_${name} PARENT_SCOPE)
   endif()
 endfunction()
-
-option(QW_TOGETHER "Compile files of a folder together: quicker from nothing, slower after a change" OFF)
 
 # qw_together(TARGET SOURCES...): cmake/together.py says which of them go together.
 function(qw_together target)
@@ -41,7 +51,7 @@ function(qw_library name folder)
   if(sources)
     add_library(${name} STATIC ${sources})
     qw_together(${name} ${sources})
-    target_link_libraries(${name} PUBLIC qw_flags ${ARG_LINK} PRIVATE ${ARG_PRIVATE_LINK})
+    target_link_libraries(${name} PUBLIC qw_flags ${ARG_LINK} PRIVATE ${ARG_PRIVATE_LINK} ${QW_OPTIONS})
     if(QW_HEADERS)
       target_precompile_headers(${name} REUSE_FROM ${QW_HEADERS})
     endif()
@@ -50,6 +60,10 @@ function(qw_library name folder)
     target_link_libraries(${name} INTERFACE qw_flags ${ARG_LINK} ${ARG_PRIVATE_LINK})
   endif()
 endfunction()
+
+# What waits for the network runs seldom and finds the processor's caches cold: there small code is as fast, and takes less memory.
+add_library(qw_small INTERFACE)
+target_compile_options(qw_small INTERFACE $<$<CONFIG:RelWithDebInfo>:-Os>)
 
 # Test code itself is not what is fast or slow, and optimising it is half of a release build.
 add_library(qw_test_flags INTERFACE)

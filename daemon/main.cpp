@@ -25,6 +25,12 @@ void give_large_blocks_back() {
 
 }  // namespace
 
+/// libpq brings GnuTLS along for libldap, which sets it up when it needs it. With this GnuTLS does not do so
+/// as it is loaded, for 150 kB: GNUTLS_SKIP_GLOBAL_INIT of <gnutls/gnutls.h>.
+extern "C" int _gnutls_global_init_skip() {
+  return 1;
+}
+
 int main(int argc, char** argv) {
   give_large_blocks_back();
   try {

@@ -1,0 +1,68 @@
+#!/usr/bin/python3
+"""What the daemon takes while all is well: it wakes seldom, and the code of its rounds lies together. tests/bench has the figures."""
+import glob
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "bench"))
+from labs import until  # noqa: E402
+from measured import BUILD, ROOT, Daemon  # noqa: E402
+
+
+def wake_ups(daemon):
+    """Of the loop's thread."""
+    with open(f"/proc/{daemon.pid}/status", encoding="ascii") as file:
+        return int(re.search(r"^voluntary_ctxt_switches:\s+(\d+)", file.read(), re.M)[1])
+
+
+class AtRest(unittest.TestCase):
+    def start(self, configuration):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="qw-rest-"))
+        config = os.path.join(self.folder, "quorumwatch.yml")
+        with open(config, "w", encoding="utf-8") as file:
+            json.dump(configuration, file)
+        daemon = Daemon(self.folder, config)
+        self.addCleanup(daemon.stop)
+        return daemon
+
+    def test_few_rounds_are_recorded_too(self):
+        self.start({"targets": [{"system": "host", "name": "here"}]})
+        until(lambda: glob.glob(self.folder + "/recording/*"), 25, "nothing was recorded")
+
+    def test_chores_and_rules_share_their_wake_ups(self):
+        # The host would wake it for each connection that anything on this machine closes.
+        daemon = self.start({"rules": {"files": [os.path.join(ROOT, "dashboards/alerts/leadership.rules.yml")]}, "targets": []})
+        until(lambda: daemon.metric("quorumwatch_rule_group_iterations_total") > 0, 20, "no rule was evaluated")
+        before, beats = wake_ups(daemon), daemon.metric("quorumwatch_event_loop_lag_seconds_count")
+        time.sleep(10)  # the time that is measured
+        woken = wake_ups(daemon) - before
+        self.assertGreaterEqual(daemon.metric("quorumwatch_event_loop_lag_seconds_count") - beats, 9)
+        # Ten beats, one scrape, and what workers report.
+        self.assertLess(woken, 35)
+
+    def test_the_list_of_hot_code_fits_the_program(self):
+        with open(os.path.join(BUILD, "CMakeCache.txt"), encoding="utf-8") as file:
+            if "QW_HARDEN:BOOL=ON" not in file.read():
+                self.skipTest("only what is shipped is linked by the list")
+        with open(os.path.join(ROOT, "cmake/hot_code.txt"), encoding="utf-8") as file:
+            listed = [line.strip() for line in file if not line.startswith("#")]
+        symbols = subprocess.run(["nm", os.path.join(BUILD, "quorumwatch")], capture_output=True, text=True, check=True).stdout
+        functions = re.findall(r"^(\w+) ([tTW]) (\S+)$", symbols, re.M)
+        places = {name: int(place, 16) for place, _, name in functions}
+        found = sorted(places[name] for name in listed if name in places)
+        self.assertGreater(len(found), 0.9 * len(listed), "the list is outdated: run tests/bench/hot_code")
+        # What is weak may also be a variable.
+        code = [int(place, 16) for place, kind, _ in functions if kind != "W"]
+        start, end = min(code), max(code)
+        self.assertLess(found[len(found) * 95 // 100] - start, (end - start) / 2, "the linker did not follow the list")
+
+
+if __name__ == "__main__":
+    unittest.main()
