@@ -59,7 +59,7 @@ def build(packages):
     """Servers are fetched while the compiler works. Where Kafka's jars cannot be had, its part says so."""
     step("packages")
     must(["tests/packages", "build"])
-    step("building the daemon (4 to 7 minutes on two cores the first time)")
+    step("building the daemon (3 to 5 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
     with subprocess.Popen(["sh", "-c", 'tests/packages "$0" && { tests/lab/kafka-jars >/dev/null 2>&1 || true; }', packages], cwd=demo.ROOT) as servers:
         compile_all(["ninja", "-C", demo.BUILD, "quorumwatch", "delayline"])
