@@ -1,5 +1,9 @@
 #include "daemon/export/shared_builds.hpp"
 
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
 #include "daemon/async/condition_variable.hpp"
 
 namespace qw::exporting {
@@ -52,7 +56,11 @@ Task<SharedBuilds::Body> SharedBuilds::build(Slot& slot, Plan plan) {
   running->generation = plan.generation;
   slot.running = running;
   try {
-    if (plan.small) {
+    // Whoever asks all the time keeps a worker busy, not the loop.
+    if (plan.small && SystemClock().steady() - slot.newest_at > kSharedFor) {
+      // Those who have asked in this turn of the loop share it.
+      const auto executor = co_await asio::this_coro::executor;
+      co_await asio::post(executor, asio::use_awaitable);
       running->page = plan.job();
     } else {
       co_await pool_.run([running, job = std::move(plan.job)] { running->page = job(); });
