@@ -151,7 +151,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                 .pool = pool,
                 .folder = recording::recording_folder(state_folder(options.storage_path)),
                 .version = std::string(version())}),
-      replays({.clock = clock, .folder = state_folder(options.storage_path)}),
+      replays({.clock = clock, .recorder = recorder, .folder = state_folder(options.storage_path)}),
       targets({.executor = io.get_executor(),
                .clock = clock,
                .net = net,

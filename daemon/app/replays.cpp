@@ -58,6 +58,7 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
   if (!held) co_return net::text_reply(503, "the daemon stops\n");
   if (!is_fresh(groups)) {
     if (!worker_) worker_.emplace(1);
+    co_await parts_.recorder.flush();
     const auto began = parts_.clock.steady();
     auto fingerprints = fingerprints_of(groups);
     // The job may go on after this has been cancelled, and owns all that it touches.

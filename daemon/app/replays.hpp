@@ -9,6 +9,7 @@
 #include "daemon/async/slots.hpp"
 #include "daemon/async/worker.hpp"
 #include "daemon/net/http_server.hpp"
+#include "daemon/recording/recorder.hpp"
 
 namespace qw {
 
@@ -17,6 +18,7 @@ class Replays {
  public:
   struct Parts {
     const Clock& clock;
+    recording::Recorder& recorder;
     std::string folder;  ///< of all state; empty: nothing is recorded
   };
   explicit Replays(Parts parts) : parts_(std::move(parts)) {}

@@ -64,7 +64,8 @@ Task<void> Recorder::run() {
 }
 
 Task<void> Recorder::flush() {
-  if (!files_ || (waiting_.empty() && !forgets_)) co_return;
+  const auto held = co_await one_->acquire();
+  if (!held || !files_ || (waiting_.empty() && !forgets_)) co_return;
   struct Job {
     std::shared_ptr<Files> files;
     Run run;

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/async/slots.hpp"
 #include "daemon/async/worker.hpp"
 #include "daemon/model/round.hpp"
 #include "daemon/recording/writer.hpp"
@@ -28,7 +29,7 @@ class Recorder {
   void on_round(const RoundPtr& round);
   /// Writes until it is cancelled.
   Task<void> run();
-  /// Writes what has not been written yet.
+  /// Writes what has not been written yet, after a write that is under way.
   Task<void> flush();
 
  private:
@@ -37,7 +38,8 @@ class Recorder {
   const Clock& clock_;
   async::WorkerPool& pool_;
   Run run_;
-  std::shared_ptr<Files> files_;  ///< null: nothing is kept
+  std::shared_ptr<Files> files_;                                           ///< null: nothing is kept
+  std::shared_ptr<async::Slots> one_ = std::make_shared<async::Slots>(1);  ///< writes at a time
   std::uint64_t max_bytes_ = 0;
   bool forgets_ = false;  ///< what was kept is to go
   std::vector<RoundPtr> waiting_;
