@@ -36,7 +36,7 @@ bool comes_to_say(const std::string& address, const std::string& path, const std
 
 TEST(Rules, AreEvaluatedExportedExplainedAndReloaded) {
   const TempFolder folder;
-  const auto rules = folder.write("a.rules.yml", kRules);
+  folder.write("a.rules.yml", kRules);
   const auto config =
       folder.write("q.yml", "targets:\n  - {system: redis, name: nobody, members: ['127.0.0.1:" +
                                 std::to_string(test::closed_port()) +
@@ -66,8 +66,7 @@ TEST(Rules, AreEvaluatedExportedExplainedAndReloaded) {
   EXPECT_THAT(nothing.output(), HasSubstr("did you mean 'Down'?"));
 
   // A bad rule file refuses the whole reload.
-  const auto bad =
-      folder.write("b.rules.yml", "groups:\n- name: b\n  rules:\n  - {alert: B, expr: 'up =='}\n");
+  folder.write("b.rules.yml", "groups:\n- name: b\n  rules:\n  - {alert: B, expr: 'up =='}\n");
   const auto refused = http(address, "POST", "/-/reload");
   EXPECT_EQ(refused.status, 500);
   EXPECT_THAT(refused.body, HasSubstr("b.rules.yml:4:"));
