@@ -72,9 +72,11 @@ TEST_F(HostTest, AChronydThatNeverAnsweredIsLookedForEachHalfMinute) {
     while (silent.available() > 0) silent.receive(asio::buffer(question));
     return asked;
   };
+  // Timers go by the real clock, so the half minute lies in the past.
+  clock_.ahead = -std::chrono::seconds(30);
   for (int round = 0; round < 6; ++round) EXPECT_TRUE(is_asked()) << round;
   EXPECT_FALSE(is_asked());
-  clock_.ahead = std::chrono::seconds(30);
+  clock_.ahead = {};
   EXPECT_TRUE(is_asked());
 }
 
