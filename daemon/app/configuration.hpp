@@ -12,7 +12,7 @@
 #include "daemon/net/http_server.hpp"
 #include "daemon/notify/notifier.hpp"
 #include "daemon/recording/recorder.hpp"
-#include "probes/network/reflector.hpp"
+#include "probes/network/nodes/reflector.hpp"
 
 namespace qw {
 

@@ -16,7 +16,7 @@
 #include "daemon/placement/claims.hpp"
 #include "daemon/placement/placement.hpp"
 #include "daemon/rules/state_file.hpp"
-#include "probes/network/peers.hpp"
+#include "probes/network/nodes/peers.hpp"
 
 namespace qw {
 

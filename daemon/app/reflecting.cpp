@@ -1,6 +1,6 @@
 #include "daemon/app/reflecting.hpp"
 
-#include "probes/network/clock_bound.hpp"
+#include "probes/network/nodes/clock_bound.hpp"
 
 namespace qw {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "config/reflector.hpp"
 #include "daemon/export/reflector_metrics.hpp"
-#include "probes/network/reflector.hpp"
+#include "probes/network/nodes/reflector.hpp"
 
 namespace qw {
 

@@ -11,7 +11,7 @@
 #include "daemon/commands/netrc.hpp"
 #include "daemon/net/http_client.hpp"
 #include "daemon/notify/http_endpoint.hpp"
-#include "daemon/rules/template_builtins.hpp"
+#include "daemon/rules/template/template_builtins.hpp"
 
 namespace qw {
 namespace {

@@ -11,7 +11,7 @@
 #include "daemon/promql/printer.hpp"
 #include "daemon/rules/explain.hpp"
 #include "daemon/rules/links.hpp"
-#include "daemon/rules/template_builtins.hpp"
+#include "daemon/rules/template/template_builtins.hpp"
 #include "daemon/status/page.hpp"
 
 namespace qw {

@@ -10,7 +10,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/export/form.hpp"
 #include "daemon/promql/printer.hpp"
-#include "daemon/rules/go_format.hpp"
+#include "daemon/rules/template/go_format.hpp"
 
 namespace qw::exporting {
 namespace {

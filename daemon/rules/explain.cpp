@@ -7,7 +7,7 @@
 #include "daemon/base/shown_name.hpp"
 #include "daemon/promql/parser.hpp"
 #include "daemon/promql/printer.hpp"
-#include "daemon/rules/go_format.hpp"
+#include "daemon/rules/template/go_format.hpp"
 
 namespace qw::rules {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "daemon/rules/template_builtins.hpp"
+#include "daemon/rules/template/template_builtins.hpp"
 
 namespace qw::rules {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "config/document.hpp"
 #include "daemon/promql/ast.hpp"
-#include "daemon/rules/template.hpp"
+#include "daemon/rules/template/template.hpp"
 
 namespace qw::rules {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "probes/members.hpp"
+#include "probes/common/members.hpp"
 
 namespace qw::probes {
 namespace {

@@ -1,4 +1,4 @@
-#include "probes/members.hpp"
+#include "probes/common/members.hpp"
 
 #include <fmt/format.h>
 

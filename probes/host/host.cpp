@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "probes/host/host_kernel_clock.hpp"
-#include "probes/network/clocks_member.hpp"
-#include "probes/network/retransmits.hpp"
+#include "probes/host/retransmits.hpp"
+#include "probes/network/clocks/clocks_member.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {

@@ -6,7 +6,7 @@
 #include <cstring>
 #include <ctime>
 
-#include "probes/network/clock_bound.hpp"
+#include "probes/network/nodes/clock_bound.hpp"
 
 namespace qw::probes {
 namespace {

@@ -4,12 +4,12 @@
 #include <vector>
 
 #include "daemon/model/facts.hpp"
-#include "probes/signals/backlogs.hpp"
-#include "probes/signals/clock.hpp"
-#include "probes/signals/consumer_lag.hpp"
-#include "probes/signals/lock_claims.hpp"
-#include "probes/signals/round_trip.hpp"
-#include "probes/signals/safety_margin.hpp"
+#include "probes/signals/clock/clock.hpp"
+#include "probes/signals/consumers/backlogs.hpp"
+#include "probes/signals/consumers/consumer_lag.hpp"
+#include "probes/signals/locks/lock_claims.hpp"
+#include "probes/signals/round_trip/round_trip.hpp"
+#include "probes/signals/round_trip/safety_margin.hpp"
 #include "probes/signals/scopes.hpp"
 
 namespace qw::signals {

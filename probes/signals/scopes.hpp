@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "probes/signals/leadership.hpp"
-#include "probes/signals/lock.hpp"
-#include "probes/signals/replication.hpp"
+#include "probes/signals/leadership/leadership.hpp"
+#include "probes/signals/locks/lock.hpp"
+#include "probes/signals/replication/replication.hpp"
 
 namespace qw::signals {
 

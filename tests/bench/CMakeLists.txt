@@ -6,7 +6,7 @@ foreach(source ${bench_sources})
   target_link_libraries(${name} PRIVATE qw_app benchmark::benchmark)
 endforeach()
 # The Kafka round is measured against the scripted brokers of the unit tests.
-target_sources(kafka_round_bench PRIVATE ../unit/systems/scripted_kafka.cpp ../unit/systems/scripted_kafka_answers.cpp)
+target_sources(kafka_round_bench PRIVATE ../unit/systems/kafka/scripted_kafka.cpp ../unit/systems/kafka/scripted_kafka_answers.cpp)
 target_link_libraries(kafka_round_bench PRIVATE GTest::gtest)
 # What tests/bench/rtt_error holds against the delay line's own record.
 add_executable(rtt_samples rtt_samples.cpp)

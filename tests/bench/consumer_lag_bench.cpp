@@ -2,7 +2,7 @@
 // must do: read each commit and each end once.
 #include <benchmark/benchmark.h>
 
-#include "probes/signals/consumer_lag.hpp"
+#include "probes/signals/consumers/consumer_lag.hpp"
 
 namespace qw::signals {
 namespace {

@@ -8,7 +8,7 @@
 #include "config/config.hpp"
 #include "daemon/net/resolver.hpp"
 #include "probes/probe.hpp"
-#include "tests/unit/systems/scripted_kafka.hpp"
+#include "tests/unit/systems/kafka/scripted_kafka.hpp"
 
 namespace qw::probes {
 

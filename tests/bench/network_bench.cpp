@@ -21,11 +21,11 @@
 #include <vector>
 
 #include "daemon/net/tcp_rtt.hpp"
-#include "probes/network/icmp.hpp"
-#include "probes/network/packet_lane.hpp"
-#include "probes/network/reflector.hpp"
-#include "probes/network/stamp.hpp"
-#include "probes/wire/icmp.hpp"
+#include "probes/network/nodes/icmp.hpp"
+#include "probes/network/nodes/packet_lane.hpp"
+#include "probes/network/nodes/reflector.hpp"
+#include "probes/network/nodes/stamp.hpp"
+#include "probes/network/nodes/wire/icmp.hpp"
 
 namespace qw::probes {
 namespace {

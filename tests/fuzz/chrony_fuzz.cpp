@@ -6,7 +6,7 @@
 #include <span>
 
 #include "daemon/base/text.hpp"
-#include "probes/wire/chrony.hpp"
+#include "probes/network/clocks/wire/chrony.hpp"
 
 namespace {
 

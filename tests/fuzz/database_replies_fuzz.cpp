@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "probes/wire/cockroachdb_vars.hpp"
-#include "probes/wire/cql.hpp"
-#include "probes/wire/mysql_gtid.hpp"
+#include "probes/systems/cassandra/wire/cql.hpp"
+#include "probes/systems/cockroachdb/wire/cockroachdb_vars.hpp"
+#include "probes/systems/mysql/wire/mysql_gtid.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

@@ -5,8 +5,8 @@
 
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
-#include "probes/wire/etcd_probing.hpp"
-#include "probes/wire/etcd_reply.hpp"
+#include "probes/systems/etcd/wire/etcd_probing.hpp"
+#include "probes/systems/etcd/wire/etcd_reply.hpp"
 
 namespace {
 

@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "probes/common/bookmarks.hpp"
+#include "probes/systems/kafka/wire/kafka_fetch.hpp"
+#include "probes/systems/redis/wire/redis_stream.hpp"
 #include "probes/wire/event.hpp"
-#include "probes/wire/kafka_fetch.hpp"
-#include "probes/wire/redis_stream.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "probes/wire/inet_diag.hpp"
+#include "probes/host/wire/inet_diag.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   // The sequence number of the question comes first, so that answers and reports of closed sockets are both

@@ -6,9 +6,9 @@
 
 #include "daemon/net/address_reply.hpp"
 #include "daemon/net/certificate.hpp"
-#include "probes/wire/haproxy_stats.hpp"
-#include "probes/wire/multipath_reply.hpp"
-#include "probes/wire/pacemaker_status.hpp"
+#include "probes/systems/haproxy/wire/haproxy_stats.hpp"
+#include "probes/systems/multipath/wire/multipath_reply.hpp"
+#include "probes/systems/pacemaker/wire/pacemaker_status.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "tests/unit/wire/kafka_any_reply.hpp"
+#include "tests/unit/systems/kafka/wire/kafka_any_reply.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace qw::wire::kafka;

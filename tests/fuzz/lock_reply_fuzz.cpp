@@ -2,8 +2,8 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "probes/wire/etcd_keys.hpp"
-#include "probes/wire/kubernetes_reply.hpp"
+#include "probes/systems/etcd/wire/etcd_keys.hpp"
+#include "probes/systems/kubernetes/wire/kubernetes_reply.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

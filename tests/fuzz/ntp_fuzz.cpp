@@ -5,7 +5,7 @@
 #include <span>
 
 #include "daemon/base/text.hpp"
-#include "probes/wire/ntp.hpp"
+#include "probes/network/clocks/wire/ntp.hpp"
 
 namespace {
 

@@ -4,9 +4,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "probes/wire/nats_reply.hpp"
-#include "probes/wire/rabbitmq_reply.hpp"
-#include "probes/wire/temporal_reply.hpp"
+#include "probes/systems/nats/wire/nats_reply.hpp"
+#include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
+#include "probes/systems/temporal/wire/temporal_reply.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

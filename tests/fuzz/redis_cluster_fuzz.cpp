@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "probes/systems/redis_slots.hpp"
+#include "probes/systems/redis/redis_slots.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "probes/wire/redis_reply.hpp"
+#include "probes/systems/redis/wire/redis_reply.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

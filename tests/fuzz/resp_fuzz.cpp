@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "probes/wire/redis_reply.hpp"
+#include "probes/systems/redis/wire/redis_reply.hpp"
 #include "probes/wire/resp.hpp"
 
 namespace {

@@ -6,9 +6,9 @@
 #include <cstdlib>
 #include <vector>
 
-#include "probes/wire/icmp.hpp"
+#include "probes/network/nodes/wire/icmp.hpp"
+#include "probes/network/nodes/wire/stamp.hpp"
 #include "probes/wire/ntp_time.hpp"
-#include "probes/wire/stamp.hpp"
 
 namespace {
 

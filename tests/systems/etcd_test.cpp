@@ -19,7 +19,7 @@
 #include <thread>
 
 #include "daemon/base/text.hpp"
-#include "probes/wire/etcd_reply.hpp"
+#include "probes/systems/etcd/wire/etcd_reply.hpp"
 #include "tests/lab/lab.hpp"
 #include "tests/systems/support.hpp"
 

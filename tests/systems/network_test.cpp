@@ -20,11 +20,11 @@
 #include <functional>
 
 #include "daemon/base/text.hpp"
-#include "probes/network/icmp.hpp"
-#include "probes/network/packet_pinger.hpp"
-#include "probes/network/reflector.hpp"
-#include "probes/network/stamp.hpp"
-#include "probes/network/tcp.hpp"
+#include "probes/network/nodes/icmp.hpp"
+#include "probes/network/nodes/packet_pinger.hpp"
+#include "probes/network/nodes/reflector.hpp"
+#include "probes/network/nodes/stamp.hpp"
+#include "probes/network/nodes/tcp.hpp"
 #include "probes/wire/ntp_time.hpp"
 #include "tests/unit/network/loop.hpp"
 

@@ -16,10 +16,10 @@
 #include <deque>
 
 #include "config/config.hpp"
+#include "probes/network/nodes/wire/stamp.hpp"
 #include "probes/probe.hpp"
 #include "probes/target.hpp"
 #include "probes/wire/ntp_time.hpp"
-#include "probes/wire/stamp.hpp"
 #include "tests/unit/network/loop.hpp"
 
 namespace {

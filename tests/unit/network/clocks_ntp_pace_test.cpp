@@ -1,4 +1,4 @@
-#include "probes/network/clocks_ntp_pace.hpp"
+#include "probes/network/clocks/clocks_ntp_pace.hpp"
 
 #include <gtest/gtest.h>
 

@@ -10,7 +10,7 @@
 #include <functional>
 #include <optional>
 
-#include "probes/network/clocks_member.hpp"
+#include "probes/network/clocks/clocks_member.hpp"
 #include "probes/wire/big_endian.hpp"
 #include "probes/wire/ntp_time.hpp"
 

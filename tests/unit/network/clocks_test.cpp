@@ -6,8 +6,8 @@
 #include <cmath>
 #include <random>
 
-#include "probes/network/clocks_address.hpp"
-#include "probes/network/clocks_aim.hpp"
+#include "probes/network/clocks/clocks_address.hpp"
+#include "probes/network/clocks/clocks_aim.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {

@@ -1,4 +1,4 @@
-#include "probes/network/ladder.hpp"
+#include "probes/network/nodes/ladder.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "probes/network/mesh.hpp"
+#include "probes/network/nodes/mesh.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -5,8 +5,8 @@
 #include <boost/asio/ip/udp.hpp>
 
 #include "config/config.hpp"
-#include "probes/network/nodes_orders.hpp"
-#include "probes/network/reflector.hpp"
+#include "probes/network/nodes/nodes_orders.hpp"
+#include "probes/network/nodes/reflector.hpp"
 #include "probes/probe.hpp"
 #include "tests/unit/network/loop.hpp"
 

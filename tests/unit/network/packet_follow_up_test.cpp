@@ -1,4 +1,4 @@
-#include "probes/network/packet_follow_up.hpp"
+#include "probes/network/nodes/packet_follow_up.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/network/peers_silent.hpp"
+#include "probes/network/nodes/peers_silent.hpp"
 
 #include <gtest/gtest.h>
 

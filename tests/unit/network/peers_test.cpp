@@ -1,4 +1,4 @@
-#include "probes/network/peers.hpp"
+#include "probes/network/nodes/peers.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
-#include "probes/network/reflector.hpp"
+#include "probes/network/nodes/reflector.hpp"
 
-#include "probes/network/reflector_limits.hpp"
+#include "probes/network/nodes/reflector_limits.hpp"
 #include "probes/wire/ntp_time.hpp"
 #include "tests/unit/network/loop.hpp"
 

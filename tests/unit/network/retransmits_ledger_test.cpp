@@ -1,4 +1,4 @@
-#include "probes/network/retransmits_ledger.hpp"
+#include "probes/host/retransmits_ledger.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/network/retransmits.hpp"
+#include "probes/host/retransmits.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/socket.h>

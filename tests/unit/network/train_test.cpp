@@ -1,4 +1,4 @@
-#include "probes/network/train.hpp"
+#include "probes/network/nodes/train.hpp"
 
 #include <gtest/gtest.h>
 

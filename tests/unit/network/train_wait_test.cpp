@@ -1,4 +1,4 @@
-#include "probes/network/train_wait.hpp"
+#include "probes/network/nodes/train_wait.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "daemon/rules/template.hpp"
+#include "daemon/rules/template/template.hpp"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <future>
 #include <limits>
 
-#include "daemon/rules/go_format.hpp"
+#include "daemon/rules/template/go_format.hpp"
 
 namespace qw::rules {
 namespace {

@@ -1,10 +1,10 @@
-#include "probes/signals/clock_agreement.hpp"
+#include "probes/signals/clock/clock_agreement.hpp"
 
 #include <gtest/gtest.h>
 
 #include <vector>
 
-#include "probes/signals/clock_profiles.hpp"
+#include "probes/signals/clock/clock_profiles.hpp"
 
 namespace qw::signals {
 namespace {

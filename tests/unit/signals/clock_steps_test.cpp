@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "clock_world.hpp"
-#include "probes/signals/clock_own.hpp"
+#include "probes/signals/clock/clock_own.hpp"
 
 namespace qw::signals {
 namespace {

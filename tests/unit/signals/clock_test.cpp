@@ -1,4 +1,4 @@
-#include "probes/signals/clock.hpp"
+#include "probes/signals/clock/clock.hpp"
 
 #include <gtest/gtest.h>
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "probes/signals/clock.hpp"
+#include "probes/signals/clock/clock.hpp"
 
 /// Clocks whose true times are known, and the exchanges that look at them. Times are seconds of true time.
 namespace qw::signals {

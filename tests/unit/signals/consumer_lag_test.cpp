@@ -1,4 +1,4 @@
-#include "probes/signals/consumer_lag.hpp"
+#include "probes/signals/consumers/consumer_lag.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/signals/consumer_status.hpp"
+#include "probes/signals/consumers/consumer_status.hpp"
 
 #include <gtest/gtest.h>
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "daemon/model/consumers.hpp"
-#include "probes/signals/consumer_lag.hpp"
+#include "probes/signals/consumers/consumer_lag.hpp"
 #include "story.hpp"
 
 /// A small language for consumers: logs that messages come to, groups that read them, and looks at both. The

@@ -1,7 +1,7 @@
 // Marks of transactions, and what was aborted, are offsets and no messages: no lag, no loss, no alert.
 #include <gtest/gtest.h>
 
-#include "probes/signals/unreadable_offsets.hpp"
+#include "probes/signals/consumers/unreadable_offsets.hpp"
 #include "steady_consumer.hpp"
 
 namespace qw::signals {

@@ -1,4 +1,4 @@
-#include "probes/signals/delay_watch.hpp"
+#include "probes/signals/round_trip/delay_watch.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/signals/elections.hpp"
+#include "probes/signals/leadership/elections.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "probes/signals/end_history.hpp"
+#include "probes/signals/consumers/end_history.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/signals/leadership.hpp"
+#include "probes/signals/leadership/leadership.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

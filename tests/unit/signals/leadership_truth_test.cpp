@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <random>
 
-#include "probes/signals/split_brain.hpp"
-#include "probes/signals/standing.hpp"
+#include "probes/signals/leadership/split_brain.hpp"
+#include "probes/signals/leadership/standing.hpp"
 #include "story.hpp"
 
 namespace qw::signals {

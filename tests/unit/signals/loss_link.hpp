@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "probes/signals/round_trip.hpp"
+#include "probes/signals/round_trip/round_trip.hpp"
 #include "story.hpp"
 
 /// Links that lose packets, simulated, and a mesh probe that measures them round by round.

@@ -1,10 +1,10 @@
-#include "probes/signals/loss_test.hpp"
+#include "probes/signals/round_trip/loss_test.hpp"
 
 #include <gtest/gtest.h>
 
 #include <numeric>
 
-#include "probes/signals/loss_spread.hpp"
+#include "probes/signals/round_trip/loss_spread.hpp"
 #include "story.hpp"
 
 namespace qw::signals {

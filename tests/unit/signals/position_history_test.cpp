@@ -1,4 +1,4 @@
-#include "probes/signals/position_history.hpp"
+#include "probes/signals/common/position_history.hpp"
 
 #include <gtest/gtest.h>
 

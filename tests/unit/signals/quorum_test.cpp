@@ -1,4 +1,4 @@
-#include "probes/signals/quorum.hpp"
+#include "probes/signals/leadership/quorum.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/signals/replication.hpp"
+#include "probes/signals/replication/replication.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/signals/round_trip.hpp"
+#include "probes/signals/round_trip/round_trip.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/signals/rtt_histogram.hpp"
+#include "probes/signals/round_trip/rtt_histogram.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/signals/safety_margin.hpp"
+#include "probes/signals/round_trip/safety_margin.hpp"
 
 #include <gtest/gtest.h>
 

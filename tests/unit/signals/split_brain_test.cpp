@@ -1,4 +1,4 @@
-#include "probes/signals/split_brain.hpp"
+#include "probes/signals/leadership/split_brain.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

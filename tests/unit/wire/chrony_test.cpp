@@ -1,4 +1,4 @@
-#include "probes/wire/chrony.hpp"
+#include "probes/network/clocks/wire/chrony.hpp"
 
 #include <gtest/gtest.h>
 

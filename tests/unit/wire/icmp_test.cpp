@@ -1,4 +1,4 @@
-#include "probes/wire/icmp.hpp"
+#include "probes/network/nodes/wire/icmp.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/wire/inet_diag.hpp"
+#include "probes/host/wire/inet_diag.hpp"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>

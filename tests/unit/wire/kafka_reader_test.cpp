@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "probes/wire/kafka_writer.hpp"
-#include "tests/unit/wire/kafka_recorded.hpp"
+#include "probes/systems/kafka/wire/kafka_writer.hpp"
+#include "tests/unit/systems/kafka/wire/kafka_recorded.hpp"
 
 namespace qw::wire::kafka {
 namespace {

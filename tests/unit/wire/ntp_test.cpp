@@ -1,4 +1,4 @@
-#include "probes/wire/ntp.hpp"
+#include "probes/network/clocks/wire/ntp.hpp"
 
 #include <gtest/gtest.h>
 

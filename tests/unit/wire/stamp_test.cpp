@@ -1,4 +1,4 @@
-#include "probes/wire/stamp.hpp"
+#include "probes/network/nodes/wire/stamp.hpp"
 
 #include <gtest/gtest.h>
 

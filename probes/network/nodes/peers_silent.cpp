@@ -1,0 +1,27 @@
+#include "probes/network/nodes/peers_silent.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace qw::probes {
+namespace {
+
+/// kube-dns and kubeadm's CoreDNS let others keep an answer for 30 s.
+constexpr Nanoseconds kListedAfterwards = std::chrono::seconds(40);
+
+}  // namespace
+
+void SilentPeers::leave_out_gone(std::vector<Unanswered>& unanswered, std::span<const Peer> peers,
+                                 SteadyTime now) {
+  std::map<std::string, SteadyTime> silent;
+  std::erase_if(unanswered, [&](const Unanswered& one) {
+    const auto before = since_.find(one.member);
+    const auto since = before == since_.end() ? now : before->second;
+    silent.emplace(one.member, since);
+    const auto peer = std::ranges::find(peers, one.member, &Peer::name);
+    return peer != peers.end() && peer->listed && !peer->error && now - since < kListedAfterwards;
+  });
+  since_ = std::move(silent);
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,17 @@
+#include "probes/signals/common/scope_samples.hpp"
+
+#include <array>
+
+namespace qw::signals {
+
+void ScopeSamples::write(Samples& out) const {
+  for (const auto& [family, value, label] : held_) {
+    std::array<Samples::Label, 2> labels;
+    std::size_t count = 0;
+    if (!label.name.empty()) labels[count++] = label;
+    if (!scope_.empty()) labels[count++] = {"scope", scope_};
+    out.add(*family, value, std::span<const Samples::Label>(labels.data(), count));
+  }
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,111 @@
+#include "probes/signals/consumers/consumer_evidence.hpp"
+
+#include <algorithm>
+
+#include "probes/signals/consumers/consumer_status.hpp"
+
+namespace qw::signals {
+namespace {
+
+// An aborted transaction is rarely longer.
+constexpr std::uint64_t kShortTail = 1000;
+
+ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const Place& place,
+                             Nanoseconds window, std::uint32_t round) {
+  const auto now = group.asked.received;
+  const auto* log = consumer.log ? consumer.log->find(place.partition) : nullptr;
+  const bool told = told_now(log, round);
+  ConsumerEvidence e;
+  e.end_known = told;
+  e.leaderless = log && log->leaderless;
+  e.recreated = consumer.log && consumer.log->recreated && within(*consumer.log->recreated, now, window);
+  e.beyond_end = told && place.committed > log->end;
+  const bool gone = told && consumer.log->deletes && log->has_start && place.lost_until > place.committed;
+  e.lost = (gone && place.lost) || (place.lost && within(place.event, now, window));
+  e.rewound = place.rewound && within(place.event, now, window);
+  if (told && log->has_stable_end) {
+    // The mark of the transaction before is a place too, and not every client commits beyond it: librdkafka
+    // commits what follows the last message.
+    const bool all_read = place.committed == log->stable_end || place.committed + 1 == log->stable_end;
+    e.open_transaction = log->stuck_looks >= 2 && all_read;
+  }
+  e.perhaps_nothing = perhaps_nothing_waits(group, consumer, place);
+  e.committed = place.has_commit;
+  e.members_known = group.members_known();
+  e.has_members = !group.has_no_members();
+  e.assigned = !group.assignment_known || place.assigned;
+  e.rebalancing =
+      !group.reads_on && (group.rebalances.going_on() ||
+                          (place.lag > 0 && ((group.rebalances.just_now() && place.frozen_looks >= 1) ||
+                                             group.rebalances.storm(now, window))));
+  e.commits_without_members = group.commits_without_members;
+  e.lag = place.lag;
+  e.lag_age = place.dated ? std::max(Nanoseconds{}, Nanoseconds(now - place.latest)) : Nanoseconds{};
+  e.looks = place.looks;
+  e.frozen_looks = place.frozen_looks;
+  e.frozen = now - place.moved;
+  e.growing_looks = place.growing_looks;
+  e.not_shrinking = consumer.base() && place.lag >= place.lag_long_before && place.lag_long_before > 0;
+  e.usual_gap = consumer.usual_gap();
+  if (e.commits_without_members) e.usual_gap = std::max(e.usual_gap, group.usual_pause);
+  e.pace_known = group.pace_known();
+  e.interval = group.interval;
+  e.window = window;
+  return e;
+}
+
+/// Who stands so leaves messages unread, and will not read them by itself.
+bool in_vain(ConsumerStatus status) {
+  using enum ConsumerStatus;
+  return status == lossy || status == stopped || status == stalled || status == slow;
+}
+
+}  // namespace
+
+bool perhaps_no_message(const Group& group, const Consumer& consumer, const Place& place, std::uint64_t from,
+                        std::uint64_t offsets) {
+  const auto* log = consumer.log ? consumer.log->find(place.partition) : nullptr;
+  if (!log || offsets == 0 || offsets > kShortTail) return false;
+  const bool at_rest = log->has_stable_end && log->stable_end == log->end && !log->end_moved && !place.fed;
+  if (!at_rest || (log->unreadable && log->unreadable->is_message(from))) return false;
+  // A single one is the mark of the last transaction for whoever commits what follows the last message. More
+  // are an aborted one only where there are transactions, or where somebody is there who reads what he can.
+  const bool attended =
+      group.members_known() && !group.has_no_members() && (!group.assignment_known || place.assigned);
+  return offsets == 1 || consumer.log->transactional || attended;
+}
+
+bool perhaps_nothing_waits(const Group& group, const Consumer& consumer, const Place& place) {
+  if (place.lag == 0 || !place.lag_known) return false;
+  const auto* log = consumer.log ? consumer.log->find(place.partition) : nullptr;
+  return log && perhaps_no_message(group, consumer, place, place.position(*log), place.lag);
+}
+
+void judge(const Group& group, Consumer& consumer, Nanoseconds window, std::uint32_t round) {
+  using enum ConsumerStatus;
+  if (consumer.is_forgotten()) {
+    consumer.status = forgotten;
+    return;
+  }
+  auto worst = ok;
+  bool judged = false, known = true;
+  std::uint64_t unread = 0;
+  for (auto& place : consumer.places) {
+    const auto evidence = evidence_of(group, consumer, place, window, round);
+    place.status = consumer.unsubscribed ? unsubscribed : signals::judge(evidence);
+    known &= evidence.end_known;
+    if (in_vain(place.status) && !evidence.perhaps_nothing) unread += place.lag;
+    if (place.status == uncommitted) continue;
+    judged = true;
+    worst = std::min(worst, place.status);
+  }
+  // What a silent leader does not tell is as it was.
+  if (known && !consumer.places.empty()) consumer.unread = unread;
+  const bool recreated_now = consumer.log && consumer.log->recreated &&
+                             within(*consumer.log->recreated, group.asked.received, window);
+  consumer.status = judged ? worst : uncommitted;
+  if (recreated_now && consumer.status >= uncommitted && consumer.status != unsubscribed)
+    consumer.status = recreated;
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,91 @@
+#include "probes/signals/consumers/consumer_reads.hpp"
+
+#include <algorithm>
+
+namespace qw::signals {
+namespace {
+
+// Each question makes a leader read from its disk.
+constexpr std::size_t kQuestionsOfLook = 50;
+constexpr std::size_t kQuestionsOfRound = 100;
+// So many offsets a transaction may have left behind while others write on.
+constexpr std::uint64_t kShortTail = 1000;
+// Who may not read a topic, may not a moment later either.
+constexpr Nanoseconds kNotAgain = std::chrono::minutes(10);
+constexpr Nanoseconds kPause = std::chrono::minutes(1);
+
+/// It stands still, or was never seen before, and nobody has said that a message is there.
+bool is_doubtful(const Place& place, const PartitionState& log) {
+  if (place.lag == 0 || !place.lag_known || !log.has_stable_end) return false;
+  if (place.frozen_looks == 0 && place.looks > 1) return false;
+  if (log.end_moved && place.lag > kShortTail) return false;
+  const auto position = place.position(log);
+  return position < log.stable_end && !(log.unreadable && log.unreadable->is_message(position));
+}
+
+}  // namespace
+
+void ConsumerReads::begin() {
+  standing_ = std::vector<Standing>();
+  questions_ = std::vector<ReadQuestion>();
+  asked_ = std::vector<PartitionState*>();
+  asked_in_round_ = 0;
+}
+
+void ConsumerReads::consider(Group& group, std::uint32_t round) {
+  for (auto& consumer : group.consumers) {
+    if (!consumer.log || consumer.unsubscribed) continue;
+    for (auto& place : consumer.places) {
+      if (place.lag == 0) continue;
+      auto* log = consumer.log->find(place.partition);
+      if (told_now(log, round) && is_doubtful(place, *log))
+        standing_.push_back({.place = &place, .log = log, .topic = &consumer.topic});
+    }
+  }
+}
+
+// One question a partition and look: groups that stand at different places take turns.
+void ConsumerReads::plan(SteadyTime now) {
+  questions_.clear();
+  asked_.clear();
+  if (now < paused_until_) return;
+  for (const auto& one : standing_) {
+    if (asked_in_round_ >= kQuestionsOfRound || questions_.size() >= kQuestionsOfLook) return;
+    const bool in_vain = one.log->read_in_vain != SteadyTime{} && now - one.log->read_in_vain < kNotAgain;
+    if (in_vain || std::ranges::find(asked_, one.log) != asked_.end()) continue;
+    questions_.push_back(
+        {.topic = *one.topic, .partition = one.log->partition, .from = one.place->position(*one.log)});
+    asked_.push_back(one.log);
+    ++asked_in_round_;
+  }
+}
+
+bool ConsumerReads::take(const std::vector<FirstReadable>& answers, PartitionLogs& logs, std::uint32_t round,
+                         SteadyTime now) {
+  std::vector<PartitionState*> answered;
+  answered.reserve(answers.size());
+  for (const auto& answer : answers) {
+    const bool wanted = std::ranges::find(questions_, answer.question) != questions_.end();
+    const bool says = answer.offset || answer.until > answer.question.from;
+    if (auto* log = wanted && says ? logs.observe(answer) : nullptr) answered.push_back(log);
+  }
+  for (auto* log : asked_) {
+    const bool silent = std::ranges::find(answered, log) == answered.end();
+    log->read_in_vain = silent ? now : SteadyTime{};
+  }
+  if (answered.empty() && !asked_.empty()) paused_until_ = now + kPause;
+  bool changed = false;
+  std::erase_if(standing_, [&](const Standing& one) {
+    const auto before = one.place->lag;
+    one.place->measure(one.log, round);
+    if (one.place->lag != before) {
+      one.place->dated = false;
+      changed = true;
+    }
+    return !is_doubtful(*one.place, *one.log);
+  });
+  plan(now);
+  return changed;
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,181 @@
+#include "probes/signals/consumers/consumer_samples.hpp"
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+#include <unordered_set>
+#include "probes/signals/consumers/consumer_metrics.hpp"
+
+namespace qw::signals {
+namespace {
+
+/// As many as any group and topic has with what is the group's, besides its statuses.
+constexpr std::size_t kMostOfTopic = 15;
+/// A log is never poison or parked.
+constexpr std::size_t kLogStatuses = kConsumerStatuses - 2;
+constexpr std::size_t kMostOfPartition = 3;
+
+std::string_view method(DatedBy by) {
+  switch (by) {
+    case DatedBy::history:
+      return "history";
+    case DatedBy::bisection:
+      return "bisection";
+    case DatedBy::at_least:
+      break;
+  }
+  return "at_least";
+}
+
+class Writer {
+ public:
+  Writer(const ConsumerDetail& detail, std::size_t reports, std::uint32_t round, Samples& out)
+      : limit_(detail.series_limit),
+        all_statuses_(reports * kLogStatuses * 2 <= limit_),
+        round_(round),
+        out_(out) {}
+
+  bool has_room(std::size_t series) const { return count_ + series <= limit_; }
+
+  void write_topic(const ConsumerReport& report) {
+    group_ = report.group->name;
+    topic_ = report.consumer->topic;
+    write_statuses(*report.consumer);
+    add(consumer_metrics::kLost, static_cast<double>(report.consumer->lost));
+    if (!report.told) return;
+    const auto& sum = report.sum;
+    add(consumer_metrics::kUnknown, static_cast<double>(sum.unknown));
+    add(consumer_metrics::kMessages, sum.messages);
+    add(consumer_metrics::kBlocked, sum.blocked);
+    add(consumer_metrics::kBeyondEnd, sum.beyond_end);
+    add(consumer_metrics::kRetention, sum.retention);
+    add(consumer_metrics::kCatchUp, sum.catch_up);
+    add(consumer_metrics::kSkew, sum.skew);
+    if (sum.in) add(consumer_metrics::kRate, *sum.in, {"direction", "in"});
+    if (sum.out) add(consumer_metrics::kRate, *sum.out, {"direction", "out"});
+    if (!sum.seconds) return;
+    add(consumer_metrics::kSeconds, sum.seconds->value);
+    add(consumer_metrics::kError, std::max(sum.seconds->below, sum.seconds->above),
+        {"method", method(sum.seconds->by)});
+  }
+
+  void write_group(const Group& group, bool told) {
+    const auto write = [&](const MetricFamily& family, double value) {
+      out_.add(family, value, {{"consumer_group", group.name}});
+      ++count_;
+    };
+    if (told && group.round == round_ && group.members) write(consumer_metrics::kMembers, *group.members);
+    write(consumer_metrics::kRebalances, static_cast<double>(group.rebalances.count()));
+    write(consumer_metrics::kRebalanceSeconds, seconds(group.rebalances.lasted()));
+  }
+
+  void write_partition(const ConsumerReport& report, const Place& place) {
+    group_ = report.group->name;
+    topic_ = report.consumer->topic;
+    const auto partition = std::to_string(place.partition);
+    if (place.lag_known && place.has_commit)
+      add(consumer_metrics::kPartitionMessages, static_cast<double>(place.lag), {"partition", partition});
+    if (const auto lag = lag_seconds(*report.group, *report.consumer, place, round_)) {
+      add(consumer_metrics::kPartitionSeconds, lag->value, {"partition", partition});
+    }
+    if (place.status == ConsumerStatus::ok) return;
+    out_.add(consumer_metrics::kPartitionStatus, 1,
+             {{"consumer_group", group_},
+              {"topic", topic_},
+              {"partition", partition},
+              {"status", name(place.status)}});
+    ++count_;
+  }
+
+  void write_left_out(std::size_t topics, std::size_t partitions) {
+    out_.add(consumer_metrics::kLeftOut, static_cast<double>(topics), {{"what", "topic"}});
+    out_.add(consumer_metrics::kLeftOut, static_cast<double>(partitions), {{"what", "partition"}});
+  }
+
+ private:
+  void add(const MetricFamily& family, std::optional<double> value) {
+    if (!value) return;
+    out_.add(family, *value, {{"consumer_group", group_}, {"topic", topic_}});
+    ++count_;
+  }
+  void add(const MetricFamily& family, double value, Samples::Label label) {
+    out_.add(family, value, {{"consumer_group", group_}, {"topic", topic_}, label});
+    ++count_;
+  }
+  void write_statuses(const Consumer& consumer) {
+    const auto held = consumer.held | consumer.held_before;
+    for (std::size_t i = 0; i < kConsumerStatuses; ++i) {
+      const auto status = static_cast<ConsumerStatus>(i);
+      if (status == ConsumerStatus::poison || status == ConsumerStatus::parked) continue;
+      if (!all_statuses_ && (held >> i & 1U) == 0) continue;
+      add(consumer_metrics::kStatus, status == consumer.status ? 1 : 0, {"status", name(status)});
+    }
+  }
+
+  std::size_t limit_, count_ = 0;
+  bool all_statuses_;
+  std::uint32_t round_;
+  Samples& out_;
+  std::string_view group_, topic_;
+};
+
+// Of two that cannot both have series: the one in trouble, then the one that had them, then the later one.
+bool goes_before(const ConsumerReport& a, const ConsumerReport& b) {
+  const auto rank = [](const ConsumerReport& report) {
+    const bool fine = report.consumer->status == ConsumerStatus::ok;
+    return std::tuple(fine, !report.consumer->exported,
+                      report.sum.seconds ? -report.sum.seconds->value : 0.0);
+  };
+  return rank(a) < rank(b);
+}
+
+// Those that had series in the round before keep them: where not all fit, others would come and go with each
+// round. Returns how many are left out.
+std::size_t write_partitions(const std::vector<ConsumerReport>& reports, Writer& writer) {
+  std::vector<std::pair<const ConsumerReport*, Place*>> shown, fresh;
+  for (const auto& report : reports) {
+    if (!report.told) continue;
+    for (auto& place : report.consumer->places) {
+      if (place.shown) (place.exported ? shown : fresh).emplace_back(&report, &place);
+      place.exported = false;
+    }
+  }
+  shown.insert(shown.end(), fresh.begin(), fresh.end());
+  std::size_t left_out = 0;
+  for (const auto& [report, place] : shown) {
+    place->exported = report->consumer->exported && writer.has_room(kMostOfPartition);
+    if (place->exported)
+      writer.write_partition(*report, *place);
+    else
+      ++left_out;
+  }
+  return left_out;
+}
+
+}  // namespace
+
+void write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail& detail, std::uint32_t round,
+                     Samples& out) {
+  if (reports.empty()) return;
+  Writer writer(detail, reports.size(), round, out);
+  const auto most_of_topic = kMostOfTopic + kLogStatuses;
+  if (reports.size() * most_of_topic > detail.series_limit) std::ranges::sort(reports, goes_before);
+  std::size_t topics_left_out = 0;
+  std::unordered_set<const Group*> written;
+  for (auto& report : reports) {
+    report.consumer->exported = writer.has_room(most_of_topic);
+    if (!report.consumer->exported) {
+      ++topics_left_out;
+      continue;
+    }
+    writer.write_topic(report);
+    if (written.insert(report.group).second) writer.write_group(*report.group, report.told);
+  }
+  writer.write_left_out(topics_left_out, write_partitions(reports, writer));
+}
+
+std::span<const MetricFamily* const> consumer_families() {
+  return consumer_metrics::kFamilies;
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,217 @@
+#include "probes/signals/leadership/leadership.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "probes/signals/leadership/elections.hpp"
+#include "probes/signals/leadership/quorum.hpp"
+#include "probes/signals/leadership/roster.hpp"
+#include "probes/signals/leadership/split_brain.hpp"
+#include "probes/signals/leadership/standing.hpp"
+
+namespace qw::signals {
+namespace {
+
+using enum MetricType;
+
+constexpr MetricFamily kClaim{"quorumwatch_leader_claim", gauge,
+                              "Whether the member says that it leads; absent when it does not say.",
+                              "member scope"};
+constexpr MetricFamily kStalled{
+    "quorumwatch_leader_stalled_seconds", gauge,
+    "How long the progress of a member that says it leads has stood still; absent where it tells none.",
+    "member scope"};
+constexpr MetricFamily kViews{
+    "quorumwatch_leader_views", gauge,
+    "How many different leaders the members name in the newest epoch; 1 is agreement, 0 is nobody.", "scope"};
+constexpr MetricFamily kRegressions{"quorumwatch_leader_epoch_regressions_total", counter,
+                                    "How often a member's epoch went backwards, which takes a restored "
+                                    "backup, a wiped disk or another cluster.",
+                                    "scope"};
+constexpr MetricFamily kQuorumMembers{"quorumwatch_quorum_members", gauge,
+                                      "Members with a vote, by the leader's own configuration.", "scope"};
+constexpr MetricFamily kNeeded{
+    "quorumwatch_quorum_needed_members", gauge,
+    "Voters that must act together, where they are set to more than a majority; else absent.", "scope"};
+constexpr MetricFamily kTolerated{
+    "quorumwatch_quorum_failures_tolerated", gauge,
+    "How many more voters may fail before the quorum is lost, by what they hear from each other; negative: "
+    "it "
+    "is lost. Absent where it cannot be known, as when voters are not configured.",
+    "scope"};
+constexpr MetricFamily kTwoMembers{"quorumwatch_quorum_two_members", gauge,
+                                   "Whether there are two voters, of which none may fail: worse than one.",
+                                   "scope"};
+constexpr MetricFamily kSplitBrain{"quorumwatch_split_brain", gauge,
+                                   "Whether two members are proven to lead at once (fenced: the older "
+                                   "cannot commit; unfenced: both take writes), or "
+                                   "members of different clusters lead or may elect (identity).",
+                                   "kind scope"};
+constexpr MetricFamily kLeftBehind{"quorumwatch_members_of_another_cluster", gauge,
+                                   "Members of another cluster than the leader's that can neither lead nor "
+                                   "elect, such as a standby that was "
+                                   "kept from before an upgrade.",
+                                   "scope"};
+constexpr MetricFamily kOverlap{"quorumwatch_split_brain_overlap_seconds", gauge,
+                                "How long the current or last overlap of two leaders lasted, at least and at "
+                                "most; absent 15 minutes after it.",
+                                "bound scope"};
+constexpr MetricFamily kOverlaps{
+    "quorumwatch_split_brain_overlaps_total", counter,
+    "Proven overlaps of two leaders since the process started, by the worst that was known of each.",
+    "kind scope"};
+constexpr MetricFamily kDiverged{
+    "quorumwatch_split_brain_diverged_bytes", gauge,
+    "What the older of two leaders has written and the newer has not, in the current or last overlap.",
+    "scope"};
+
+constexpr const MetricFamily* kFamilies[] = {
+    &kLeaders,    &kClaim,      &kEpoch,       &kElections,     &kRecent,  &kAbsent,    &kAbsentLimit,
+    &kStalled,    &kViews,      &kRegressions, &kQuorumMembers, &kNeeded,  &kTolerated, &kTwoMembers,
+    &kSplitBrain, &kLeftBehind, &kOverlap,     &kOverlaps,      &kDiverged};
+
+}  // namespace
+
+struct Leadership::State {
+  Traits traits;
+  Roster roster;
+  Elections elections;
+  SplitBrain split_brain;
+  Absence absence;
+  bool concerned = false;  ///< somebody has spoken of leading or of votes
+  /// When somebody was last known to lead; before that is known, when the first question went out.
+  std::optional<SteadyTime> last_led;
+  /// The members follow a leader that is none of them (a standby cluster), and none has led since. That they
+  /// do not hear from it then says nothing about whether it leads.
+  bool led_elsewhere = false;
+  bool led_by_stranger = false;
+
+  void note_where_it_is_led(const Standing& standing);
+  void report_leader(const Standing& standing, SteadyTime now, ScopeSamples& out);
+  void report_elections(SteadyTime now, ScopeSamples& out) const;
+  void report_quorum(const Standing& standing, ScopeSamples& out) const;
+  void report_split_brain(const Standing& standing, ScopeSamples& out) const;
+};
+
+Leadership::Leadership() : state_(std::make_unique<State>()) {}
+Leadership::~Leadership() = default;
+Leadership::Leadership(Leadership&&) noexcept = default;
+Leadership& Leadership::operator=(Leadership&&) noexcept = default;
+
+void Leadership::begin() {
+  state_->roster.begin();
+  state_->elections.begin();
+}
+
+void Leadership::observe(const Facts& facts) {
+  auto& s = *state_;
+  s.traits = facts.traits;
+  s.concerned = s.concerned || !facts.claims.empty() || !facts.memberships.empty();
+  for (const auto& claim : facts.claims) {
+    if (auto* member = s.roster.hear(claim, s.traits.failure_detection)) s.elections.hear(*member);
+  }
+  for (const auto& membership : facts.memberships) s.roster.hear(membership);
+  for (const auto& unanswered : facts.unanswered) s.elections.miss(s.roster.miss(unanswered));
+}
+
+void Leadership::resume_absence(SteadyTime since) {
+  state_->last_led = since;
+}
+
+void Leadership::keep_only(const MemberNames& members) {
+  state_->roster.keep_only(members);
+}
+
+std::vector<std::string> Leadership::ask_again() const {
+  return find_doubtful(state_->roster);
+}
+
+void Leadership::report(SteadyTime now, const Replication& replication, ScopeSamples& out) {
+  auto& s = *state_;
+  const auto standing = find_standing(s.roster, s.traits);
+  // Nobody of this target has ever said anything about leading: hosts and clocks have no leader to lose.
+  if (!s.concerned) return;
+  s.led_by_stranger = standing.led_by_stranger;
+  s.elections.count(s.roster, s.traits, now);
+  s.split_brain.judge(s.roster, s.traits, replication, now);
+  s.report_leader(standing, now, out);
+  s.report_elections(now, out);
+  s.report_quorum(standing, out);
+  s.report_split_brain(standing, out);
+}
+
+bool Leadership::is_led_by_stranger() const {
+  return state_->led_by_stranger;
+}
+
+void Leadership::State::note_where_it_is_led(const Standing& standing) {
+  const auto& members = roster.members();
+  const bool ever_led = std::ranges::any_of(members, [](const Member& member) { return !!member.reign; });
+  if (standing.leader) {
+    led_elsewhere = false;
+  } else if (standing.led_elsewhere && (standing.led || !ever_led)) {
+    led_elsewhere = true;
+  }
+}
+
+void Leadership::State::report_leader(const Standing& standing, SteadyTime now, ScopeSamples& out) {
+  note_where_it_is_led(standing);
+  if (standing.leaders && !(led_elsewhere && standing.leaders == 0U)) out.add(kLeaders, *standing.leaders);
+  for (const auto& member : roster.members()) {
+    if (!member.may_lead()) continue;
+    if (member.claims() || member.denies()) out.add(kClaim, member.claims() ? 1 : 0, {"member", member.name});
+    if (!member.claims() || !member.said.progress) continue;
+    const auto stalled = std::max(Nanoseconds{}, member.said.asked.sent - member.progressed);
+    out.add(kStalled, seconds(stalled), {"member", member.name});
+    if (stalled > std::chrono::minutes(1)) out.note(Trouble::unsettled);
+  }
+  if (standing.views) out.add(kViews, *standing.views);
+  if (standing.views > 1U) out.note(Trouble::unsettled);
+
+  if (!last_led || standing.led) last_led = roster.round_began();
+  for (const auto& member : roster.members()) {
+    if (member.reign) last_led = std::max(*last_led, member.reign->last.sent);
+  }
+  const bool knows = standing.led || !led_elsewhere;
+  if (standing.anybody && knows)
+    absence.report(standing.led ? Nanoseconds{} : now - *last_led, traits.failover_time, out);
+}
+
+void Leadership::State::report_elections(SteadyTime now, ScopeSamples& out) const {
+  if (const auto epoch = elections.newest_epoch()) out.add(kEpoch, static_cast<double>(*epoch));
+  elections.tally().report(now, out);
+  out.add(kRegressions, static_cast<double>(elections.regressions()));
+}
+
+void Leadership::State::report_quorum(const Standing& standing, ScopeSamples& out) const {
+  if (standing.voters == 0) return;
+  out.add(kQuorumMembers, standing.voters);
+  if (const auto needed = count_needed(roster, standing.voters); needed > majority(standing.voters))
+    out.add(kNeeded, needed);
+  if (standing.failures_tolerated) out.add(kTolerated, *standing.failures_tolerated);
+  if (standing.failures_tolerated.value_or(0) < 0) out.note(Trouble::failing);
+  out.add(kTwoMembers, standing.voters == 2 ? 1 : 0);
+}
+
+void Leadership::State::report_split_brain(const Standing& standing, ScopeSamples& out) const {
+  out.add(kOverlaps, static_cast<double>(split_brain.fenced_total()), {"kind", "fenced"});
+  out.add(kOverlaps, static_cast<double>(split_brain.unfenced_total()), {"kind", "unfenced"});
+  if (!standing.anybody) return;
+  out.add(kSplitBrain, split_brain.fenced() ? 1 : 0, {"kind", "fenced"});
+  out.add(kSplitBrain, split_brain.unfenced() ? 1 : 0, {"kind", "unfenced"});
+  out.add(kSplitBrain, split_brain.identity() ? 1 : 0, {"kind", "identity"});
+  if (split_brain.fenced() || split_brain.unfenced() || split_brain.identity()) out.note(Trouble::failing);
+  if (split_brain.left_behind() > 0) out.add(kLeftBehind, split_brain.left_behind());
+
+  const auto* overlap = split_brain.latest();
+  if (!overlap) return;
+  out.add(kOverlap, seconds(overlap->at_least), {"bound", "lower"});
+  if (overlap->at_most) out.add(kOverlap, seconds(*overlap->at_most), {"bound", "upper"});
+  if (overlap->diverged) out.add(kDiverged, static_cast<double>(*overlap->diverged));
+}
+
+std::span<const MetricFamily* const> Leadership::families() {
+  return kFamilies;
+}
+
+}  // namespace qw::signals

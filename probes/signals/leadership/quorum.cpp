@@ -1,0 +1,105 @@
+#include "probes/signals/leadership/quorum.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace qw::signals {
+namespace {
+
+/// How those that may vote met this round's questions.
+struct Turnout {
+  unsigned asked = 0;
+  unsigned willing = 0;   ///< they answer, and would form a quorum now
+  unsigned idle = 0;      ///< they answer, and would not: they abstain, or follow nobody or somebody else
+  unsigned reticent = 0;  ///< they answer, and do not tell whom they follow: perhaps willing, too
+  unsigned missed = 0;    ///< they fell silent so lately that the others may not have noticed yet
+};
+
+bool is_willing(const Member& member, const std::string* leader) {
+  if (member.said.abstains) return false;
+  const bool witness = !member.said.may_lead;
+  const auto* named = member.names();
+  // While nobody leads, any voter that answers may still elect.
+  return !leader || witness || (named && *named == *leader);
+}
+
+Turnout count_turnout(const Roster& roster, const std::string* leader, Nanoseconds notice) {
+  Turnout out;
+  for (const auto& member : roster.members()) {
+    // One that has never answered may be a voter.
+    if (member.looks == 0 || (member.known && !member.votes())) continue;
+    ++out.asked;
+    if (!member.answered) {
+      if (member.known && roster.round_began() - member.said.asked.sent <= notice) ++out.missed;
+    } else if (is_willing(member, leader)) {
+      ++out.willing;
+    } else if (member.denies() && !member.said.names_leader && !member.said.abstains) {
+      ++out.reticent;
+    } else {
+      ++out.idle;
+    }
+  }
+  return out;
+}
+
+/// How many voters the leader hears from. Where it is no voter itself (Redis) or does not answer us, the
+/// voter that hears from most stands in the largest group that can act.
+std::optional<unsigned> count_heard(const Roster& roster, const std::string* leader) {
+  const auto* leading = leader ? roster.find(*leader) : nullptr;
+  if (leading && leading->votes() && leading->answered) return leading->heard_from;
+  std::optional<unsigned> most;
+  for (const auto& member : roster.members()) {
+    if (member.answered && member.votes() && !member.said.abstains) most = std::max(most, member.heard_from);
+  }
+  return most;
+}
+
+}  // namespace
+
+/// The voter that asks for the fewest can begin a fail-over.
+unsigned count_needed(const Roster& roster, unsigned voters) {
+  std::optional<unsigned> fewest;
+  for (const auto& member : roster.members()) {
+    if (member.answered && member.quorum > 0)
+      fewest = std::min(member.quorum, fewest.value_or(member.quorum));
+  }
+  return std::max(majority(voters), fewest.value_or(0));
+}
+
+unsigned count_voters(const Roster& roster, const Member* leader) {
+  const auto& members = roster.members();
+  if (leader && leader->voters > 0) return leader->voters;
+  std::pair<std::ptrdiff_t, unsigned> most{0, 0};
+  for (const auto& member : members) {
+    if (!member.answered || member.voters == 0) continue;
+    const auto agreeing = std::ranges::count_if(
+        members, [&](const Member& other) { return other.answered && other.voters == member.voters; });
+    most = std::max(most, {agreeing, member.voters});
+  }
+  if (most.first > 0) return most.second;
+  return static_cast<unsigned>(
+      std::ranges::count_if(members, [](const Member& m) { return m.looks > 0 && m.votes(); }));
+}
+
+std::optional<int> failures_tolerated(const Roster& roster, unsigned voters, const std::string* leader,
+                                      Nanoseconds notice) {
+  const auto turnout = count_turnout(roster, leader, notice);
+  const auto beyond_quorum = [needed = count_needed(roster, voters)](unsigned together) {
+    return static_cast<int>(together) - static_cast<int>(needed);
+  };
+  if (const auto heard = count_heard(roster, leader)) {
+    // Those that answer us are taken to be among the heard ones. Whoever is heard besides lives, though it
+    // does not answer us or is not asked.
+    const unsigned willing = turnout.willing + turnout.reticent;
+    const unsigned met = willing + turnout.idle + turnout.missed;
+    return beyond_quorum(std::min(willing, *heard) + (*heard > met ? *heard - met : 0));
+  }
+  if (turnout.reticent > 0) return std::nullopt;
+  // Whoever follows a member that nobody asks belongs to a cluster of which we do not know who else votes.
+  if (leader && !roster.find(*leader)) return std::nullopt;
+  const unsigned not_asked = voters > turnout.asked ? voters - turnout.asked : 0;
+  const int at_most = beyond_quorum(turnout.willing + not_asked);
+  return not_asked > 0 && at_most >= 0 ? std::nullopt : std::optional(at_most);
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,168 @@
+#include "probes/signals/locks/lock.hpp"
+
+#include <algorithm>
+
+namespace qw::signals {
+namespace {
+
+using enum MetricType;
+
+constexpr MetricFamily kLockHeld{"quorumwatch_lock_held", gauge,
+                                 "Whether anybody holds the lock; absent when it cannot be read.", "scope"};
+constexpr MetricFamily kLockHolder{"quorumwatch_lock_holder", gauge, "Who holds the lock, always 1.",
+                                   "holder scope"};
+constexpr MetricFamily kLockInUse{"quorumwatch_lock_in_use", gauge,
+                                  "Whether a holder is expected; 0 for a Lease that had been expired for an "
+                                  "hour when it was first seen, until it changes.",
+                                  "scope"};
+constexpr MetricFamily kLockDelayed{"quorumwatch_lock_delayed", gauge,
+                                    "Whether the holder's session has ended and the lock's delay has not; "
+                                    "absent where the store knows no delay.",
+                                    "scope"};
+constexpr MetricFamily kLockTtl{"quorumwatch_lock_ttl_seconds", gauge,
+                                "How long the current or last hold lasts without a renewal; on Redis the "
+                                "most that was seen to be left of it.",
+                                "scope"};
+constexpr MetricFamily kLockUnrenewed{
+    "quorumwatch_lock_unrenewed_seconds", gauge,
+    "How long the holder has been seen not to renew the lock; absent where the store does not tell.",
+    "scope"};
+constexpr MetricFamily kLockRisk{
+    "quorumwatch_lock_risk", gauge,
+    "Whether a setting makes two leaders likely (short_ttl: less than three round trips and the clock's "
+    "error; no_delay: the end of a session frees the lock at once).",
+    "reason scope"};
+constexpr const MetricFamily* kLockFamilies[] = {&kLockHeld, &kLockHolder,    &kLockInUse, &kLockDelayed,
+                                                 &kLockTtl,  &kLockUnrenewed, &kLockRisk};
+
+// No two clocks that work are so far apart, and no application that runs takes so long to elect.
+constexpr Nanoseconds kAbandonedAfter = std::chrono::hours(1);
+// The shortest of so many is the way there, and not one slow answer.
+constexpr std::size_t kRoundTripsKept = 5;
+
+}  // namespace
+
+Nanoseconds Lock::Hold::unrenewed() const {
+  return std::max(Nanoseconds{}, grant.asked.sent - renewed_by);
+}
+
+void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
+  if (!last_) {
+    first_asked_ = grant.asked.sent;
+    in_use_ = !grant.age || *grant.age <= kAbandonedAfter + grant.ttl.value_or(Nanoseconds{});
+  } else {
+    if (const auto changes = count_changes(grant); changes > 0) {
+      elections_.add(explain(grant), 1, grant.asked.received);
+      elections_.add(ElectionCause::unknown, changes - 1, grant.asked.received);
+      if (hold_) hold_->succeeded = true;
+    }
+    in_use_ = in_use_ || grant.renewed != last_->renewed || grant.tenure != last_->tenure;
+  }
+  follow_hold(grant);
+  if (round_trips_.size() == kRoundTripsKept) round_trips_.erase(round_trips_.begin());
+  round_trips_.push_back(grant.asked.received - grant.asked.sent);
+  clock_error_ = clock_error;
+  last_ = grant;
+  heard_ = true;
+}
+
+// A token that counts tells of the changes between two looks, too. One that falls was reset, which a plain
+// write to a key of Consul does.
+std::uint64_t Lock::count_changes(const Grant& grant) {
+  const bool held = !grant.holder.empty();
+  const bool same_hold = held && grant.tenure == last_->tenure;
+  const std::uint64_t seen = held && !same_hold ? 1 : 0;
+  const auto before = grant.lineage == last_->lineage ? last_->token : 0;
+  if (!grant.token_counts || !grant.token || !before || *grant.token <= *before) return seen;
+  // Holders keep such a record themselves, and some libraries count each renewal in it.
+  if (grant.renewed && same_hold) token_counts_ = false;
+  return token_counts_ ? *grant.token - *before : seen;
+}
+
+// A hold that ended before it could run out was given back. One that was seen to go without renewals was
+// lost.
+ElectionCause Lock::explain(const Grant& next) const {
+  using enum ElectionCause;
+  if (!hold_ || hold_->succeeded || !in_use_) return unknown;
+  const auto& old = *hold_;
+  if (old.given_back || old.grant.handing_over || next.released) return planned;
+  const auto earliest = old.lasts.value_or(old.grant.asked.sent) + old.grant.delay.value_or(Nanoseconds{});
+  if (next.asked.received < earliest) return planned;
+  return old.ttl && old.unrenewed() > *old.ttl / 2 ? unplanned : unknown;
+}
+
+void Lock::follow_hold(const Grant& grant) {
+  if (grant.holder.empty()) {
+    if (hold_) hold_->given_back |= grant.released || grant.asked.received < hold_->lasts;
+    return;
+  }
+  const bool goes_on = hold_ && !hold_->succeeded && last_->tenure == grant.tenure;
+  if (!goes_on) hold_ = Hold();
+  auto& hold = *hold_;
+  hold.ttl = grant.ttl ? grant.ttl : std::max(hold.ttl, grant.left);
+  if (grant.left) {
+    hold.lasts = grant.asked.sent + *grant.left;
+    hold.renewed_by = grant.asked.received + *grant.left - *hold.ttl;
+  } else if (!goes_on || !grant.renewed || grant.renewed != hold.grant.renewed) {
+    hold.renewed_by = grant.asked.received;
+    // One that looks long expired at first sight has to show a renewal, or a restart would end its absence. A
+    // holder whose clock is wrong shows one well within the limit.
+    if (!last_ && hold.ttl && grant.age > 2 * *hold.ttl)
+      hold.renewed_by = grant.asked.sent - *hold.ttl - Nanoseconds(1);
+    // The renewal came after the look before.
+    if (grant.renewed && last_ && hold.ttl) hold.lasts = last_->asked.sent + *hold.ttl;
+  }
+  hold.grant = grant;
+}
+
+bool Lock::is_delayed() const {
+  if (!hold_ || hold_->given_back || !hold_->grant.delay || !last_->holder.empty()) return false;
+  return last_->asked.received < hold_->grant.asked.sent + *hold_->grant.delay;
+}
+
+// Candidates watch a record stand still for its time-to-live themselves, which begins anew when they
+// restart. A keeper may take twice that time to end a hold (measured on Consul).
+std::optional<Nanoseconds> Lock::failover_time() const {
+  if (!hold_) return std::nullopt;
+  if (!hold_->ttl) return hold_->grant.delay;
+  if (hold_->grant.renewed) return hold_->ttl;
+  return 2 * *hold_->ttl + hold_->grant.delay.value_or(Nanoseconds{});
+}
+
+void Lock::report(SteadyTime now, ScopeSamples& out) {
+  if (!heard_) return;
+  const bool named = !last_->holder.empty();
+  const bool held = in_use_ && named && !hold_->expired();
+  out.add(kLockInUse, in_use_ ? 1 : 0);
+  out.add(kLockHeld, held ? 1 : 0);
+  elections_.report(now, out);
+  if (!in_use_) return;
+
+  if (held) out.add(kLockHolder, 1, {"holder", last_->holder});
+  out.add(kLeaders, held ? 1 : 0);
+  if (last_->token) out.add(kEpoch, static_cast<double>(*last_->token));
+  auto held_until = first_asked_;
+  if (hold_) held_until = hold_->expired() ? hold_->renewed_by + *hold_->ttl : hold_->grant.asked.sent;
+  absence_.report(held || is_delayed() ? Nanoseconds{} : now - held_until, failover_time(), out);
+  if (!hold_) return;
+
+  if (hold_->grant.delay) out.add(kLockDelayed, is_delayed() ? 1 : 0);
+  if (hold_->ttl) out.add(kLockTtl, seconds(*hold_->ttl));
+  if (named && (last_->renewed || last_->left)) out.add(kLockUnrenewed, seconds(hold_->unrenewed()));
+  report_risks(out);
+}
+
+void Lock::report_risks(ScopeSamples& out) const {
+  if (hold_->ttl) {
+    const auto needed = 3 * std::ranges::min(round_trips_) + clock_error_;
+    out.add(kLockRisk, *hold_->ttl < needed ? 1 : 0, {"reason", "short_ttl"});
+  }
+  if (const auto delay = hold_->grant.delay)
+    out.add(kLockRisk, *delay == Nanoseconds{} ? 1 : 0, {"reason", "no_delay"});
+}
+
+std::span<const MetricFamily* const> Lock::families() {
+  return kLockFamilies;
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,72 @@
+#include "probes/signals/locks/lock_claims.hpp"
+
+#include <algorithm>
+
+namespace qw::signals {
+namespace {
+
+constexpr MetricFamily kWithoutLock{
+    "quorumwatch_leader_without_lock", MetricType::gauge,
+    "Whether the member leads and is not the holder of its lock, beside another leader or for longer than "
+    "the lock's time-to-live; absent when the holder is not known.",
+    "member scope"};
+constexpr MetricFamily kTrueHolder{
+    "quorumwatch_leader_lock_holder", MetricType::gauge,
+    "Who holds the lock of an application, by its member's name where it is one; always 1.", "holder scope"};
+constexpr const MetricFamily* kClaimFamilies[] = {&kWithoutLock, &kTrueHolder};
+
+// For a lock that tells none: the default of client-go and of Consul's clients.
+constexpr Nanoseconds kUsualTtl = std::chrono::seconds(15);
+
+}  // namespace
+
+void LockClaims::observe(const Facts& facts) {
+  claims_.insert(claims_.end(), facts.lock_claims.begin(), facts.lock_claims.end());
+}
+
+// A member that was silent may have been out of office meanwhile: its proof begins anew.
+void LockClaims::follow_claimants() {
+  std::map<std::string, Claimant> now;
+  for (const auto& claim : claims_) {
+    if (!claim.leads) continue;
+    const auto known = claimants_.find(claim.member);
+    now.emplace(claim.member,
+                known == claimants_.end() ? Claimant{.since = claim.asked.received} : known->second);
+  }
+  claimants_ = std::move(now);
+}
+
+bool LockClaims::led_when_lock_was_read(const LockClaim& claim) const {
+  return claim.leads && claimants_.at(claim.member).since <= claim.lock_asked.sent &&
+         claim.lock_asked.received <= claim.asked.sent;
+}
+
+void LockClaims::report(Samples& out) {
+  follow_claimants();
+  const auto leaders =
+      std::ranges::count_if(claims_, [this](const auto& claim) { return led_when_lock_was_read(claim); });
+  for (const auto& claim : claims_) {
+    if (!claim.holds) continue;
+    ttl_ = std::max(ttl_, claim.ttl);
+    if (led_when_lock_was_read(claim)) {
+      auto& claimant = claimants_.at(claim.member);
+      if (*claim.holds) {
+        claimant = {.since = claimant.since};
+      } else {
+        if (!claimant.without_since) claimant.without_since = claim.lock_asked.received;
+        claimant.proven |=
+            leaders > 1 || claim.lock_asked.sent - *claimant.without_since > ttl_.value_or(kUsualTtl);
+      }
+    }
+    const bool proven = claim.leads && claimants_.at(claim.member).proven;
+    out.add(kWithoutLock, proven ? 1 : 0, {{"member", claim.member}, {"scope", claim.scope}});
+  }
+  if (claims_.empty() || claims_.front().holder.empty()) return;
+  out.add(kTrueHolder, 1, {{"holder", claims_.front().holder}, {"scope", claims_.front().scope}});
+}
+
+std::span<const MetricFamily* const> LockClaims::families() {
+  return kClaimFamilies;
+}
+
+}  // namespace qw::signals

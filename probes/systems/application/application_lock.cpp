@@ -1,0 +1,76 @@
+#include "probes/systems/application/application_lock.hpp"
+
+#include <fmt/format.h>
+
+#include "daemon/base/ascii.hpp"
+
+namespace qw::probes {
+namespace {
+
+const Grant* find_grant(const Round* keeper, std::string_view scope) {
+  if (keeper == nullptr) return nullptr;
+  const auto found = std::ranges::find(keeper->facts.grants, scope, &Grant::scope);
+  return found == keeper->facts.grants.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+bool names_holder(std::string_view holder, std::string_view name) {
+  if (name.empty()) return false;
+  const auto in_word = [holder](std::size_t at) {
+    return at < holder.size() && (is_alphanumeric(holder[at]) || holder[at] == '-');
+  };
+  for (auto at = holder.find(name); at != std::string_view::npos; at = holder.find(name, at + 1)) {
+    if ((at == 0 || !in_word(at - 1)) && !in_word(at + name.size())) return true;
+  }
+  return false;
+}
+
+ApplicationLock::ApplicationLock(LockReference lock, const Access& access) : lock_(std::move(lock)) {
+  for (const auto& member : access.members) {
+    // A machine and a Pod know themselves by the first part of their name.
+    const bool address = member.host.find_first_not_of("0123456789.") == std::string::npos;
+    names_[member.print()] = address ? member.host : member.host.substr(0, member.host.find('.'));
+  }
+}
+
+std::set<std::string> ApplicationLock::members_named(std::string_view holder) const {
+  std::set<std::string> out;
+  for (const auto& [member, name] : names_) {
+    if (names_holder(holder, name)) out.insert(member);
+  }
+  return out;
+}
+
+void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
+  const auto* const grant = find_grant(keeper, lock_.scope);
+  // In our first round the other target may not have had its own.
+  if (std::exchange(looked_, true) && !grant) {
+    facts.warnings.push_back(
+        {"", fmt::format("its lock is not known: {}/{} must be asked by this daemon and read {}",
+                         lock_.target.system, lock_.target.name, lock_.scope)});
+  }
+  const auto holders = members_named(grant ? grant->holder : "");
+  names_compare_ |= !holders.empty();
+  if (grant && !grant->holder.empty() && !names_compare_) {
+    facts.warnings.push_back({"", fmt::format("the holder of its lock, {}, has the name of no member: point "
+                                              "'instance' to the name that it holds the lock by",
+                                              grant->holder)});
+  }
+  for (const auto& claim : facts.claims) {
+    if (claim.claim == Claim::unknown) continue;
+    LockClaim one{.member = claim.member,
+                  .scope = lock_.scope,
+                  .asked = claim.asked,
+                  .leads = claim.claim == Claim::leader};
+    if (grant) {
+      if (names_compare_ || grant->holder.empty()) one.holds = holders.contains(claim.member);
+      one.lock_asked = grant->asked;
+      one.holder = holders.size() == 1 ? *holders.begin() : grant->holder;
+      one.ttl = grant->ttl ? grant->ttl : grant->left;
+    }
+    facts.lock_claims.push_back(std::move(one));
+  }
+}
+
+}  // namespace qw::probes

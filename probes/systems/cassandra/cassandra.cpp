@@ -1,0 +1,154 @@
+// Measures whether the nodes of Cassandra agree on the schema and on who lives, and how old reads at ONE are.
+// Asks every node itself for its own tables (permissions: kCassandra.asks). Only `staleness` writes.
+// Cannot see whether data differs between replicas, but for its own row.
+#include "daemon/base/text.hpp"
+#include "probes/common/balancers.hpp"
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/clock_profile.hpp"
+#include "probes/common/member_metrics.hpp"
+#include "probes/common/same_server.hpp"
+#include "probes/systems/cassandra/cassandra_ring.hpp"
+#include "probes/systems/cassandra/cassandra_staleness.hpp"
+
+namespace qw::probes {
+namespace {
+
+struct CassandraOptions {
+  Access access;
+  Login login;
+  std::string table;
+  std::string clock_profile = "cassandra";
+};
+
+class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
+ public:
+  Cassandra(const Clock& clock, std::deque<CassandraConnection> members, const CassandraOptions& options)
+      : MemberProbe(clock, std::move(members)),
+        clock_profile_(options.clock_profile),
+        same_(options.access),
+        staleness_(options.table) {}
+
+  void inherit(Probe& before) override {
+    if (auto* const other = dynamic_cast<Cassandra*>(&before)) staleness_ = other->staleness_;
+  }
+
+ private:
+  using Said = Answer<CassandraSaid>;
+
+  Task<Result<Said>> ask_member(CassandraConnection& node, bool /*second_look*/,
+                                SteadyTime deadline) override {
+    const auto local = co_await node.query(
+        "SELECT host_id, schema_version, release_version FROM system.local WHERE key = 'local'", deadline);
+    if (!local || !local->rows) co_return std::unexpected(local ? local->rows.error() : local.error());
+    if (local->rows->empty()) co_return fail(ErrorKind::protocol, "system.local is empty");
+    Said answer{node.name(), local->asked, {local->rows->front()}};
+    auto& said = answer.said;
+    if (said.local["release_version"].starts_with("3."))
+      co_return fail(ErrorKind::rejected,
+                     "it says release 3: Cassandra 3 and managed services such as Amazon Keyspaces have no "
+                     "views of members");
+    const auto peers = co_await node.query("SELECT peer, peer_port, host_id FROM system.peers_v2", deadline);
+    if (!peers) co_return std::unexpected(peers.error());
+    auto gossip = co_await node.query(
+        "SELECT address, port, generation, heartbeat, status_with_port FROM system_views.gossip_info",
+        deadline);
+    if (!gossip) co_return std::unexpected(gossip.error());
+    if (peers->rows && gossip->rows) {
+      said.peers = *peers->rows;
+      said.gossip = std::move(*gossip->rows);
+    } else {
+      said.besides.warnings.push_back({node.name(),
+                                       "whom it takes for dead is not seen: that needs Cassandra 4.1, and "
+                                       "GRANT SELECT ON system_views.gossip_info"});
+    }
+    const auto time = co_await node.query(
+        "SELECT currentTimestamp() AS millis FROM system.local WHERE key = 'local'", deadline);
+    if (time && time->rows && !time->rows->empty())
+      time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
+                       std::chrono::milliseconds(1), said.besides);
+    if (const auto one = balancers_.hear(node, std::string(said.local["host_id"])); !one)
+      co_return std::unexpected(one.error());
+    co_return answer;
+  }
+
+  Facts read(std::span<const Said> answers) override {
+    Facts facts;
+    facts.traits.clock_profile = clock_profile_;
+    for (const auto& answer : answers) {
+      same_.hear(answer.member, answer.said.local["host_id"]);
+      facts.append(Facts(answer.said.besides));
+    }
+    ring_.add(answers, facts);
+    return facts;
+  }
+
+  bool asks_cluster() const override { return staleness_.is_on(); }
+  Task<void> ask_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
+    std::vector<CassandraConnection*> nodes;
+    for (const auto& answer : answers) nodes.push_back(&client_of(answer));
+    return staleness_.ask(std::move(nodes), into, half_way(deadline), deadline);
+  }
+
+  void finish(Facts& facts, bool /*second_look*/) override { same_.join(facts); }
+
+  std::string clock_profile_;
+  SameServer same_;
+  Balancers balancers_;
+  CassandraRing ring_;
+  CassandraStaleness staleness_;
+};
+
+ProbeMaker read_cassandra(config::Fields& fields) {
+  CassandraOptions options;
+  options.access = read_access(fields, 9042, "CQL address of every node; the port is 9042 if not given.");
+  options.login = read_login(
+      fields, "A role that may log in and has SELECT on system_views.gossip_info, where nodes ask for one.");
+  std::string table = "quorumwatch.staleness";
+  const bool writes =
+      fields.object("staleness",
+                    "Write a row at QUORUM in each round and read it at ONE through each node. The table "
+                    "must be there: `quorumwatch probes cassandra` has the statements.",
+                    [&table](config::Fields& inner) {
+                      inner.optional("table", &table, "With the columns `id text PRIMARY KEY, n bigint`.");
+                      const auto parts = split(table, '.');
+                      inner.check("table", parts.size() == 2 && std::ranges::all_of(parts, is_label_name),
+                                  "expected KEYSPACE.TABLE, of letters, digits and '_'");
+                    });
+  if (writes) options.table = table;
+  clock_profile_field(fields, options.clock_profile);
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    const auto tls = ProbeContext::tls(options.access.tls);
+    if (!tls) return std::unexpected(tls.error());
+    std::deque<CassandraConnection> members;
+    for (const auto& address : options.access.members)
+      members.emplace_back(context, address, *tls, options.login);
+    return std::make_unique<Cassandra>(context.clock, std::move(members), options);
+  };
+  return with_certificates(options.access.tls, make);
+}
+
+constexpr const MetricFamily* kCassandraFamilies[] = {
+    &kCassandraSchemas, &kCassandraOddSchema, &kCassandraReleases,     &kMembersDown,
+    &kMembersUnseen,    &kCassandraGhosts,    &kCassandraReplacements, &kCassandraStale};
+
+}  // namespace
+
+extern const ProbeKind kCassandra;
+const ProbeKind kCassandra{
+    .system = "cassandra",
+    .summary = "Cassandra 4.0 to 5.0, by CQL",
+    .measures =
+        "Whose schema is the odd one; whom each node takes for dead, and whether that one lives; "
+        "replacements that failed; with `staleness`, for how long reads at ONE give old data.",
+    .asks =
+        "system.local and system.peers_v2 (a login) and system_views.gossip_info (SELECT on it); with "
+        "`staleness`, SELECT and MODIFY on its table.",
+    .cannot_see =
+        "Whom a node takes for dead, where it has no gossip_info (early 4.0) and in one look alone. Whether "
+        "other rows than its own differ between replicas. A read at ONE may be answered by another replica "
+        "than the node asked.",
+    .metrics = kCassandraFamilies,
+    .read = read_cassandra,
+};
+
+}  // namespace qw::probes

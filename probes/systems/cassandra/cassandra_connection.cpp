@@ -1,0 +1,65 @@
+#include "probes/systems/cassandra/cassandra_connection.hpp"
+
+namespace qw::probes {
+namespace {
+
+struct CqlReply {
+  wire::cql::Opcode opcode;
+  Result<wire::SqlRows> rows;
+};
+
+Task<Result<CqlReply>> exchange_frames(net::Stream& stream, Secret frame, SteadyTime deadline) {
+  const auto written = co_await stream.write(frame.reveal(), deadline);
+  if (!written) co_return std::unexpected(written.error());
+  const auto first = co_await net::read_exactly(stream, wire::cql::kHeadBytes, deadline);
+  if (!first) co_return std::unexpected(first.error());
+  const auto head = wire::cql::read_head(*first);
+  if (!head) co_return std::unexpected(head.error());
+  const auto body = co_await net::read_exactly(stream, head->bytes, deadline);
+  if (!body) co_return std::unexpected(body.error());
+  co_return CqlReply{head->opcode, wire::cql::read_body(*head, *body)};
+}
+
+}  // namespace
+
+CassandraConnection::CassandraConnection(const ProbeContext& context, net::HostPort to,
+                                         std::shared_ptr<net::TlsContext> tls, Login login)
+    : net_(context.net),
+      clock_(context.clock),
+      to_(std::move(to)),
+      name_(to_.print()),
+      tls_(std::move(tls)),
+      login_(std::move(login)) {}
+
+Task<Result<std::unique_ptr<net::Stream>>> CassandraConnection::open(SteadyTime deadline) {
+  auto stream = co_await net::Stream::connect(net_, to_, tls_, deadline);
+  if (!stream) co_return stream;
+  auto reply = co_await exchange_frames(**stream, Secret(wire::cql::write_startup()), deadline);
+  if (reply && reply->opcode == wire::cql::Opcode::authenticate) {
+    if (login_.username.empty())
+      co_return fail(ErrorKind::rejected, "the node asks for a login: set 'username' and 'password_file'");
+    reply = co_await exchange_frames(
+        **stream, Secret(wire::cql::write_login(login_.username, login_.password.value.reveal())), deadline);
+  }
+  if (!reply || !reply->rows) co_return std::unexpected(reply ? reply->rows.error() : reply.error());
+  co_return stream;
+}
+
+/// The stream is put back only after a whole answer.
+Task<Result<SqlAnswer>> CassandraConnection::query(std::string statement, SteadyTime deadline,
+                                                   wire::cql::Consistency consistency) {
+  Result<std::unique_ptr<net::Stream>> stream = std::exchange(stream_, nullptr);
+  if (!*stream || !(*stream)->quiet()) stream = co_await open(deadline);
+  if (!stream) co_return std::unexpected(stream.error());
+  SqlAnswer answer;
+  answer.begin(clock_);
+  auto reply =
+      co_await exchange_frames(**stream, Secret(wire::cql::write_query(statement, consistency)), deadline);
+  if (!reply) co_return std::unexpected(reply.error());
+  answer.end(clock_);
+  answer.rows = std::move(reply->rows);
+  stream_ = std::move(*stream);
+  co_return answer;
+}
+
+}  // namespace qw::probes

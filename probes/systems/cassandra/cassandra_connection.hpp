@@ -1,0 +1,33 @@
+#pragma once
+#include "probes/common/access.hpp"
+#include "probes/common/sql_answer.hpp"
+#include "probes/probe.hpp"
+#include "probes/systems/cassandra/wire/cql.hpp"
+
+namespace qw::probes {
+
+/// One kept connection to one node. A driver would spread statements over all nodes (truth rule 2).
+class CassandraConnection {
+ public:
+  CassandraConnection(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls,
+                      Login login);
+
+  const std::string& name() const { return name_; }
+  /// Errors are those of the connection and of the login.
+  Task<Result<SqlAnswer>> query(std::string statement, SteadyTime deadline,
+                                wire::cql::Consistency consistency = wire::cql::Consistency::one);
+  void close() { stream_.reset(); }
+
+ private:
+  Task<Result<std::unique_ptr<net::Stream>>> open(SteadyTime deadline);
+
+  net::Net& net_;
+  const Clock& clock_;
+  net::HostPort to_;
+  std::string name_;
+  std::shared_ptr<net::TlsContext> tls_;
+  Login login_;
+  std::unique_ptr<net::Stream> stream_;
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,58 @@
+#include "probes/systems/cassandra/cassandra_staleness.hpp"
+
+#include <fmt/format.h>
+#include "daemon/base/random.hpp"
+#include "daemon/base/text.hpp"
+#include "probes/common/readings.hpp"
+
+namespace qw::probes {
+
+const MetricFamily kCassandraStale{"quorumwatch_cassandra_stale_seconds", MetricType::gauge,
+                                   "How long ago a write at QUORUM was acknowledged that a read at ONE "
+                                   "through this member does not see; only with `staleness`.",
+                                   "member"};
+
+CassandraStaleness::CassandraStaleness(std::string table) : table_(std::move(table)), row_(random_name()) {}
+
+Task<void> CassandraStaleness::ask(std::vector<CassandraConnection*> nodes, Facts& into, SteadyTime half_way,
+                                   SteadyTime deadline) {
+  constexpr std::size_t kMostWrites = 1024;
+  if (number_++ == 0) co_return;
+  // The number is the write's time too, so that no node's clock decides which write wins.
+  const auto written = co_await nodes[failures_ % nodes.size()]->query(
+      fmt::format("INSERT INTO {0} (id, n) VALUES ('{1}', {2}) USING TTL 86400 AND TIMESTAMP {2}", table_,
+                  row_, number_),
+      half_way, wire::cql::Consistency::quorum);
+  if (written && written->rows) {
+    if (acknowledged_.size() == kMostWrites)
+      std::erase_if(acknowledged_,
+                    [drops = false](const auto&) mutable { return std::exchange(drops, !drops); });
+    acknowledged_[number_] = written->asked.received;
+  } else {
+    ++failures_;
+    into.warnings.push_back({"", "the row of 'staleness' was not written: " +
+                                     (written ? written->rows.error() : written.error()).message()});
+  }
+  if (acknowledged_.empty()) co_return;
+  std::vector<Task<bool>> reads;
+  reads.reserve(nodes.size());
+  for (auto* const node : nodes) reads.push_back(read(*node, into, deadline));
+  co_await async::all(std::move(reads));
+}
+
+Task<bool> CassandraStaleness::read(CassandraConnection& node, Facts& into, SteadyTime deadline) const {
+  const auto told =
+      co_await node.query(fmt::format("SELECT n FROM {} WHERE id = '{}'", table_, row_), deadline);
+  if (told && !told->rows)
+    into.warnings.push_back(
+        {node.name(), "the row of 'staleness' was not read: " + told->rows.error().message()});
+  if (!told || !told->rows) co_return false;
+  const auto missed =
+      acknowledged_.upper_bound(told->rows->empty() ? 0 : parse_uint64(told->rows->front()["n"]).value_or(0));
+  Readings(into)
+      .of("member", node.name())
+      .add(kCassandraStale, missed == acknowledged_.end() ? 0 : seconds(told->asked.sent - missed->second));
+  co_return true;
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,107 @@
+#include "probes/systems/cassandra/wire/cql.hpp"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <array>
+#include <utility>
+#include "daemon/base/text.hpp"
+#include "probes/wire/kafka_reader.hpp"
+
+namespace qw::wire::cql {
+namespace {
+
+/// Kafka's classic encoding has the same numbers, strings and bytes.
+using BigEndian = kafka::Reader;
+
+enum class ColumnType : std::uint8_t {
+  bigint = 2,
+  integer = 9,
+  timestamp = 11,
+  uuid = 12,
+  inet = 16,
+  list = 32
+};
+constexpr std::size_t kMostCells = 100'000;
+
+std::string sized(std::string_view bytes) {
+  std::string out;
+  for (const unsigned shift : {24U, 16U, 8U, 0U}) out += static_cast<char>(bytes.size() >> shift);
+  return out.append(bytes);
+}
+
+std::string framed(Opcode opcode, std::string_view body) {
+  return std::string{4, 0, 0, 0, static_cast<char>(opcode)} + sized(body);
+}
+
+std::string print_cell(ColumnType type, std::string_view bytes) {
+  BigEndian in(bytes, false);
+  if (type == ColumnType::bigint || type == ColumnType::timestamp) return std::to_string(in.int64());
+  if (type == ColumnType::integer) return std::to_string(in.int32());
+  if (type == ColumnType::uuid) return kafka::print(in.uuid());
+  if (type != ColumnType::inet || (bytes.size() != 4 && bytes.size() != 16)) return std::string(bytes);
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  return ::inet_ntop(bytes.size() == 4 ? AF_INET : AF_INET6, &bytes.front(), text.data(), text.size());
+}
+
+SqlRows read_rows(BigEndian& in) {
+  constexpr std::int32_t kOneTable = 1;
+  if (in.int32() != kOneTable) in.refuse("rows come in pages, or without their columns");
+  std::vector<std::pair<std::string_view, ColumnType>> columns(in.array(4));
+  in.skip_text();  // keyspace
+  in.skip_text();  // table
+  for (auto& [name, type] : columns) {
+    name = in.text().substr(0, 64);
+    const auto number = in.uint16();
+    if (number == 0 || number >= std::to_underlying(ColumnType::list))
+      in.refuse("a column has a type that was not asked for");
+    type = static_cast<ColumnType>(number);
+  }
+  SqlRows rows(in.array(std::max<std::size_t>(1, 4 * columns.size())));
+  for (auto& row : rows) {
+    for (const auto& [name, type] : columns) {
+      if (const auto bytes = in.bytes(); !bytes.empty()) row.values.emplace(name, print_cell(type, bytes));
+    }
+  }
+  return rows;
+}
+
+}  // namespace
+
+std::string write_startup() {
+  return framed(Opcode::startup,
+                std::string{0, 1} + sized("CQL_VERSION").substr(2) + sized("3.0.0").substr(2));
+}
+
+std::string write_login(std::string_view username, std::string_view password) {
+  return framed(Opcode::auth_response, sized(fmt::format("{0}{1}{0}{2}", '\0', username, password)));
+}
+
+std::string write_query(std::string_view statement, Consistency consistency) {
+  return framed(Opcode::query, sized(statement) + std::string{0, static_cast<char>(consistency), 0});
+}
+
+Result<Head> read_head(std::string_view head) {
+  constexpr int kWarns = 8;
+  if (head.size() != kHeadBytes || head[0] != '\x84')
+    return fail(ErrorKind::protocol,
+                "it does not speak CQL 4: is this the native port, and does it want 'tls'?");
+  const auto bytes = static_cast<std::uint32_t>(BigEndian(head.substr(5), false).int32());
+  if (bytes > 1U << 20U) return fail(ErrorKind::too_large, "the reply has more than 1 MiB");
+  return Head{static_cast<Opcode>(head[4]), (head[1] & kWarns) != 0, bytes};
+}
+
+Result<SqlRows> read_body(const Head& head, std::string_view body) {
+  constexpr std::int32_t kRows = 2;
+  BigEndian in(body, false, kMostCells);
+  for (int warnings = head.warns ? in.uint16() : 0; warnings > 0; --warnings) in.skip_text();
+  if (head.opcode == Opcode::error) {
+    const auto code = in.int32();
+    return fail(ErrorKind::rejected, fmt::format("{} ({:#06x})", sanitize(in.text()), code));
+  }
+  if (head.opcode != Opcode::result || in.int32() != kRows) return SqlRows();
+  auto rows = read_rows(in);
+  if (const auto ended = in.end("rows"); !ended) return std::unexpected(ended.error());
+  return rows;
+}
+
+}  // namespace qw::wire::cql

@@ -1,0 +1,150 @@
+// Measures whether the nodes of CockroachDB serve and see each other, their clocks, and ranges that nobody
+// serves. Asks every node for /health and /_status/vars (no permission needed). Cannot see which nodes belong
+// to the cluster: crdb_internal is closed in new versions.
+#include <fmt/format.h>
+#include <cmath>
+#include <set>
+#include "probes/common/balancers.hpp"
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/http_member.hpp"
+#include "probes/common/member_metrics.hpp"
+#include "probes/common/member_probe.hpp"
+#include "probes/common/readings.hpp"
+#include "probes/common/same_server.hpp"
+#include "probes/systems/cockroachdb/wire/cockroachdb_vars.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr MetricFamily kCockroachLive{"quorumwatch_cockroachdb_live_nodes", MetricType::gauge,
+                                      "Nodes that live, as this member sees it.", "member"};
+constexpr MetricFamily kCockroachOffset{"quorumwatch_cockroachdb_clock_offset_ratio", MetricType::gauge,
+                                        "The mean offset of the node's clock from the others, as it measures "
+                                        "it, to `max_offset`; at 0.8 it stops itself.",
+                                        "member"};
+constexpr MetricFamily kCockroachUnavailable{"quorumwatch_cockroachdb_unavailable_ranges", MetricType::gauge,
+                                             "Ranges that have no quorum or cannot get a lease, at least: "
+                                             "the largest of three counts that the node has of them.",
+                                             "member"};
+constexpr MetricFamily kCockroachUnder{
+    "quorumwatch_cockroachdb_under_replicated_ranges", MetricType::gauge,
+    "Ranges that the node answers for and that have too few living replicas.", "member"};
+constexpr MetricFamily kCockroachLeaseless{
+    "quorumwatch_cockroachdb_ranges_without_lease", MetricType::gauge,
+    "Ranges that the node leads and that have no leaseholder; an idle one needs none.", "member"};
+constexpr const MetricFamily* kCockroachFamilies[] = {
+    &kCockroachLive,      &kCockroachOffset, &kCockroachUnavailable, &kCockroachUnder,
+    &kCockroachLeaseless, &kMemberServing,   &kMembersDown,          &kMembersUnseen};
+
+struct CockroachOptions {
+  Access access;
+  Nanoseconds max_offset = std::chrono::milliseconds(500);
+};
+
+struct CockroachSaid {
+  wire::CockroachVars vars;
+  bool ready = false;
+  std::string identity() const { return vars.node_id ? fmt::to_string(*vars.node_id) : ""; }
+};
+
+class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
+ public:
+  Cockroach(const Clock& clock, std::deque<HttpMember> members, const CockroachOptions& options)
+      : MemberProbe(clock, std::move(members)), options_(options), same_(options.access) {}
+
+ private:
+  using Said = Answer<CockroachSaid>;
+
+  Task<Result<Said>> ask_member(HttpMember& member, bool /*second_look*/, SteadyTime deadline) override {
+    const auto vars = co_await member.get("/_status/vars", &wire::parse_cockroach_vars, deadline);
+    if (!vars) {
+      const bool redirected = vars.error().message().contains("HTTP status 307");
+      co_return std::unexpected(redirected ? Error(ErrorKind::rejected, "it redirects to HTTPS: set 'tls'")
+                                           : vars.error());
+    }
+    const auto health = co_await member.exchange(net::HttpRequest("GET", "/health?ready=1"), deadline);
+    if (!health) co_return std::unexpected(health.error());
+    if (health->status != 200 && health->status < 500)
+      co_return std::unexpected(HttpMember::refusal_in(*health).within("/health"));
+    Said answer{member.name(), vars->asked, {vars->value, health->status == 200}};
+    if (const auto one = balancers_.hear(member, answer.said.identity()); !one)
+      co_return std::unexpected(one.error());
+    co_return answer;
+  }
+
+  Facts read(std::span<const Said> answers) override {
+    Facts facts;
+    double most = 0;
+    for (const auto& answer : answers) {
+      same_.hear(answer.member, answer.said.identity());
+      most = std::max(most, answer.said.vars.live_nodes.value_or(0));
+    }
+    std::set<std::string> nodes;
+    for (const auto& member : options_.access.members) nodes.emplace(same_.stands_for(member.print()));
+    for (const auto& [member, asked, said] : answers) {
+      const auto& vars = said.vars;
+      const auto out = Readings(facts).of("member", member);
+      out.add(kMemberServing, said.ready,
+              most == 0 ? "no node sees any other alive: the range that keeps their liveness has stalled"
+                        : "it drains, starts, or reaches no quorum");
+      out.add(kCockroachLive, vars.live_nodes);
+      out.add(kMembersUnseen, most - vars.live_nodes.value_or(0));
+      if (most > 0) out.add(kMembersDown, std::max(0.0, static_cast<double>(nodes.size()) - most));
+      if (vars.clock_offset_nanoseconds)
+        out.add(kCockroachOffset,
+                std::abs(*vars.clock_offset_nanoseconds) / 1e9 / seconds(options_.max_offset));
+      // ranges_unavailable is 0 where the node that would count a range is gone.
+      out.add(kCockroachUnavailable,
+              std::max({vars.unavailable, vars.tripped, std::min(vars.slow_leases, std::optional(1.0))}));
+      out.add(kCockroachUnder, vars.under_replicated);
+      out.add(kCockroachLeaseless, vars.without_lease);
+    }
+    return facts;
+  }
+
+  void finish(Facts& facts, bool /*second_look*/) override {
+    same_.join(facts);
+    // A Date cannot prove what its limit asks for; the offsets that the nodes measure can.
+    facts.clocks.clear();
+  }
+
+  CockroachOptions options_;
+  SameServer same_;
+  Balancers balancers_;
+};
+
+ProbeMaker read_cockroachdb(config::Fields& fields) {
+  CockroachOptions options;
+  options.access = read_http_access(fields, 8080,
+                                    "HTTP address of every node, each its own and not the public service's; "
+                                    "the port is 8080 if not given.");
+  fields.optional("max_offset", &options.max_offset, "--max-offset of the nodes.");
+  fields.check("max_offset", options.max_offset > Nanoseconds{}, "must be longer than 0");
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto members = HttpMember::make(context, options.access);
+    if (!members) return std::unexpected(members.error());
+    return std::make_unique<Cockroach>(context.clock, std::move(*members), options);
+  };
+  // The signer of its Helm chart renews so late.
+  return with_certificates(options.access.tls, make, {.renew_before = std::chrono::days(7)});
+}
+
+}  // namespace
+
+extern const ProbeKind kCockroachdb;
+const ProbeKind kCockroachdb{
+    .system = "cockroachdb",
+    .summary =
+        "CockroachDB, by the HTTP address of each node; tested on a recorded answer of 19.2.2, and on no "
+        "running server",
+    .measures =
+        "Which nodes serve, whether they agree on how many live, their clocks against the offset at which a "
+        "node stops itself, and ranges without a quorum or a leaseholder.",
+    .asks = "GET /health?ready=1 and /_status/vars of every node; no permission needed.",
+    .cannot_see =
+        "Epochs of liveness; a dead node that was never decommissioned, unless it is still among `members`.",
+    .metrics = kCockroachFamilies,
+    .read = read_cockroachdb,
+};
+
+}  // namespace qw::probes

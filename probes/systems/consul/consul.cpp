@@ -1,0 +1,228 @@
+// Measures who leads a Consul datacenter and in which raft term, how far each server's log is behind, and how
+// many more voters may fail; the gossip as each server sees it, and who holds the locks.
+// Asks every server itself, and the leader for the locks (permissions: kConsul.asks).
+// Cannot see what client agents see, nor the gossip between datacenters.
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/clock_profile.hpp"
+#include "probes/common/http_member.hpp"
+#include "probes/common/member_probe.hpp"
+#include "probes/common/raft.hpp"
+#include "probes/common/same_server.hpp"
+#include "probes/systems/consul/consul_gossip.hpp"
+#include "probes/systems/consul/consul_locks.hpp"
+
+namespace qw::probes {
+namespace {
+
+using wire::ConsulState;
+
+constexpr std::uint16_t kPort = 8500;
+/// Of servers that do not tell theirs: that of raft_multiplier 5, the default.
+constexpr Nanoseconds kHeartbeatTimeout = std::chrono::seconds(5);
+
+struct Options {
+  Access access;
+  config::SecretFile token;
+  LockOptions locks;
+  std::string clock_profile = "consul";
+};
+
+struct Said {
+  wire::ConsulSelf self;
+  /// Empty: it was not told.
+  std::vector<wire::ConsulServer> servers = {};
+  std::optional<std::vector<wire::GossipNode>> gossip = std::nullopt;
+};
+
+class Consul final : public MemberProbe<HttpMember, Said> {
+ public:
+  Consul(const Clock& clock, std::deque<HttpMember> members, const Options& options)
+      : MemberProbe(clock, std::move(members)),
+        clock_profile_(options.clock_profile),
+        same_(options.access),
+        locks_(options.locks) {}
+
+  void inherit(Probe& before) override {
+    auto* const other = dynamic_cast<Consul*>(&before);
+    if (!other) return;
+    names_ = other->names_;
+    watchers_ = other->watchers_;
+    heartbeat_timeout_ = other->heartbeat_timeout_;
+    gossip_ = other->gossip_;
+    locks_ = other->locks_;
+    holders_ = other->holders_;
+  }
+
+ private:
+  /// The claim first: nothing that is asked after it may spoil it.
+  Task<Result<Answer<Said>>> ask_member(HttpMember& member, bool second_look, SteadyTime deadline) override {
+    const bool with_gossip = gossip_.is_due(clock().steady());
+    auto self = co_await member.get("/v1/agent/self", &wire::parse_consul_self, deadline);
+    if (!self) co_return std::unexpected(self.error());
+    Answer<Said> answer{member.name(), self->asked, Said{.self = std::move(self->value)}};
+    if (second_look) co_return answer;
+    // Without `stale` a server that is cut off would ask its leader.
+    auto servers = co_await member.get("/v1/operator/raft/configuration?stale", &wire::parse_consul_servers,
+                                       half_way(deadline));
+    if (servers) answer.said.servers = std::move(servers->value);
+    if (!with_gossip) co_return answer;
+    auto gossip = co_await member.get("/v1/agent/members", &wire::parse_consul_gossip, deadline);
+    if (gossip) answer.said.gossip = std::move(gossip->value);
+    co_return answer;
+  }
+
+  bool asks_cluster() const override { return locks_.any(); }
+  Task<void> ask_cluster(std::span<const Answer<Said>> answers, Facts& into, SteadyTime deadline) override {
+    const auto* const keeper = find_keeper(into);
+    if (!keeper || several_datacenters()) co_return;
+    ConsulLocks store(client_of(*std::ranges::find(answers, keeper->member, &Answer<Said>::member)), holders_,
+                      into.warnings);
+    co_await locks_.ask(store, clock(), into, deadline);
+  }
+
+  void finish(Facts& facts, bool /*second_look*/) override {
+    same_.join(facts);
+    if (several_datacenters())
+      facts.warnings.push_back({"",
+                                "the members are of several datacenters, each with a leader of its own, and "
+                                "no lock is read: make a target of each"});
+  }
+
+  bool several_datacenters() const {
+    return std::ranges::any_of(
+        datacenters_, [this](const auto& one) { return one.second != datacenters_.begin()->second; });
+  }
+
+  Facts read(std::span<const Answer<Said>> answers) override {
+    std::vector<ConsulGossip::View> views;
+    for (const auto& answer : answers) {
+      learn(answer);
+      if (answer.said.gossip)
+        views.push_back({answer.member, answer.said.self.datacenter, &*answer.said.gossip});
+    }
+    if (!views.empty()) gossip_.hear(views, clock().steady());
+    Facts facts;
+    facts.traits = raft_traits(heartbeat_timeout_.value_or(kHeartbeatTimeout));
+    facts.traits.election_timeout = heartbeat_timeout_;
+    facts.traits.clock_profile = clock_profile_;
+    for (const auto& answer : answers) {
+      add_claim(answer, facts);
+      add_position(answer, facts);
+      if (!answer.said.servers.empty()) add_membership(answer, facts);
+      gossip_.add_readings(answer.member, facts);
+    }
+    return facts;
+  }
+
+  /// Servers know each other by addresses that nobody has configured, and in Kubernetes by new ones after
+  /// each restart.
+  void learn(const Answer<Said>& answer) {
+    const auto& self = answer.said.self;
+    std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
+    names_[self.address] = answer.member;
+    datacenters_[answer.member] = self.datacenter;
+    same_.hear(answer.member, self.id);
+    if (self.heartbeat_timeout) heartbeat_timeout_ = self.heartbeat_timeout;
+    for (const auto& server : answer.said.servers) {
+      if (server.id != self.id) continue;
+      if (server.votes) watchers_.erase(answer.member);
+      if (!server.votes) watchers_.insert(answer.member);
+    }
+  }
+
+  void add_claim(const Answer<Said>& answer, Facts& facts) const {
+    const auto& self = answer.said.self;
+    LeadershipClaim claim;
+    claim.member = answer.member;
+    claim.asked = answer.asked;
+    claim.claim = self.state == ConsulState::leader ? Claim::leader : Claim::not_leader;
+    if (several_datacenters()) claim.scope = self.datacenter;
+    claim.tenure.lineage = self.datacenter;
+    claim.tenure.epoch = self.term;
+    claim.campaigning = self.state == ConsulState::candidate;
+    claim.votes = claim.may_lead = !watchers_.contains(answer.member);
+    // A follower that hears nothing for its time-out forgets whom it followed.
+    if (self.state == ConsulState::follower && !self.leader.empty()) {
+      const auto known = names_.find(self.leader);
+      claim.follows = known == names_.end() ? self.leader : known->second;
+      claim.hears_leader = true;
+    }
+    facts.claims.push_back(std::move(claim));
+  }
+
+  static void add_position(const Answer<Said>& answer, Facts& facts) {
+    const auto& self = answer.said.self;
+    // It keeps on its disk what it has, and not how much of that is committed: that it hears from its leader.
+    auto position = raft_position(facts.claims.back(), self.commit > 0 ? self.datacenter : "", self.commit);
+    if (position.role != Role::leader) position.link = self.leader.empty() ? Link::down : Link::up;
+    facts.positions.push_back(std::move(position));
+  }
+
+  static void add_membership(const Answer<Said>& answer, Facts& facts) {
+    const auto& servers = answer.said.servers;
+    const auto voters = static_cast<unsigned>(std::ranges::count_if(servers, &wire::ConsulServer::votes));
+    facts.memberships.push_back({.member = answer.member,
+                                 .asked = answer.asked,
+                                 .lineage = answer.said.self.datacenter,
+                                 .voters = voters,
+                                 .learners = static_cast<unsigned>(servers.size()) - voters,
+                                 .scope = facts.claims.back().scope});
+  }
+
+  std::string clock_profile_;
+  std::map<std::string, std::string> names_;  ///< of members, by the address that other servers have for them
+  std::set<std::string> watchers_;            ///< that do not vote: read replicas, and who has just joined
+  std::optional<Nanoseconds> heartbeat_timeout_;
+  std::map<std::string, std::string> datacenters_;  ///< by member
+  SameServer same_;
+  ConsulGossip gossip_;
+  Locks locks_;
+  ConsulLocks::Holders holders_;
+};
+
+ProbeMaker read(config::Fields& fields) {
+  Options options;
+  options.access =
+      read_http_access(fields, kPort,
+                       "HTTP address of every server, each its own and not a client agent's nor a load "
+                       "balancer's; the port is 8500 if not given.");
+  fields.optional("token_file", &options.token,
+                  "An ACL token with agent:read, operator:read and node:read, where ACLs are on.");
+  options.locks = read_lock_options(
+      fields, "Keys that sessions acquire (of `consul lock NAME`: NAME/.lock); each is a scope.");
+  clock_profile_field(fields, options.clock_profile);
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto members = HttpMember::make(context, options.access, {"X-Consul-Token", options.token.value});
+    if (!members) return std::unexpected(members.error());
+    return std::make_unique<Consul>(context.clock, std::move(*members), options);
+  };
+  return with_certificates(options.access.tls, make);
+}
+
+constexpr const MetricFamily* kFamilies[]{&kGossipMembers,      &kGossipDisputed,    &kLockCanaryAttempts,
+                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
+
+}  // namespace
+
+extern const ProbeKind kConsul;
+const ProbeKind kConsul{
+    .system = "consul",
+    .summary = "Consul's servers, each asked at its HTTP address",
+    .measures =
+        "Who leads and in which raft term, how far each server's log is behind, and how many more voters may "
+        "fail; the gossip as each server sees it; who holds each of `locks`.",
+    .asks =
+        "GET /v1/agent/self (ACL: agent:read), /v1/operator/raft/configuration (operator:read) and "
+        "/v1/agent/members (node:read); with `locks`, /v1/kv (key:read) and /v1/session/info (session:read).",
+    .cannot_see =
+        "What client agents see, and the gossip between datacenters. Who votes, without operator:read. "
+        "Holders that come and go between two looks, where the key is deleted each time.",
+    .metrics = kFamilies,
+    .read = read,
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,94 @@
+#include "probes/systems/consul/consul_locks.hpp"
+
+#include "daemon/base/text.hpp"
+#include "daemon/net/url.hpp"
+
+namespace qw::probes {
+namespace {
+
+/// Consul's own tools take "/a/b" for the key "a/b".
+std::string path_of_key(std::string_view key) {
+  if (key.starts_with('/')) key.remove_prefix(1);
+  return "/v1/kv/" + net::encode_path(key);
+}
+
+void name_holder(const ConsulLocks::Holder& holder, Grant& grant) {
+  // Whoever knows the whole id can end the session.
+  grant.tenure = std::to_string(stable_hash(holder.id));
+  grant.holder = "session " + sanitize(holder.id, 8);
+  if (!holder.session) return;
+  const auto& [name, node, ttl, lock_delay] = *holder.session;
+  grant.holder = name.empty() || name == node ? node : name + "@" + node;
+  grant.ttl = ttl;
+  grant.delay = lock_delay;
+}
+
+}  // namespace
+
+Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
+  const auto reply = co_await keeper_.exchange(net::HttpRequest("GET", path_of_key(name)), deadline);
+  if (!reply) co_return std::unexpected(reply.error());
+  if (reply->status == 403) co_return fail(ErrorKind::rejected, "the token lacks key:read");
+  if (reply->status != 200 && reply->status != 404) co_return std::unexpected(HttpMember::refusal_in(*reply));
+  const auto key = reply->status == 200 ? wire::parse_consul_key(reply->body) : wire::ConsulKey();
+  if (!key) co_return std::unexpected(key.error());
+  Grant grant{
+      .scope = {}, .member = keeper_.name(), .asked = {reply->sent, reply->received}, .token_counts = true};
+  if (reply->status == 200) {
+    grant.token = key->lock_index;
+    grant.lineage = std::to_string(key->create_index);
+  }
+  auto& holder = holders_[name];
+  const bool same = holder.id == key->session;
+  const auto before = same ? Holder() : std::exchange(holder, {.id = key->session, .session = {}});
+  if (!holder.id.empty() && !holder.session) {
+    const auto session = co_await read_session(holder.id, deadline);
+    holder.session = session.value_or(std::nullopt);
+    // A session that is not listed and has held the key since the look before has not just ended.
+    if (same && session && !holder.session)
+      warnings_.push_back(
+          {"", "the holders of locks and their delays are hidden: the token lacks session:read"});
+  }
+  if (!holder.id.empty()) name_holder(holder, grant);
+  if (before.session) {
+    // A session that lives on has given the key back.
+    const auto session = co_await read_session(before.id, deadline);
+    grant.released = session && *session;
+  }
+  co_return grant;
+}
+
+Task<Result<std::optional<wire::ConsulSession>>> ConsulLocks::read_session(std::string id,
+                                                                           SteadyTime deadline) {
+  auto told =
+      co_await keeper_.get("/v1/session/info/" + net::encode_path(id), &wire::parse_consul_session, deadline);
+  if (!told) co_return std::unexpected(told.error());
+  co_return std::move(told->value);
+}
+
+Task<Result<void>> ConsulLocks::take_and_release(std::string name, SteadyTime deadline) {
+  const auto made = co_await put(
+      "/v1/session/create",
+      R"({"Name":"quorumwatch canary","TTL":"30s","Behavior":"delete","LockDelay":"1ms"})", deadline);
+  if (!made) co_return std::unexpected(made.error());
+  const auto session = wire::parse_consul_new_session(*made);
+  if (!session) co_return std::unexpected(session.error());
+  const auto id = net::encode_path(*session);
+  const auto taken = co_await put(path_of_key(name) + "?acquire=" + id, "", deadline);
+  const auto ended = co_await put("/v1/session/destroy/" + id, "", deadline);
+  if (!taken || !ended) co_return std::unexpected(taken ? ended.error() : taken.error());
+  if (trim(*taken) != "true") co_return fail(ErrorKind::protocol, "a lock that nobody holds was refused");
+  co_return Result<void>();
+}
+
+Task<Result<std::string>> ConsulLocks::put(std::string path, std::string body, SteadyTime deadline) {
+  net::HttpRequest request("PUT", std::move(path));
+  request.body = std::move(body);
+  auto reply = co_await keeper_.exchange(std::move(request), deadline);
+  if (!reply) co_return std::unexpected(reply.error());
+  if (reply->status == 403) co_return fail(ErrorKind::rejected, "the token lacks key:write or session:write");
+  if (reply->status != 200) co_return std::unexpected(HttpMember::refusal_in(*reply));
+  co_return std::move(reply->body);
+}
+
+}  // namespace qw::probes

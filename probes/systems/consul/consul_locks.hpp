@@ -1,0 +1,32 @@
+#pragma once
+#include "probes/common/http_member.hpp"
+#include "probes/common/locks.hpp"
+#include "probes/systems/consul/wire/consul_reply.hpp"
+
+namespace qw::probes {
+
+/// Locks of Consul: keys that a session has acquired.
+class ConsulLocks final : public LockStore {
+ public:
+  /// The session that held a key in the last look. Its delay can be read only while it lives.
+  struct Holder {
+    std::string id;
+    std::optional<wire::ConsulSession> session;
+  };
+  using Holders = std::map<std::string, Holder>;
+  ConsulLocks(HttpMember& keeper, Holders& holders, std::vector<Warning>& warnings)
+      : keeper_(keeper), holders_(holders), warnings_(warnings) {}
+
+  Task<Result<Grant>> read(std::string name, SteadyTime deadline) override;
+  Task<Result<void>> take_and_release(std::string name, SteadyTime deadline) override;
+
+ private:
+  Task<Result<std::optional<wire::ConsulSession>>> read_session(std::string id, SteadyTime deadline);
+  Task<Result<std::string>> put(std::string path, std::string body, SteadyTime deadline);
+
+  HttpMember& keeper_;
+  Holders& holders_;
+  std::vector<Warning>& warnings_;
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,99 @@
+#include "probes/systems/consul/wire/consul_reply.hpp"
+
+#include <algorithm>
+
+#include "daemon/base/duration.hpp"
+#include "probes/wire/json_reader.hpp"
+
+namespace qw::wire {
+namespace {
+
+// Consul takes no longer time-to-live, and waits no longer whatever a session asks for.
+constexpr Nanoseconds kLongestSession = std::chrono::hours(24);
+constexpr std::uint64_t kLongestDelayNanoseconds = 60'000'000'000;
+
+std::optional<ConsulState> state_of(std::string_view word) {
+  if (word == "Follower") return ConsulState::follower;
+  if (word == "Candidate") return ConsulState::candidate;
+  if (word == "Leader") return ConsulState::leader;
+  return std::nullopt;
+}
+
+}  // namespace
+
+Result<ConsulSelf> parse_consul_self(std::string_view body) {
+  auto root = JsonReader::of(body);
+  auto config = root.inner("Config");
+  auto stats = root.inner("Stats");
+  auto member = root.inner("Member");
+  if (root.good() && !stats.has("raft"))
+    return fail(ErrorKind::rejected, "it is a client agent and no server: name the servers");
+  auto raft = stats.inner("raft");
+  ConsulSelf out;
+  out.id = config.name("NodeID");
+  out.datacenter = config.name("Datacenter");
+  const auto host = member.name("Addr");
+  out.address = (host.contains(':') ? "[" + host + "]" : host) + ":" + member.inner("Tags").name("port");
+  const auto state = state_of(raft.text("state"));
+  if (!state) raft.complain("state", "a state of raft");
+  out.state = state.value_or(ConsulState::follower);
+  out.term = raft.decimal("term");
+  out.commit = raft.decimal("commit_index");
+  out.leader = stats.inner("consul").name("leader_addr");
+  if (!root.good()) return root.error();
+  // This part may change with any version, so that what is wrong with it is no error.
+  const auto timeout = parse_duration(root.inner("DebugConfig").text("ConsulRaftHeartbeatTimeout"));
+  if (timeout && *timeout < std::chrono::hours(1)) out.heartbeat_timeout = *timeout;
+  return out;
+}
+
+Result<std::vector<ConsulServer>> parse_consul_servers(std::string_view body) {
+  auto root = JsonReader::of(body);
+  std::vector<ConsulServer> out;
+  for (auto& server : root.list("Servers"))
+    out.push_back({.id = server.name("ID"), .votes = server.flag("Voter")});
+  return root.finish(std::move(out));
+}
+
+Result<std::vector<GossipNode>> parse_consul_gossip(std::string_view body) {
+  auto root = JsonReader::of(body, kMaxJsonListBytes);
+  std::vector<GossipNode> out;
+  for (auto& node : root.list("")) {
+    const auto status = node.plain("Status");
+    const bool known = status <= std::to_underlying(GossipState::failed);
+    out.push_back(
+        {stable_hash(node.text("Name")), known ? static_cast<GossipState>(status) : GossipState::unknown});
+  }
+  std::ranges::sort(out, {}, &GossipNode::name_hash);
+  return root.finish(std::move(out));
+}
+
+Result<ConsulKey> parse_consul_key(std::string_view body) {
+  auto root = JsonReader::of(body);
+  auto keys = root.list("");
+  if (keys.size() != 1) return root.good() ? malformed("expected one key") : root.error();
+  auto& key = keys.front();
+  return root.finish(ConsulKey{key.name("Session"), key.plain("LockIndex"), key.plain("CreateIndex")});
+}
+
+Result<std::optional<ConsulSession>> parse_consul_session(std::string_view body) {
+  auto root = JsonReader::of(body);
+  std::optional<ConsulSession> out;
+  for (auto& session : root.list("")) {
+    out = {.name = session.name("Name"),
+           .node = session.name("Node"),
+           .ttl = {},
+           .lock_delay = Nanoseconds(std::min(session.plain("LockDelay"), kLongestDelayNanoseconds))};
+    const auto ttl = parse_duration(session.text("TTL"));
+    if (ttl && *ttl > Nanoseconds{}) out->ttl = std::min(*ttl, kLongestSession);
+  }
+  return root.finish(std::move(out));
+}
+
+Result<std::string> parse_consul_new_session(std::string_view body) {
+  auto root = JsonReader::of(body);
+  if (!root.has("ID")) root.complain("ID", "a session");
+  return root.finish(root.name("ID"));
+}
+
+}  // namespace qw::wire

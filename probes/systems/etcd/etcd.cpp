@@ -1,0 +1,392 @@
+// Measures who leads an etcd cluster and in which raft term, how far each member's log is behind, members,
+// learners, alarms. Asks every member at its client address: GET /debug/vars (no permission needed), POST
+// /v3/maintenance/status and /v3/cluster/member/list (where authentication is on, newer versions want a user;
+// some of them one with the role root), and GET /metrics of a leader whom not every voter follows as far as
+// we see, or of all where none of them leads. Where /v3 is closed, versions and the cluster's id are missing,
+// and a warning says why; GET /health of one member tells the alarms, but not whose they are. Cannot see the
+// true term where /debug/vars is hidden, because status only has the term of the last applied entry. The
+// claim then has no epoch: elections are counted by changes of the holder, and one that is seen in the
+// instant before its first entry is applied can count twice.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "daemon/base/text.hpp"
+#include "probes/common/access.hpp"
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/clock_profile.hpp"
+#include "probes/common/raft.hpp"
+#include "probes/probe.hpp"
+#include "probes/systems/etcd/etcd_facts.hpp"
+#include "probes/systems/etcd/etcd_locks.hpp"
+#include "probes/systems/etcd/wire/etcd_probing.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr std::uint16_t kPort = 2379;
+/// Each attempt costs etcd a bcrypt comparison and, when it succeeds, a raft entry.
+constexpr Nanoseconds kLoginPause = std::chrono::seconds(30);
+/// Each question for its health costs etcd 3.4 a raft entry.
+constexpr Nanoseconds kHealthPause = std::chrono::seconds(15);
+
+/// But for which alarms a member calls itself well.
+struct Health {
+  std::string_view path;
+  std::vector<std::string_view> alarms;
+};
+const std::array<Health, 4> kHealth{{{"/health", {}},
+                                     {"/health?exclude=NOSPACE", {"NOSPACE"}},
+                                     {"/health?exclude=CORRUPT", {"CORRUPT"}},
+                                     {"/health?exclude=NOSPACE&exclude=CORRUPT", {"NOSPACE", "CORRUPT"}}}};
+
+struct Options {
+  Access access;
+  LockOptions locks;
+  std::string username;
+  config::SecretFile password_file;
+  EtcdCluster::Times times;
+  std::optional<std::uint64_t> peer_port;
+  std::string clock_profile = "etcd";
+};
+
+template <class T>
+using Parser = Result<T> (*)(std::string_view);
+
+class Etcd final : public Probe {
+ public:
+  Etcd(const ProbeContext& context, const Options& options, std::vector<net::HostPort> members,
+       std::shared_ptr<net::TlsContext> tls)
+      : clock_(context.clock),
+        username_(options.username),
+        password_(options.password_file.value),
+        cluster_(members, options.access.found, options.times, options.clock_profile),
+        locks_(options.locks) {
+    for (auto& member : members) {
+      if (options.peer_port) {
+        net::HostPort peer{.host = member.host, .port = static_cast<std::uint16_t>(*options.peer_port)};
+        net::HttpClient::Options reading;
+        reading.keep = "X-Etcd-Cluster-Id";
+        peers_.push_back(
+            std::make_unique<net::HttpClient>(context.net, clock_, std::move(peer), tls, std::move(reading)));
+      }
+      clients_.push_back(std::make_unique<net::HttpClient>(context.net, clock_, std::move(member), tls,
+                                                           net::HttpClient::Options()));
+    }
+  }
+
+  void inherit(Probe& before) override {
+    auto* const other = dynamic_cast<Etcd*>(&before);
+    if (!other) return;
+    cluster_.inherit(other->cluster_);
+    locks_ = other->locks_;
+    token_ = other->token_;
+    login_failure_ = other->login_failure_;
+    next_login_ = other->next_login_;
+  }
+
+  Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
+    const bool second_look = !question.only.empty();
+    // A member that hangs must leave time for the locks.
+    const bool with_locks = !second_look && locks_.any();
+    const auto soon = with_locks ? half_way(deadline) : deadline;
+    std::vector<Task<EtcdAnswer>> tasks;
+    for (std::size_t i = 0; i < cluster_.size(); ++i) {
+      if (question.includes(cluster_.name(i))) tasks.push_back(ask_member(i, second_look, soon));
+    }
+    auto answers = co_await async::all(std::move(tasks));
+    co_await ask_as_user(answers, second_look, deadline);
+    if (!second_look) co_await ask_for_alarms(answers, deadline);
+    auto facts = cluster_.read(std::move(answers), second_look);
+    if (with_locks) co_await ask_for_locks(facts, deadline);
+    co_return facts;
+  }
+
+ private:
+  Task<void> ask_for_locks(Facts& facts, SteadyTime deadline) {
+    const auto* const keeper = find_keeper(facts);
+    for (std::size_t i = 0; keeper && i < cluster_.size(); ++i) {
+      if (cluster_.name(i) != keeper->member) continue;
+      EtcdLocks store(keeper->member, std::bind_front(&Etcd::post_as_user, this, i));
+      co_await locks_.ask(store, clock_, facts, deadline);
+    }
+  }
+
+  /// Keys want a user also in versions whose status does not.
+  Task<Result<net::HttpReply>> post_as_user(std::size_t index, std::string path, std::string body,
+                                            SteadyTime deadline) {
+    for (bool logged_in = false;; logged_in = true) {
+      auto reply = co_await clients_[index]->exchange(post(path, body), deadline);
+      if (!reply || reply->status == 200) co_return reply;
+      if (reply->body.contains("permission denied"))
+        co_return fail(ErrorKind::rejected, "permission denied: grant it to a role of the user");
+      if (reply->status == 404)
+        co_return fail(ErrorKind::rejected, "/v3 is closed: start etcd with --enable-grpc-gateway");
+      const auto refusal = wire::read_etcd_refusal(reply->status, reply->body);
+      if (logged_in || username_.empty() || refusal.kind() != ErrorKind::rejected)
+        co_return std::unexpected(refusal);
+      const auto token = co_await log_in(index, deadline);
+      if (!token) co_return std::unexpected(token.error());
+    }
+  }
+
+  /// The member's own raft state first: it is the claim, and nothing that is asked after it may spoil it. A
+  /// second look asks for nothing else.
+  Task<EtcdAnswer> ask_member(std::size_t index, bool second_look, SteadyTime deadline) {
+    EtcdAnswer answer(index, clock_.steady());
+    net::HttpRequest request("GET", "/debug/vars");
+    answer.vars = co_await exchange(index, std::move(request), &wire::parse_etcd_vars, deadline);
+    const bool shown = answer.vars.value.has_value();
+    const bool needs_status = shown ? !second_look : may_trust_status(answer);
+    const auto status_deadline = shown ? half_way(deadline) : deadline;
+    if (needs_status) co_await ask_status(answer, second_look, status_deadline);
+    if (shown && !second_look && cluster_.wants_peers(*answer.vars.value)) {
+      net::HttpRequest metrics("GET", "/metrics");
+      answer.peers =
+          co_await exchange(index, std::move(metrics), &wire::parse_etcd_peers, half_way(deadline));
+    }
+    answer.asked.received = clock_.steady();
+    const bool closed = shown && answer.status.replied && !answer.status.value;
+    if (closed && !second_look && !peers_.empty()) co_await ask_as_peer(answer, half_way(deadline));
+    if (!second_look && !peers_.empty()) {
+      net::HttpRequest now("GET", "/raft/probing");
+      answer.clock =
+          co_await hear(*peers_[index], std::move(now), &wire::parse_etcd_probing, half_way(deadline));
+    }
+    co_return answer;
+  }
+
+  /// What a member without raft.status says of itself counts for less, so it is believed only where
+  /// raft.status is kept from us, never because one reply of many was bad.
+  bool may_trust_status(const EtcdAnswer& answer) const {
+    if (!answer.vars.replied) return false;
+    const bool refused = answer.vars.reply.status != 200;
+    return refused || !cluster_.has_shown_vars(answer.index);
+  }
+
+  Task<void> ask_status(EtcdAnswer& answer, bool second_look, SteadyTime deadline) {
+    auto request = post("/v3/maintenance/status", "{}");
+    answer.status = co_await exchange(answer.index, std::move(request), &wire::parse_etcd_status, deadline);
+    // Where there is no status there is no list either: the gateway is off.
+    if (second_look || !answer.status.replied || answer.status.reply.status == 404) co_return;
+    // A linearizable list, the default from 3.5 on, would hang without a quorum.
+    auto list = post("/v3/cluster/member/list", R"({"linearizable":false})");
+    const auto soon = half_way(deadline);
+    answer.members = co_await exchange(answer.index, std::move(list), &wire::parse_etcd_members, soon);
+  }
+
+  /// Its peers may know of what cluster it is, and who else belongs to it, where clients may not.
+  Task<void> ask_as_peer(EtcdAnswer& answer, SteadyTime deadline) {
+    net::HttpRequest request("GET", "/members");
+    auto heard =
+        co_await hear(*peers_[answer.index], std::move(request), &wire::parse_etcd_peer_members, deadline);
+    const auto cluster = parse_hex_uint64(heard.reply.kept);
+    if (!heard.value || !cluster) co_return;
+    heard.value->cluster_id = *cluster;
+    heard.value->member_id = answer.vars.value->id;
+    answer.members = std::move(heard);
+  }
+
+  /// Logs in when somebody refused for want of it, and asks again what was refused. Once a look at most,
+  /// whoever refused: etcd's tokens are good for every member.
+  Task<void> ask_as_user(std::vector<EtcdAnswer>& answers, bool second_look, SteadyTime deadline) {
+    std::vector<EtcdAnswer*> refused;
+    for (auto& answer : answers) {
+      const auto& error = answer.status.error;
+      if (!answer.status.replied || !error || error->kind() != ErrorKind::rejected) continue;
+      // Whom it knows and refuses all the same lacks a right, and gets none by logging in again.
+      const bool knows_us = !token_.empty() && error->message().contains("permission denied");
+      if (!knows_us) refused.push_back(&answer);
+    }
+    if (username_.empty() || refused.empty()) co_return;
+    auto token = co_await log_in(refused.front()->index, half_way(deadline));
+    std::vector<Task<bool>> tasks;
+    for (auto* answer : refused) {
+      if (token) {
+        tasks.push_back(ask_refused(*answer, second_look, deadline));
+      } else {
+        answer->status.error = token.error().within(fmt::format("authenticate as {}", username_));
+      }
+    }
+    co_await async::all(std::move(tasks));
+  }
+
+  Task<bool> ask_refused(EtcdAnswer& answer, bool second_look, SteadyTime deadline) {
+    co_await ask_status(answer, second_look, deadline);
+    answer.asked.received = clock_.steady();
+    co_return true;
+  }
+
+  Task<Result<void>> log_in(std::size_t index, SteadyTime deadline) {
+    if (login_failure_ && clock_.steady() < next_login_) co_return std::unexpected(*login_failure_);
+    token_.clear();
+    login_failure_.reset();
+    next_login_ = clock_.steady() + kLoginPause;
+    auto request = post("/v3/auth/authenticate", wire::make_etcd_login(username_, password_.reveal()));
+    auto heard = co_await exchange(index, std::move(request), &wire::parse_etcd_token, deadline);
+    if (heard.value) {
+      token_ = std::move(*heard.value);
+      co_return Result<void>();
+    }
+    login_failure_ = heard.error;
+    co_return std::unexpected(*login_failure_);
+  }
+
+  /// Where nobody tells its status, one of them tells whether it is well: the leader, as it needs no other
+  /// for that. Every member knows the alarms of all.
+  Task<void> ask_for_alarms(std::vector<EtcdAnswer>& answers, SteadyTime deadline) {
+    EtcdAnswer* asked = nullptr;
+    for (auto& answer : answers) {
+      if (answer.status.value) co_return;
+      if (!answer.vars.value) continue;
+      if (!asked || answer.vars.value->state == wire::EtcdState::leader) asked = &answer;
+    }
+    if (!asked) co_return;
+    if (clock_.steady() >= next_health_) {
+      alarms_ = co_await find_alarms(asked->index, half_way(deadline));
+      next_health_ = clock_.steady() + kHealthPause;
+    }
+    asked->alarms = alarms_;
+  }
+
+  /// Nothing: it does not say, or is not well for another reason.
+  Task<std::optional<std::vector<std::string_view>>> find_alarms(std::size_t index, SteadyTime deadline) {
+    for (const auto& health : kHealth) {
+      net::HttpRequest request("GET", std::string(health.path));
+      const auto reply = co_await clients_[index]->exchange(std::move(request), deadline);
+      if (!reply) break;
+      if (reply->status == 200 && reply->body.contains(R"("health":"true")")) co_return health.alarms;
+    }
+    co_return std::nullopt;
+  }
+
+  template <class T>
+  Task<Heard<T>> exchange(std::size_t index, net::HttpRequest request, Parser<T> parse, SteadyTime deadline) {
+    auto heard = co_await hear(*clients_[index], std::move(request), parse, deadline);
+    co_return heard;
+  }
+
+  template <class T>
+  Task<Heard<T>> hear(net::HttpClient& client, net::HttpRequest request, Parser<T> parse,
+                      SteadyTime deadline) {
+    auto reply = co_await client.exchange(std::move(request), deadline);
+    Heard<T> heard;
+    if (!reply) {
+      heard.error = reply.error();
+      co_return heard;
+    }
+    heard.replied = true;
+    if (reply->status != 200) {
+      heard.error = wire::read_etcd_refusal(reply->status, reply->body);
+    } else if (auto value = parse(reply->body)) {
+      heard.value = std::move(*value);
+    } else {
+      heard.error = value.error();
+    }
+    heard.reply = std::move(*reply);
+    heard.reply.body = {};
+    co_return heard;
+  }
+
+  net::HttpRequest post(std::string path, std::string body) const {
+    net::HttpRequest request("POST", std::move(path));
+    request.body = std::move(body);
+    request.headers.emplace_back("Content-Type", "application/json");
+    if (!token_.empty()) request.headers.emplace_back("Authorization", token_);
+    return request;
+  }
+
+  SteadyTime half_way(SteadyTime deadline) const {
+    const auto now = clock_.steady();
+    return now + (deadline - now) / 2;
+  }
+
+  const Clock& clock_;
+  std::string username_;
+  Secret password_;
+  std::string token_;
+  std::optional<Error> login_failure_;
+  SteadyTime next_login_;
+  std::optional<std::vector<std::string_view>> alarms_;  ///< as last found where no status tells them
+  SteadyTime next_health_;
+  EtcdCluster cluster_;
+  Locks locks_;
+  std::vector<std::unique_ptr<net::HttpClient>> clients_;
+  std::vector<std::unique_ptr<net::HttpClient>> peers_;  ///< at their peer addresses; empty: not asked there
+};
+
+ProbeMaker read(config::Fields& fields) {
+  Options options;
+  options.access =
+      read_http_access(fields, kPort,
+                       "Client address of every member, each its own and not a load "
+                       "balancer's; the port is 2379 if not given. `http://` and `https://` may stand "
+                       "before it, as `etcdctl` wants them.");
+  fields.optional(
+      "username", &options.username,
+      "User for clusters with authentication; it needs no role, but on 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 "
+      "the role root. etcd 3.4 does without it; newer ones tell their version, their cluster and whose an "
+      "alarm is to no one else.");
+  fields.optional("password_file", &options.password_file, "File with that user's password.");
+  fields.check("password_file", options.username.empty() == options.password_file.source.empty(),
+               "username and password_file go together");
+  fields.optional(
+      "election_timeout", &options.times.election_timeout,
+      "The members' --election-timeout, where it is not on their command line. If it is not known, "
+      "no margin is told (quorumwatch_election_timeout_margin_ratio).");
+  fields.optional("heartbeat_interval", &options.times.heartbeat_interval,
+                  "The members' --heartbeat-interval, under the same conditions.");
+  const auto positive = [](std::optional<Nanoseconds> time) { return !time || *time > Nanoseconds(0); };
+  fields.check("election_timeout", positive(options.times.election_timeout), "must be more than 0");
+  fields.check("heartbeat_interval", positive(options.times.heartbeat_interval), "must be more than 0");
+  fields.optional(
+      "peer_port", &options.peer_port,
+      "Where the members speak to each other (2380). If it is set, their clocks are read there to the "
+      "microsecond (GET /raft/probing, in plain text or with `tls`), and not only from the Date of "
+      "their replies; where clients are refused the list of members, it is asked for there, too.");
+  fields.check("peer_port", !options.peer_port || (*options.peer_port > 0 && *options.peer_port < 65'536),
+               "must be a port");
+  options.locks =
+      read_lock_options(fields,
+                        "Names of locks and elections, as `etcdctl lock` and `elect` take them, or a single "
+                        "key with a lease; each is a scope. The user must be allowed to read them.");
+  clock_profile_field(fields, options.clock_profile);
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto tls = context.tls(options.access.tls);
+    if (!tls) return std::unexpected(tls.error());
+    return std::make_unique<Etcd>(context, options, options.access.members, std::move(*tls));
+  };
+  return with_certificates(options.access.tls, make);
+}
+
+constexpr const MetricFamily* kFamilies[]{&kAlarmActive,        &kMemberInfo,        &kLockCanaryAttempts,
+                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
+
+}  // namespace
+
+extern const ProbeKind kEtcd;
+const ProbeKind kEtcd{
+    .system = "etcd",
+    .summary = "etcd 3.4 to 3.7, every member asked at its client address",
+    .measures =
+        "Who leads and in which raft term, how far each member's log is behind, voters, learners and alarms; "
+        "who holds each of `locks`.",
+    .asks =
+        "GET /debug/vars (no permission), POST /v3/maintenance/status and /v3/cluster/member/list (with "
+        "authentication on, newer versions want a user; mostly it needs no role), and GET /metrics of a "
+        "leader whom not every voter follows, or of all where none of them leads; where /v3 is closed, GET "
+        "/health of one member; with peer_port, GET /raft/probing there for the clock, and GET /members "
+        "where /v3 is closed; with `locks`, POST /v3/kv/range and /v3/lease/timetolive.",
+    .cannot_see =
+        "Versions, the cluster's id and whose an alarm is where /v3 is closed. The true term where "
+        "/debug/vars is hidden: claims then carry no epoch, elections are counted by changes of the holder, "
+        "and one seen in the "
+        "instant before its first entry is applied can count twice. Holders of a lock that come and go "
+        "between two looks.",
+    .metrics = kFamilies,
+    .read = read,
+};
+
+}  // namespace qw::probes

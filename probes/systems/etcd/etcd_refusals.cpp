@@ -1,0 +1,75 @@
+#include "probes/systems/etcd/etcd_refusals.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace qw::probes {
+namespace {
+
+std::string_view what_is_missing(const EtcdAnswer& answer, bool knows_alarms) {
+  const bool knows_cluster = answer.members.value.has_value();
+  if (knows_alarms) return knows_cluster ? "version is" : "version and cluster are";
+  return knows_cluster ? "alarms and version are" : "alarms, version and cluster are";
+}
+
+/// Empty: it told all, or did not come to it.
+std::string explain_missing_status(const EtcdAnswer& answer, bool knows_alarms) {
+  const auto& status = answer.status;
+  if (!answer.vars.value || !status.replied || !status.error) return {};
+  const std::string refusal(status.error->message());
+  std::string cure;
+  if (status.reply.status == 404) {
+    cure = "; its HTTP gateway is off: set enable-grpc-gateway in its configuration file";
+  } else if (status.reply.status == 503) {
+    cure = "; its gateway cannot log in to itself: its certificate must be a client's as well (clientAuth)";
+  } else if (refusal.contains("CommonName")) {
+    cure = "; where users are on, a client's certificate must have no common name (CN)";
+  }
+  return fmt::format("its {} not known: /v3/maintenance/status: {}{}", what_is_missing(answer, knows_alarms),
+                     refusal, cure);
+}
+
+}  // namespace
+
+Error explain_silence(const EtcdAnswer& answer) {
+  const auto& vars = answer.vars.error;
+  const auto& status = answer.status.error;
+  // gRPC greets with a frame of HTTP/2 and hangs up on HTTP/1.
+  const bool greeted = vars && vars->message().contains("not an http reply");
+  if (greeted && !answer.status.replied) {
+    return {ErrorKind::protocol,
+            fmt::format("/debug/vars: {}; where this port speaks gRPC alone, name the one of "
+                        "--listen-client-http-urls",
+                        vars->message())};
+  }
+  if (vars && !status) return vars->within("/debug/vars");
+  if (status && !vars) return status->within("/v3/maintenance/status");
+  if (!vars) return {ErrorKind::internal, "was not asked"};
+  // A refusal is what the operator can act upon.
+  const auto kind = vars->kind() == ErrorKind::rejected ? ErrorKind::rejected : status->kind();
+  return {kind,
+          fmt::format("/debug/vars: {}; /v3/maintenance/status: {}", vars->message(), status->message())};
+}
+
+std::vector<Warning> explain_what_is_missing(std::span<const EtcdAnswer> answers,
+                                             const EtcdCluster& cluster) {
+  std::vector<Warning> warnings;
+  const bool knows_alarms = std::ranges::any_of(
+      answers, [](const EtcdAnswer& answer) { return answer.status.value || answer.alarms; });
+  for (const auto& answer : answers) {
+    auto reason = explain_missing_status(answer, knows_alarms);
+    if (!reason.empty())
+      warnings.push_back({.member = cluster.name(answer.index), .text = std::move(reason)});
+  }
+  const bool all_the_same =
+      warnings.size() > 1 && warnings.size() == answers.size() &&
+      std::ranges::all_of(warnings, [&](const Warning& one) { return one.text == warnings.front().text; });
+  if (all_the_same) {
+    warnings.resize(1);
+    warnings.front().member.clear();
+  }
+  return warnings;
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,232 @@
+// Measures how many servers of each backend of HAProxy are usable, how even their load is, and whom it takes
+// for the leader. Asks for the statistics as CSV, on the page or at a socket (permissions: kHaproxy.asks).
+// Cannot see sessions that an old process keeps after a reload.
+#include "daemon/base/typed_text.hpp"
+#include "daemon/net/url.hpp"
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/http_member.hpp"
+#include "probes/common/local.hpp"
+#include "probes/common/member_probe.hpp"
+#include "probes/systems/haproxy/haproxy_backend.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr std::size_t kMostBackends = 2000;
+
+struct HaproxyOptions {
+  std::vector<std::string> members;
+  std::string path = "/stats";
+  config::TlsOptions tls;
+  Login login;
+  std::map<std::string, std::string> expected;  ///< by backend
+  Nanoseconds check_interval = std::chrono::seconds(3);
+};
+
+/// One proxy, by its page or its socket.
+struct HaproxyClient {
+  std::string path;
+  std::optional<HttpMember> page;
+
+  const std::string& name() const { return page ? page->name() : path; }
+  void forget_timing() {
+    if (page) page->forget_timing();
+  }
+  void add_timing(Facts& into) const {
+    if (page) page->add_timing(into);
+  }
+};
+
+bool is_socket(std::string_view member) {
+  return member.starts_with('/') || member.starts_with("unix:");
+}
+
+/// HAProxy's own default, /haproxy?stats, has a query: so the path is taken as it stands.
+Result<net::Url> page_of(std::string_view member) {
+  const auto scheme = member.find("://");
+  const auto top = member.substr(0, member.find('/', scheme == std::string_view::npos ? 0 : scheme + 3));
+  auto url =
+      net::Url::parse(scheme == std::string_view::npos ? "http://" + std::string(top) : std::string(top));
+  if (url) url->path = member.substr(top.size());
+  return url;
+}
+
+class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
+ public:
+  Haproxy(const ProbeContext& context, std::deque<HaproxyClient> members, HaproxyOptions options)
+      : MemberProbe(context.clock, std::move(members)), context_(context), options_(std::move(options)) {}
+
+ private:
+  using Said = Answer<wire::HaproxyStats>;
+
+  Task<Result<Said>> ask_member(HaproxyClient& proxy, bool /*second_look*/, SteadyTime deadline) override {
+    if (proxy.page) {
+      auto told = co_await proxy.page->get(proxy.path, &wire::parse_haproxy_stats, deadline);
+      // After a reload the old process would go on answering, and live on for our sake.
+      proxy.page->close();
+      if (!told) co_return std::unexpected(told.error());
+      co_return Said{proxy.name(), told->asked, std::move(told->value)};
+    }
+    const auto sent = clock().steady();
+    auto csv = co_await ask_socket(context_, proxy.path, "show stat\n", nullptr, deadline);
+    if (!csv) co_return std::unexpected(csv.error());
+    auto stats =
+        co_await read_reply<wire::HaproxyStats>(context_.pool, std::move(*csv), &wire::parse_haproxy_stats);
+    if (!stats) co_return std::unexpected(stats.error());
+    co_return Said{proxy.name(), {sent, clock().steady()}, std::move(*stats)};
+  }
+
+  /// A Date is that of a web server in front of it.
+  void finish(Facts& facts, bool /*second_look*/) override { facts.clocks.clear(); }
+
+  Facts read(std::span<const Said> answers) override {
+    Facts facts;
+    for (const auto& answer : answers) add_backends(answer, facts);
+    facts.traits = {.settling = fall_ * options_.check_interval, .shows_causes = false};
+    return facts;
+  }
+
+  void add_backends(const Said& answer, Facts& facts) {
+    const auto warn = [&](std::string text) { facts.warnings.push_back({answer.member, std::move(text)}); };
+    auto& known = backends_[answer.member];
+    std::erase_if(known, [&answer](const auto& one) { return !answer.said.contains(one.first); });
+    std::size_t left_out = 0;
+    bool blind = false;
+    for (const auto& [name, backend] : answer.said) {
+      const auto listed = options_.expected.find(name);
+      const auto expect = listed == options_.expected.end() ? "automatic" : listed->second;
+      if (expect == "automatic" && known.size() >= kMostBackends && !known.contains(name)) {
+        ++left_out;
+        continue;
+      }
+      known[name].add(backend, expect, answer.asked.received,
+                      Readings(facts).of("member", answer.member).of("backend", name));
+      if (expect == "one_up") add_claims(answer, name, facts);
+      blind = blind || (expect != "one_up" && backend.servers.size() > 1 && backend.algorithm.empty());
+    }
+    for (const auto& [name, expect] : options_.expected) {
+      if (!answer.said.contains(name))
+        warn("it has no backend " + name + ": check 'backends', and its `stats scope`");
+    }
+    if (blind)
+      warn(
+          "how even the load is cannot be judged, since it does not tell how it balances: set `stats "
+          "show-legends`, or `level operator` on the socket");
+    if (left_out > 0) warn("only 2,000 backends are watched, and those of 'backends'");
+  }
+
+  /// Its checks ask each server whether it leads. Each proxy has an opinion of its own.
+  void add_claims(const Said& answer, const std::string& name, Facts& facts) {
+    using enum wire::HaproxyServer::State;
+    const auto& servers = answer.said.at(name).servers;
+    const bool any_up =
+        std::ranges::any_of(servers, [](const auto& one) { return one.state == up && !one.backup; });
+    bool chosen = any_up;
+    for (const auto& server : servers) {
+      auto claim = Claim::not_leader;
+      if (server.state == unknown || server.state == unchecked) {
+        claim = Claim::unknown;
+      } else if ((server.state == up && !server.backup) ||
+                 (server.is_usable() && !std::exchange(chosen, true))) {
+        claim = Claim::leader;
+      }
+      if (server.state == unchecked)
+        facts.warnings.push_back(
+            {answer.member, "servers of " + name + " have no `check`, so that it cannot know the leader"});
+      facts.claims.push_back({.member = server.name,
+                              .asked = answer.asked,
+                              .claim = claim,
+                              .tenure = {{}, {}, server.address.empty() ? server.name : server.address},
+                              .follows = {},
+                              .votes = false,
+                              .scope = size() > 1 ? name + " at " + answer.member : name});
+      fall_ = std::max(fall_, static_cast<int>(std::min<std::uint64_t>(server.fall, 100)));
+    }
+  }
+
+  ProbeContext context_;
+  HaproxyOptions options_;
+  std::map<std::string, std::map<std::string, HaproxyBackend>> backends_;  ///< by member and name
+  int fall_ = 1;  ///< the most checks that must fail before a server is down
+};
+
+Result<std::unique_ptr<Probe>> make_haproxy(const ProbeContext& context, const HaproxyOptions& options) {
+  const auto tls = ProbeContext::tls(options.tls);
+  if (!tls) return std::unexpected(tls.error());
+  std::deque<HaproxyClient> members;
+  for (const auto& member : options.members) {
+    if (is_socket(member)) {
+      const auto path = member.substr(member.starts_with('/') ? 0 : member.starts_with("unix://") ? 7 : 5);
+      members.push_back({path, std::nullopt});
+    } else if (const auto url = page_of(member)) {
+      const auto path = url->path.empty() ? options.path : url->path;
+      members.push_back(
+          {path.contains(";csv") ? path : path + ";csv",
+           HttpMember(context, url->to, member.starts_with("http://") ? nullptr : *tls,
+                      HttpMember::Token::basic(options.login.username, options.login.password.value))});
+    }
+  }
+  return std::make_unique<Haproxy>(context, std::move(members), options);
+}
+
+Result<std::string> check_proxy(const std::string& member) {
+  if (is_socket(member)) return member;
+  if (member.find_first_of(" \r\n") != std::string::npos)
+    return fail(ErrorKind::config, "a URL has no blanks");
+  if (const auto url = page_of(member); !url) return std::unexpected(url.error());
+  return member;
+}
+
+ProbeMaker read_haproxy(config::Fields& fields) {
+  HaproxyOptions options;
+  const bool found = fields.addresses(
+      "members", &options.members, {.canonical = &check_proxy},
+      "Of every proxy the URL of its statistics page, host:port, or the path of its socket.");
+  fields.check("members", found || !options.members.empty(), "needs at least one address");
+  fields.optional("path", &options.path, "`stats uri`, for members that name no path.");
+  fields.check("path", options.path.starts_with('/') && check_proxy("host" + options.path),
+               "must begin with a slash, and have no blanks");
+  config::tls_fields(fields, options.tls);
+  for (const auto& member : options.members) {
+    if (const auto good = check_proxy(member); !good)
+      fields.check("members", false, quote_typed(member) + ": " + good.error().message());
+    options.tls.enabled |= member.starts_with("https://");
+  }
+  options.login = read_login(fields, "The user of `stats auth`.");
+  fields.list("backends", "What is expected of single backends; all others are `automatic`.",
+              [&options](config::Fields& inner) {
+                std::string name, expect = "all_up";
+                inner.required("name", &name, "As in haproxy.cfg.");
+                inner.optional("expect", config::Choice{&expect, {"one_up", "all_up", "automatic"}},
+                               "`one_up`: its checks pass on a leader alone, and it is a scope. `all_up`: "
+                               "every enabled server. `automatic`: as many as were seen up together.");
+                inner.check("name", options.expected.emplace(name, expect).second, "is there twice");
+              });
+  fields.optional("check_interval", &options.check_interval,
+                  "The longest `inter` of the backends with one_up, which the statistics do not tell. Two "
+                  "servers that are up for longer than `fall` times this are two leaders.");
+  fields.check("check_interval", options.check_interval <= std::chrono::hours(1), "must be 1h at most");
+  return with_certificates(options.tls,
+                           [options](const ProbeContext& context) { return make_haproxy(context, options); });
+}
+
+}  // namespace
+
+extern const ProbeKind kHaproxy;
+const ProbeKind kHaproxy{
+    .system = "haproxy",
+    .summary = "HAProxy 2 and 3, by its statistics page or socket",
+    .measures =
+        "The usable servers of each backend against what is expected; whom the proxy takes for the leader, "
+        "and two at once; load that is uneven beyond what weights and cookies explain; checks that pass "
+        "while answers fail.",
+    .asks =
+        "The statistics as CSV: the page with `stats show-legends`, or `show stat` at a socket (level user; "
+        "operator for the load).",
+    .cannot_see =
+        "Sessions that an old process keeps after a reload; the load where a hash or chance decides.",
+    .metrics = haproxy_families(),
+    .read = read_haproxy,
+};
+
+}  // namespace qw::probes

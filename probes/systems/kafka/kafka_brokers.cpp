@@ -1,0 +1,157 @@
+#include "probes/systems/kafka/kafka_brokers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace qw::probes {
+namespace {
+
+/// A cluster of more would be a mistake in somebody's reply.
+constexpr std::size_t kMostBrokers = 1000;
+constexpr std::string_view kAdvertised = " (the broker advertises this address: advertised.listeners)";
+
+}  // namespace
+
+void KafkaBrokers::update(const KafkaCluster& cluster) {
+  const auto expected = cluster.expected();
+  for (const auto& broker : brokers_) {
+    broker->announced = false;
+    broker->gone = !std::ranges::binary_search(expected, broker->address.id);
+  }
+  for (const auto& address : cluster.brokers()) {
+    const auto known = std::ranges::find_if(brokers_, [&address](const auto& broker) {
+      return broker->address.id == address.id && broker->address.name == address.name;
+    });
+    if (known != brokers_.end()) {
+      (*known)->announced = true;
+      (*known)->gone = false;
+      continue;
+    }
+    // The same broker at another address.
+    for (const auto& broker : brokers_) {
+      if (broker->address.id == address.id) broker->gone = true;
+    }
+    if (brokers_.size() >= kMostBrokers) break;
+    brokers_.push_back(std::make_unique<KafkaBroker>(address, access_.connect({address.host, address.port})));
+  }
+  missed_.clear();
+  for (const auto id : expected) {
+    if (find(id) == nullptr) missed_.push_back(id);
+  }
+}
+
+void KafkaBrokers::begin_round() {
+  std::erase_if(brokers_, [](const auto& broker) { return broker->gone; });
+  for (const auto& broker : brokers_) {
+    broker->trouble.reset();
+    broker->throttled = false;
+    broker->named_controller.reset();
+  }
+}
+
+KafkaBroker* KafkaBrokers::find(std::int32_t id) {
+  const auto found = std::ranges::find_if(
+      brokers_, [id](const auto& broker) { return broker->address.id == id && !broker->gone; });
+  return found == brokers_.end() ? nullptr : found->get();
+}
+
+std::string KafkaBrokers::name_of(std::int32_t id) const {
+  const auto found = std::ranges::find_if(
+      brokers_, [id](const auto& broker) { return broker->address.id == id && !broker->gone; });
+  return found == brokers_.end() ? fmt::format("broker {}", id) : (*found)->name();
+}
+
+std::vector<KafkaBroker*> KafkaBrokers::all() {
+  std::vector<KafkaBroker*> found;
+  for (const auto& broker : brokers_) {
+    if (!broker->gone) found.push_back(broker.get());
+  }
+  return found;
+}
+
+std::vector<KafkaBroker*> KafkaBrokers::well(std::uint64_t round) {
+  auto found = all();
+  std::erase_if(found, [](const KafkaBroker* broker) { return !broker->well; });
+  if (!found.empty())
+    std::ranges::rotate(found, found.begin() + static_cast<std::ptrdiff_t>(round % found.size()));
+  return found;
+}
+
+KafkaConnection& KafkaBrokers::aside(KafkaBroker& broker) const {
+  if (!broker.aside)
+    broker.aside =
+        std::make_unique<KafkaConnection>(access_.connect({broker.address.host, broker.address.port}));
+  return *broker.aside;
+}
+
+Task<bool> KafkaBrokers::open(KafkaBroker& broker, std::string_view what, SteadyTime deadline) {
+  const SteadyTime since = access_.clock.steady();
+  auto opened = co_await broker.connection.open(deadline);
+  broker.well = opened.has_value();
+  broker.reached = broker.reached || broker.well;
+  if (broker.well) co_return true;
+  // An address that nobody has written down is looked for in vain.
+  const bool strange = broker.announced && !broker.reached &&
+                       std::ranges::find(configured_, broker.connection.address()) == configured_.end();
+  const auto& error = opened.error();
+  fail_broker(broker, what, since,
+              strange ? Error(error.kind(), error.message() + std::string(kAdvertised)) : error);
+  co_return false;
+}
+
+Task<bool> KafkaBrokers::converse(KafkaBroker& broker, std::string_view what,
+                                  std::vector<KafkaRequest> requests, KafkaTake take, SteadyTime deadline) {
+  if (requests.empty()) co_return true;
+  const SteadyTime since = access_.clock.steady();
+  auto done = co_await broker.connection.exchange(std::move(requests), std::move(take), deadline);
+  // One that lets us wait for a quota is not silent.
+  broker.throttled = broker.connection.is_throttled();
+  broker.well = done.has_value() || broker.throttled;
+  if (!broker.well) fail_broker(broker, what, since, done.error());
+  co_return done.has_value();
+}
+
+void KafkaBrokers::refused(KafkaBroker& broker, std::string_view what, Asked asked, const Error& error) {
+  if (!broker.trouble) broker.trouble = Unanswered{broker.name(), asked, error.within(what)};
+}
+
+void KafkaBrokers::fail_broker(KafkaBroker& broker, std::string_view what, SteadyTime sent,
+                               const Error& error) {
+  refused(broker, what, {sent, access_.clock.steady()}, error);
+}
+
+void KafkaBrokers::add_unanswered(Facts& into) const {
+  for (const auto& broker : brokers_) {
+    if (!broker->gone && broker->trouble) into.unanswered.push_back(*broker->trouble);
+  }
+}
+
+void KafkaBrokers::add_warnings(Facts& into) const {
+  for (const auto& broker : brokers_) {
+    if (broker->gone || !broker->throttled) continue;
+    into.warnings.push_back(
+        {.member = broker->name(),
+         .text = "it lets us wait, since we are beyond a quota, and not everything is asked in time: raise "
+                 "request_percentage and consumer_byte_rate for our user"});
+  }
+}
+
+void KafkaBrokers::add_readings(const KafkaCluster& cluster, Facts& into) const {
+  const SteadyTime now = access_.clock.steady();
+  for (const auto& broker : brokers_) {
+    if (broker->gone) continue;
+    into.readings.push_back({&kKafkaBrokerUp, {{"member", broker->name()}}, broker->well ? 1.0 : 0.0});
+  }
+  if (!cluster.is_fresh()) return;
+  for (const auto id : missed_) {
+    const std::string name = fmt::format("broker {}", id);
+    into.unanswered.push_back(
+        {name,
+         {now, now},
+         Error(ErrorKind::unreachable, "the cluster misses it, and nobody tells its address")});
+    into.readings.push_back({&kKafkaBrokerUp, {{"member", name}}, 0.0});
+  }
+}
+
+}  // namespace qw::probes

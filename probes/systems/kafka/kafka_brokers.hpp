@@ -1,0 +1,89 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "probes/systems/kafka/kafka_cluster.hpp"
+#include "probes/systems/kafka/kafka_connection.hpp"
+
+namespace qw::probes {
+
+/// What every connection of a target is made from.
+struct KafkaAccess {
+  net::Net& net;
+  const Clock& clock;
+  std::shared_ptr<net::TlsContext> tls;
+  std::shared_ptr<const KafkaLogin> login;
+
+  KafkaConnection connect(net::HostPort to) const { return {net, clock, std::move(to), tls, login}; }
+};
+
+/// One broker and its connection.
+struct KafkaBroker {
+  KafkaBroker(KafkaAddress its_address, KafkaConnection its_connection)
+      : address(std::move(its_address)), connection(std::move(its_connection)) {}
+  const std::string& name() const { return address.name; }
+
+  KafkaAddress address;
+  KafkaConnection connection;
+  std::unique_ptr<KafkaConnection> aside;  ///< for answers that may be long in coming; null: not used yet
+  bool announced = true;                   ///< the cluster counts it among the living
+  bool gone = false;                       ///< nobody misses it: it goes with the round
+  bool well = true;                        ///< it answered when it was last asked
+  bool throttled = false;                  ///< it lets us wait, since we are beyond a quota
+  bool reached = false;                    ///< it has answered at this address before
+  std::optional<std::int32_t> named_controller;  ///< in the conversation that is going on
+  std::uint64_t greeted = 0;                     ///< the round in which it last told its groups
+  std::optional<Unanswered> trouble;             ///< of this round
+};
+
+/// The brokers of a cluster. A broker that does not answer costs the time of one question, and only its own
+/// share of the answers.
+class KafkaBrokers {
+ public:
+  /// `configured` are the addresses that somebody wrote down.
+  KafkaBrokers(KafkaAccess access, std::vector<net::HostPort> configured)
+      : access_(std::move(access)), configured_(std::move(configured)) {}
+
+  /// Takes over who there is. A broker that is not announced any more is kept while the cluster misses it,
+  /// and those that go, go when the next round begins.
+  void update(const KafkaCluster& cluster);
+  void begin_round();
+  KafkaBroker* find(std::int32_t id);
+  /// "host:port", or "broker 7" where nobody has told its address.
+  std::string name_of(std::int32_t id) const;
+  std::vector<KafkaBroker*> all();
+  /// Those that may be asked now, beginning with another one each round.
+  std::vector<KafkaBroker*> well(std::uint64_t round);
+
+  /// A second connection, so that a question that takes its time neither holds up the others nor makes its
+  /// broker a silent one.
+  KafkaConnection& aside(KafkaBroker& broker) const;
+
+  /// Makes sure of the connection; a trouble of the broker where that fails.
+  Task<bool> open(KafkaBroker& broker, std::string_view what, SteadyTime deadline);
+  /// Asks over an open connection; a trouble of the broker where that fails. `what` names what was not learnt
+  /// then.
+  Task<bool> converse(KafkaBroker& broker, std::string_view what, std::vector<KafkaRequest> requests,
+                      KafkaTake take, SteadyTime deadline);
+  /// The broker answered, but not what was asked.
+  void refused(KafkaBroker& broker, std::string_view what, Asked asked, const Error& error);
+
+  /// Who did not answer in this round.
+  void add_unanswered(Facts& into) const;
+  void add_warnings(Facts& into) const;
+  /// Which brokers answer, and whom the cluster misses.
+  void add_readings(const KafkaCluster& cluster, Facts& into) const;
+
+ private:
+  void fail_broker(KafkaBroker& broker, std::string_view what, SteadyTime sent, const Error& error);
+
+  KafkaAccess access_;
+  std::vector<net::HostPort> configured_;
+  std::vector<std::unique_ptr<KafkaBroker>> brokers_;
+  std::vector<std::int32_t> missed_;
+};
+
+}  // namespace qw::probes

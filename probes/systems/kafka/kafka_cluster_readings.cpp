@@ -1,0 +1,114 @@
+// What is counted of a cluster (kafka_cluster.hpp).
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "probes/systems/kafka/kafka_cluster.hpp"
+
+namespace qw::probes {
+
+constexpr MetricFamily kKafkaBrokers{.name = "quorumwatch_kafka_brokers",
+                                     .type = MetricType::gauge,
+                                     .help = "Brokers that the cluster counts as alive.",
+                                     .labels = ""};
+constexpr MetricFamily kKafkaBrokerUp{
+    .name = "quorumwatch_kafka_broker_up",
+    .type = MetricType::gauge,
+    .help = "Whether the broker answered; 0 also for one that the cluster misses.",
+    .labels = "member"};
+constexpr MetricFamily kKafkaBrokerLeaders{.name = "quorumwatch_kafka_broker_partitions_led",
+                                           .type = MetricType::gauge,
+                                           .help = "Partitions that the broker leads.",
+                                           .labels = "member"};
+constexpr MetricFamily kKafkaPartitions{.name = "quorumwatch_kafka_partitions",
+                                        .type = MetricType::gauge,
+                                        .help = "Partitions of all topics that the user may see.",
+                                        .labels = ""};
+constexpr MetricFamily kKafkaLeaderless{
+    .name = "quorumwatch_kafka_partitions_leaderless",
+    .type = MetricType::gauge,
+    .help = "Partitions that no living broker leads: nobody can write or read them.",
+    .labels = ""};
+constexpr MetricFamily kKafkaUnderReplicated{
+    .name = "quorumwatch_kafka_partitions_under_replicated",
+    .type = MetricType::gauge,
+    .help =
+        "Partitions with fewer replicas in sync than they should have; replicas on their way to another "
+        "broker are not missed.",
+    .labels = ""};
+constexpr MetricFamily kKafkaUnderMinIsr{
+    .name = "quorumwatch_kafka_partitions_under_min_isr",
+    .type = MetricType::gauge,
+    .help =
+        "Partitions with fewer replicas in sync than min.insync.replicas asks for: writes with acks=all "
+        "fail. Absent where that is not known.",
+    .labels = ""};
+constexpr MetricFamily kKafkaNotPreferred{
+    .name = "quorumwatch_kafka_partitions_not_preferred",
+    .type = MetricType::gauge,
+    .help = "Partitions that another broker leads than the first of their replicas.",
+    .labels = ""};
+
+namespace {
+
+struct Counts {
+  std::uint64_t partitions = 0;
+  std::uint64_t leaderless = 0;
+  std::uint64_t hidden = 0;  ///< the leader lives, and cannot be reached by our listener
+  std::uint64_t under_replicated = 0;
+  std::uint64_t under_min_isr = 0;
+  std::uint64_t min_isr_unknown = 0;  ///< with a replica that is not in sync
+  std::uint64_t not_preferred = 0;
+  std::map<std::int32_t, std::uint64_t> led;  ///< by broker
+};
+
+void count(const KafkaTopic& topic, const KafkaPartition& partition, Counts& counts) {
+  ++counts.partitions;
+  if (partition.hidden) {
+    ++counts.hidden;
+  } else if (partition.leader < 0) {
+    ++counts.leaderless;
+  } else {
+    ++counts.led[partition.leader];
+    if (partition.preferred >= 0 && partition.preferred != partition.leader) ++counts.not_preferred;
+  }
+  if (partition.in_sync + partition.adding < partition.replicas) ++counts.under_replicated;
+  // Without a leader nothing can be written at all, which is another count.
+  if (!partition.lacks_replicas() || (partition.leader < 0 && !partition.hidden)) return;
+  if (!topic.min_in_sync) {
+    ++counts.min_isr_unknown;
+  } else if (partition.in_sync < std::min<std::int64_t>(*topic.min_in_sync, partition.replicas)) {
+    ++counts.under_min_isr;
+  }
+}
+
+}  // namespace
+
+void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std::int32_t)>& name_of) const {
+  Counts counts;
+  for (const auto& broker : brokers_) counts.led[broker.id] = 0;
+  for (const auto& [name, topic] : topics_) {
+    for (const auto& partition : topic.partitions) count(topic, partition, counts);
+  }
+  const auto add = [&into](const MetricFamily& family, std::uint64_t value) {
+    into.readings.push_back({&family, {}, static_cast<double>(value)});
+  };
+  add(kKafkaBrokers, brokers_.size());
+  add(kKafkaPartitions, counts.partitions);
+  add(kKafkaLeaderless, counts.leaderless);
+  add(kKafkaUnderReplicated, counts.under_replicated);
+  // Some that are known are enough to know that writes fail.
+  if (counts.under_min_isr > 0 || counts.min_isr_unknown == 0) add(kKafkaUnderMinIsr, counts.under_min_isr);
+  add(kKafkaNotPreferred, counts.not_preferred);
+  for (const auto& [id, led] : counts.led)
+    into.readings.push_back({&kKafkaBrokerLeaders, {{"member", name_of(id)}}, static_cast<double>(led)});
+  if (counts.hidden == 0 || brokers_.empty()) return;
+  into.warnings.push_back(
+      {.member = {},
+       .text = fmt::format(
+           "{} {} led by brokers that have no listener like the one at {} (LISTENER_NOT_FOUND), "
+           "and cannot be watched: give every broker that listener",
+           counts.hidden, counts.hidden == 1 ? "partition is" : "partitions are", brokers_.front().name)});
+}
+
+}  // namespace qw::probes

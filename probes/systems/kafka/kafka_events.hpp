@@ -1,0 +1,34 @@
+#pragma once
+#include <memory>
+#include "probes/common/event_check.hpp"
+#include "probes/systems/kafka/kafka_brokers.hpp"
+
+namespace qw::probes {
+
+/// Reads one topic of `events` from the leaders of its partitions, as a reader of committed messages and
+/// without a group.
+class KafkaEvents {
+ public:
+  KafkaEvents(const ProbeContext& context, const EventOptions& options);
+
+  /// Before the ends are asked for.
+  void want_ends(KafkaCluster& cluster) const;
+  /// After it.
+  Task<void> read(KafkaCluster& cluster, KafkaBrokers& brokers, Facts& into, SteadyTime deadline);
+
+ private:
+  struct Unread {
+    std::int32_t partition;
+    KafkaBroker* leader;  ///< null: it does not answer
+    std::int64_t from, end;
+  };
+  std::vector<Unread> find_unread(const KafkaTopic& topic, KafkaBrokers& brokers);
+  Task<Result<bool>> read_all(std::vector<Unread> all, KafkaBrokers& brokers, SteadyTime deadline);
+  Task<Result<void>> fetch(Unread& unread, KafkaConnection& connection, SteadyTime deadline);
+
+  const Clock& clock_;
+  EventCheck check_;
+  std::size_t turn_ = 0;  ///< so that a limit does not always leave out the same partitions
+};
+
+}  // namespace qw::probes

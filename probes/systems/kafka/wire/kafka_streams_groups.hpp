@@ -1,0 +1,54 @@
+#pragma once
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "probes/systems/kafka/wire/kafka_groups.hpp"
+
+namespace qw::wire::kafka {
+
+/// Groups of Kafka Streams' own protocol (KIP-1071; Kafka 4.1 and newer). They answer Dead to
+/// DescribeGroupsRequest while they live.
+struct StreamsGroupDescribeRequest {
+  static constexpr Api kApi = Api::streams_group_describe;
+  std::vector<std::string_view> groups;
+  void write(Writer& out, std::int16_t version) const;
+};
+
+struct StreamsGroupDescribeReply {
+  /// A part of the application that is worked at partition by partition.
+  struct Part {
+    std::string_view id;
+    Run sources;  ///< in all_sources: topics that it reads, those between parts among them
+  };
+  /// Partitions of a part's sources that a member works at.
+  struct Tasks {
+    std::string_view part;
+    Run partitions;
+  };
+  struct Group {
+    ErrorCode error = ErrorCode::none;  ///< then the name counts and nothing else
+    std::string_view name;
+    GroupState state = GroupState::unknown;
+    std::int32_t assignment_epoch = -1;  ///< the epoch that the target assignment was made for
+    std::uint32_t members = 0;
+    Run parts;  ///< none: no member has told yet what the application is
+    Run tasks;  ///< of all members
+  };
+  std::vector<Group> groups;
+  std::vector<Part> all_parts;
+  std::vector<std::string_view> all_sources;
+  std::vector<Tasks> all_tasks;
+  std::vector<std::int32_t> all_partitions;
+
+  std::span<const Part> parts(const Group& group) const { return part(all_parts, group.parts); }
+  std::span<const std::string_view> sources(const Part& of) const { return part(all_sources, of.sources); }
+  std::span<const Tasks> tasks(const Group& group) const { return part(all_tasks, group.tasks); }
+  std::span<const std::int32_t> partitions(const Tasks& of) const {
+    return part(all_partitions, of.partitions);
+  }
+  static Result<StreamsGroupDescribeReply> read(std::string_view body, std::int16_t version,
+                                                std::size_t max_elements = kMaxElements);
+};
+
+}  // namespace qw::wire::kafka

@@ -1,0 +1,166 @@
+// Measures who holds each named Lease, how often it changes hands and why, and how long it goes unrenewed.
+// Asks every API server for its version, and one of them for the Leases (RBAC: get on each).
+// Cannot see whether a former holder works on: that takes a target of the system `application`.
+#include <fmt/format.h>
+
+#include <cstdlib>
+
+#include "daemon/base/ascii.hpp"
+#include "daemon/base/http_date.hpp"
+#include "daemon/base/text.hpp"
+#include "daemon/base/typed_text.hpp"
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/http_member.hpp"
+#include "probes/common/locks.hpp"
+#include "probes/common/member_probe.hpp"
+#include "probes/systems/kubernetes/wire/kubernetes_reply.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr std::uint16_t kPort = 6443;
+constexpr std::string_view kServiceAccount = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+Grant grant_of(const wire::KubernetesLease& lease, const std::string& keeper, const net::HttpReply& reply) {
+  Grant grant{.scope = {},
+              .member = keeper,
+              .asked = {reply.sent, reply.received},
+              .holder = lease.holder,
+              .token = lease.transitions,
+              .lineage = lease.uid,
+              .token_counts = true,
+              .ttl = lease.duration,
+              .renewed = lease.renewed,
+              .released = lease.holder.empty()};
+  if (!grant.released)
+    grant.tenure =
+        fmt::format("{}/{}", lease.holder, lease.acquired.value_or(WallTime()).time_since_epoch().count());
+  grant.handing_over = !lease.preferred_holder.empty() && lease.preferred_holder != lease.holder;
+  if (const auto now = parse_http_date(reply.date); now && lease.renewed) grant.age = *now - *lease.renewed;
+  return grant;
+}
+
+class Leases final : public LockStore {
+ public:
+  explicit Leases(HttpMember& keeper) : keeper_(keeper) {}
+
+  Task<Result<Grant>> read(std::string name, SteadyTime deadline) override {
+    const auto parts = split(name, '/');
+    net::HttpRequest request(
+        "GET", fmt::format("/apis/coordination.k8s.io/v1/namespaces/{}/leases/{}", parts[0], parts[1]));
+    const auto reply = co_await keeper_.exchange(std::move(request), deadline);
+    if (!reply) co_return std::unexpected(reply.error());
+    if (reply->status == 403)
+      co_return fail(ErrorKind::rejected, "the account lacks a Role with 'get' on this Lease");
+    if (reply->status == 404)
+      co_return fail(ErrorKind::config, "there is no such Lease: `kubectl get leases -A` lists them");
+    if (reply->status != 200) co_return std::unexpected(HttpMember::refusal_in(*reply));
+    const auto lease = wire::parse_kubernetes_lease(reply->body);
+    if (!lease) co_return std::unexpected(lease.error());
+    co_return grant_of(*lease, keeper_.name(), *reply);
+  }
+
+ private:
+  HttpMember& keeper_;
+};
+
+/// What an API server says of itself is its version.
+class Kubernetes final : public MemberProbe<HttpMember, std::string> {
+ public:
+  Kubernetes(const Clock& clock, std::deque<HttpMember> members, LockOptions leases)
+      : MemberProbe(clock, std::move(members)), leases_(std::move(leases)) {}
+
+ private:
+  Task<Result<Answer<std::string>>> ask_member(HttpMember& member, bool /*second_look*/,
+                                               SteadyTime deadline) override {
+    auto version = co_await member.get("/version", &wire::parse_kubernetes_version, deadline);
+    if (!version) co_return std::unexpected(version.error());
+    co_return Answer<std::string>{member.name(), version->asked, std::move(version->value)};
+  }
+  Facts read(std::span<const Answer<std::string>> /*answers*/) override { return {}; }
+
+  /// Most addresses of an API lead to several machines, so that their Date is of no one clock.
+  void finish(Facts& facts, bool /*second_look*/) override { facts.clocks.clear(); }
+
+  bool asks_cluster() const override { return true; }
+  Task<void> ask_cluster(std::span<const Answer<std::string>> answers, Facts& into,
+                         SteadyTime deadline) override {
+    Leases store(client_of(answers[keeper_ % answers.size()]));
+    co_await leases_.ask(store, clock(), into, deadline);
+    // A server that has lost its etcd still tells its version.
+    if (into.grants.empty()) ++keeper_;
+  }
+
+  Locks leases_;
+  std::size_t keeper_ = 0;
+};
+
+void check_leases(config::Fields& fields, const std::vector<std::string>& leases) {
+  const auto is_name = [](std::string_view name) {
+    return !name.empty() && is_alphanumeric(name[0]) &&
+           std::ranges::all_of(name, [](char c) { return is_alphanumeric(c) || c == '-' || c == '.'; });
+  };
+  fields.check("leases", !leases.empty(), "needs at least one namespace/name");
+  for (const auto& lease : leases) {
+    const auto parts = split(lease, '/');
+    fields.check(
+        "leases", !lease.starts_with("kube-node-lease/"),
+        "the Leases of kube-node-lease are heartbeats of nodes and elect nobody: name those of controllers");
+    fields.check("leases", parts.size() == 2 && std::ranges::all_of(parts, is_name),
+                 fmt::format("{}: expected namespace/name", quote_typed(lease)));
+  }
+  check_lock_names(fields, "leases", leases);
+}
+
+/// The Pod's token goes to the Pod's own API alone, never to members that somebody wrote down.
+void use_own_api(config::Fields& fields, Access& access, config::SecretFile& token) {
+  const char* const host = std::getenv("KUBERNETES_SERVICE_HOST");
+  const char* const port = std::getenv("KUBERNETES_SERVICE_PORT");
+  fields.check("members", host != nullptr, "is needed outside a Pod: name the API servers");
+  if (host == nullptr) return;
+  access.members = {
+      {.host = host, .port = static_cast<std::uint16_t>(parse_uint64(port ? port : "").value_or(443))}};
+  access.tls.enabled = true;
+  if (access.tls.ca_file.value.empty())
+    fields.assume("tls", &access.tls.ca_file, fmt::format("{}/ca.crt", kServiceAccount));
+  if (token.source.empty()) fields.assume("token_file", &token, fmt::format("{}/token", kServiceAccount));
+}
+
+ProbeMaker read(config::Fields& fields) {
+  auto access =
+      read_http_access(fields, kPort,
+                       "The API servers, with `https://` or `tls`; the port is 6443 if not given. In a Pod "
+                       "it may be left out: then its own API is asked with its service account.",
+                       false);
+  config::SecretFile token;
+  fields.optional("token_file", &token, "The token of an account that may `get` the Leases.");
+  LockOptions leases;
+  fields.required("leases", &leases.names, "Leases of leader elections, as namespace/name; each is a scope.");
+  check_leases(fields, leases.names);
+  if (access.members.empty() && !access.found) use_own_api(fields, access, token);
+  const auto make = [access, token, leases](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto members = HttpMember::make(context, access, HttpMember::Token::bearer(token.value));
+    if (!members) return std::unexpected(members.error());
+    return std::make_unique<Kubernetes>(context.clock, std::move(*members), leases);
+  };
+  return with_certificates(access.tls, make);
+}
+
+}  // namespace
+
+extern const ProbeKind kKubernetes;
+const ProbeKind kKubernetes{
+    .system = "kubernetes",
+    .summary = "Leases of Kubernetes, by which controllers elect their leader",
+    .measures =
+        "Who holds each Lease, how often it changes hands and whether that was planned, and how long it goes "
+        "without a renewal.",
+    .asks = "GET /version of every API server, and each Lease of one of them (RBAC: get on these Leases).",
+    .cannot_see =
+        "Whether a former holder works on: that takes a target of the system `application`. Locks in "
+        "ConfigMaps. Why a Lease changed hands, where the interval is more than a third of its duration.",
+    .metrics = {},
+    .read = read,
+};
+
+}  // namespace qw::probes

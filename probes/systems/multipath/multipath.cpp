@@ -1,0 +1,148 @@
+// Measures the usable paths of each multipath device of this host, flaps, and I/O that waits for ever.
+// Asks multipathd at its socket, as any user may, and sysfs about devices without a path.
+// Cannot see paths that were missing before it first looked.
+#include <fmt/format.h>
+#include <filesystem>
+#include <fstream>
+#include "daemon/base/text.hpp"
+#include "probes/common/large_reply.hpp"
+#include "probes/common/local.hpp"
+#include "probes/common/readings.hpp"
+#include "probes/systems/multipath/wire/multipath_reply.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr MetricFamily kMultipathMaps{"quorumwatch_multipath_maps", MetricType::gauge,
+                                      "Multipath devices of this host.", ""};
+constexpr MetricFamily kPathsUsable{"quorumwatch_multipath_usable_paths", MetricType::gauge,
+                                    "Paths that carry I/O or stand by for it; absent for a leftover.", "map"};
+constexpr MetricFamily kPathsStandby{"quorumwatch_multipath_standby_paths", MetricType::gauge,
+                                     "Those of the usable paths that lead to a standby controller (ghost).",
+                                     "map"};
+constexpr MetricFamily kPathsExpected{"quorumwatch_multipath_expected_paths", MetricType::gauge,
+                                      "The most paths that the device has had since the daemon started.",
+                                      "map"};
+constexpr MetricFamily kPathFaults{"quorumwatch_multipath_path_faults_total", MetricType::counter,
+                                   "How often one of its paths has failed.", "map"};
+constexpr MetricFamily kPathsQueueing{
+    "quorumwatch_multipath_io_waits", MetricType::gauge,
+    "Whether the device has no usable path and queues: programs hang without an error.", "map"};
+constexpr MetricFamily kPathsLeftover{
+    "quorumwatch_multipath_leftover", MetricType::gauge,
+    "Whether the device has no usable path and nobody uses it: its volume was taken away.", "map"};
+constexpr const MetricFamily* kMultipathFamilies[] = {&kMultipathMaps, &kPathsUsable, &kPathsStandby,
+                                                      &kPathsExpected, &kPathFaults,  &kPathsQueueing,
+                                                      &kPathsLeftover};
+
+struct MultipathOptions {
+  std::string socket = "@/org/kernel/linux/storage/multipathd";
+  std::string sysfs = "/sys";
+};
+
+/// The device's counts of I/O where nothing stands on it and nothing waits; else, or where that is not
+/// known, nothing. Mounts are looked for in sysfs, which shows those of every container.
+std::optional<std::string> idle_counts(const std::filesystem::path& sysfs, const std::string& device) {
+  if (!device.starts_with("dm-") || !parse_uint64(std::string_view(device).substr(3))) return std::nullopt;
+  const auto folder = sysfs / "block" / device;
+  std::error_code unknown;
+  if (!std::filesystem::is_empty(folder / "holders", unknown)) return std::nullopt;
+  for (const auto* type : {"ext4", "xfs"}) {
+    if (std::filesystem::exists(sysfs / "fs" / type / device, unknown)) return std::nullopt;
+  }
+  std::uint64_t reads = 0, writes = 0;
+  if (!(std::ifstream(folder / "inflight") >> reads >> writes) || reads + writes > 0) return std::nullopt;
+  std::string counts;
+  std::getline(std::ifstream(folder / "stat"), counts);
+  return counts;
+}
+
+class Multipath final : public Probe {
+ public:
+  Multipath(ProbeContext context, MultipathOptions options)
+      : context_(std::move(context)), options_(std::move(options)) {}
+
+  Task<Result<Facts>> ask(Question /*question*/, SteadyTime deadline) override {
+    using Maps = std::vector<wire::MultipathMap>;
+    const auto sent = context_.clock.steady();
+    auto reply =
+        co_await ask_socket(context_, options_.socket, wire::write_multipath_message("show maps json"),
+                            &wire::is_whole_multipath_message, deadline);
+    Result<Maps> maps = reply ? Result<Maps>() : std::unexpected(reply.error());
+    if (reply)
+      maps = co_await read_reply<Maps>(context_.pool, std::move(*reply), &wire::parse_multipath_maps);
+    Facts facts;
+    if (!maps) {
+      facts.unanswered.push_back({"multipathd", {sent, context_.clock.steady()}, maps.error()});
+      co_return facts;
+    }
+    const auto idle = std::make_shared<std::map<std::string, std::optional<std::string>>>();
+    for (const auto& map : *maps) {
+      if (map.ready + map.standby == 0) idle->emplace(map.device, std::nullopt);
+    }
+    co_await context_.work([idle, sysfs = options_.sysfs] {
+      for (auto& [device, counts] : *idle) counts = idle_counts(sysfs, device);
+    });
+    auto before = std::exchange(known_, {});
+    for (const auto& map : *maps)
+      add_map(map, (*idle)[map.device], known_[map.uuid] = before[map.uuid], facts);
+    Readings(facts).add(kMultipathMaps, maps->size());
+    co_return facts;
+  }
+
+ private:
+  struct Known {
+    std::uint64_t most_paths = 0;
+    std::optional<std::string> idle;  ///< when it was first seen so: a program may use it raw
+  };
+
+  static void add_map(const wire::MultipathMap& map, const std::optional<std::string>& idle, Known& known,
+                      Facts& facts) {
+    const auto out = Readings(facts).of("map", map.name);
+    const auto usable = map.ready + map.standby;
+    known.most_paths = std::max(known.most_paths, map.paths);
+    if (!idle || !known.idle) known.idle = idle;
+    const bool leftover = idle && idle == known.idle;
+    out.add(kPathsLeftover, leftover);
+    out.add(kPathsQueueing, usable == 0 && map.queues && !leftover);
+    if (leftover) return;
+    out.add(kPathsUsable, usable, fmt::format("{} of {} paths are usable", usable, known.most_paths));
+    out.add(kPathsStandby, map.standby);
+    out.add(kPathsExpected, known.most_paths);
+    out.add(kPathFaults, map.faults);
+  }
+
+  ProbeContext context_;
+  MultipathOptions options_;
+  std::map<std::string, Known> known_;  ///< by WWID
+};
+
+ProbeMaker read_multipath(config::Fields& fields) {
+  MultipathOptions options;
+  fields.optional("socket", &options.socket,
+                  "Where multipathd listens; `@` begins an abstract socket, which a Pod reaches with the "
+                  "host's network alone.");
+  fields.optional("sysfs", &options.sysfs, "Where the host's sysfs is.");
+  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    return std::make_unique<Multipath>(context, options);
+  };
+}
+
+}  // namespace
+
+extern const ProbeKind kMultipath;
+const ProbeKind kMultipath{
+    .system = "multipath",
+    .summary = "The multipath devices of this host; tested against a socket that answers as multipathd does",
+    .measures =
+        "The usable paths of each device against what there were, standby paths among them; paths that flap; "
+        "I/O that waits for ever; devices that were left behind.",
+    .asks = "`show maps json` at the socket of multipathd, and sysfs; no permission needed.",
+    .cannot_see =
+        "Paths that were missing before it first looked, and whether all lead through one portal. A device "
+        "without paths that a program holds open raw and does not use is taken for a leftover.",
+    .metrics = kMultipathFamilies,
+    .read = read_multipath,
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,61 @@
+#include "probes/systems/multipath/wire/multipath_reply.hpp"
+
+#include <cstring>
+#include "probes/wire/json_reader.hpp"
+
+namespace qw::wire {
+
+std::string write_multipath_message(std::string_view text) {
+  const std::size_t size = text.size() + 1;
+  std::string out(sizeof size, '\0');
+  std::memcpy(out.data(), &size, sizeof size);
+  return out.append(text) + '\0';
+}
+
+bool is_whole_multipath_message(std::string_view bytes) {
+  std::size_t size = 0;
+  if (bytes.size() < sizeof size) return false;
+  std::memcpy(&size, bytes.data(), sizeof size);
+  return bytes.size() - sizeof size >= size;
+}
+
+Result<std::vector<MultipathMap>> parse_multipath_maps(std::string_view message) {
+  if (!is_whole_multipath_message(message)) return malformed("the reply is cut off");
+  message.remove_prefix(sizeof(std::size_t));
+  const auto text = trim(message.substr(0, message.find('\0')));
+  if (text.ends_with("timeout"))
+    return fail(ErrorKind::timeout, "multipathd gave up on the question: raise its uxsock_timeout");
+  if (!text.starts_with('{')) return malformed("multipathd says: " + sanitize(text));
+  auto root = JsonReader::of(text, kMaxJsonListBytes);
+  if (!root.has("maps")) root.complain("maps", "a list");
+  std::vector<MultipathMap> out;
+  for (auto& one : root.list("maps")) {
+    // "on", or how many checks or seconds are left; "-" leaves it to the features.
+    const auto queueing = one.text("queueing");
+    MultipathMap map{
+        .name = one.name("name"),
+        .uuid = one.name("uuid"),
+        .device = one.name("sysfs"),
+        .queues = queueing.size() > 1 ? queueing != "off" : one.text("features").contains("queue_if_no_path"),
+        .faults = one.if_count("path_faults").value_or(0)};
+    for (auto& group : one.list("path_groups")) {
+      for (auto& path : group.list("paths")) {
+        // While a check is under way the kernel's state is the last word. dev_st is "running" for a dead
+        // path, too.
+        const auto checked = path.text("chk_st");
+        const bool bad =
+            checked == "faulty" || checked == "shaky" || checked == "delayed" || checked.ends_with("timeout");
+        ++map.paths;
+        if (checked == "ghost") {
+          ++map.standby;
+        } else if (!bad && path.text("dm_st") == "active") {
+          ++map.ready;
+        }
+      }
+    }
+    out.push_back(std::move(map));
+  }
+  return root.finish(std::move(out));
+}
+
+}  // namespace qw::wire

@@ -1,0 +1,239 @@
+// Measures who of MySQL or MariaDB may write and who does, how far replicas are behind, and what only one
+// side has. Asks every server itself, by statements that only read (permissions: kMysql.asks). Cannot see
+// writes that are in no binary log.
+#include "daemon/base/letters.hpp"
+#include "daemon/base/text.hpp"
+#include "probes/common/balancers.hpp"
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/clock_profile.hpp"
+#include "probes/common/member_metrics.hpp"
+#include "probes/common/same_server.hpp"
+#include "probes/systems/mysql/mysql_connection.hpp"
+#include "probes/systems/mysql/mysql_groups.hpp"
+#include "probes/systems/mysql/mysql_replication.hpp"
+#include "probes/wire/foreign_time.hpp"
+
+namespace qw::probes {
+namespace {
+
+// A name that a version lacks gives no row, and no error.
+constexpr std::string_view kMysqlVariables =
+    "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version','server_uuid','server_id','hostname','port',"
+    "'datadir','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_provider',"
+    "'wsrep_node_name','group_replication_group_name','group_replication_single_primary_mode')";
+constexpr std::string_view kMysqlStatus =
+    "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime','Slave_running','wsrep_cluster_status',"
+    "'wsrep_cluster_size','wsrep_cluster_state_uuid','wsrep_incoming_addresses','wsrep_local_state',"
+    "'wsrep_ready','wsrep_local_recv_queue','wsrep_flow_control_paused_ns')";
+constexpr std::string_view kMysqlNow =
+    "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) AS micros";
+constexpr std::string_view kAuroraLag =
+    "SELECT FLOOR(replica_lag_in_milliseconds) AS millis FROM information_schema.replica_host_status WHERE "
+    "server_id = @@aurora_server_id";
+
+struct MysqlOptions {
+  Access access;
+  Login login;
+  std::string clock_profile = "default";
+};
+
+/// One look at one server. A statement that the server refuses leaves a part unknown.
+class MysqlLook {
+ public:
+  MysqlLook(MysqlConnection& server, SteadyTime deadline)
+      : server_(server), deadline_(deadline), answer_{server.name(), {}, {}} {}
+
+  Task<Result<MysqlAnswer>> ask() {
+    co_await ask_values(kMysqlVariables);
+    answer_.asked = last_.asked;
+    if (said().values["server_id"].empty())
+      co_return std::unexpected(broken_.value_or(
+          last_.rows ? Error(ErrorKind::protocol, "it tells no server_id") : last_.rows.error()));
+    co_await ask_values(kMysqlStatus);
+    co_await ask_channels();
+    if (said().is_grouped()) {
+      said().group = co_await rows("SELECT * FROM performance_schema.replication_group_members");
+      if (!said().group)
+        warn("its group is not seen: GRANT SELECT ON performance_schema.replication_group_members");
+    }
+    if (said().is_aurora()) {
+      const auto lag = co_await rows(kAuroraLag);
+      if (lag && !lag->empty())
+        said().aurora_lag =
+            parse_uint64(lag->front()["millis"]).transform(&wire::bounded_time<std::chrono::milliseconds>);
+    }
+    co_await ask_gtids();
+    if (broken_) co_return std::unexpected(*broken_);
+    answer_.asked.received = last_.asked.received;
+    if (is_proxy())
+      warn(
+          "a proxy or router answers there, which hides a second writer: name each server by its own "
+          "address");
+    co_return std::move(answer_);
+  }
+
+ private:
+  MysqlSaid& said() { return answer_.said; }
+  void warn(std::string text) { said().besides.warnings.push_back({answer_.member, std::move(text)}); }
+
+  Task<std::optional<wire::SqlRows>> rows(std::string_view statement) {
+    if (broken_) co_return std::nullopt;
+    auto told = co_await server_.query(std::string(statement), deadline_);
+    if (!told) {
+      broken_ = told.error();
+      co_return std::nullopt;
+    }
+    last_ = std::move(*told);
+    co_return last_.rows ? std::optional(*last_.rows) : std::nullopt;
+  }
+
+  Task<void> ask_values(std::string_view statement) {
+    const auto told = co_await rows(statement);
+    for (const auto& row : told.value_or(wire::SqlRows()))
+      said().values.values[lower_case(row["variable_name"])] = row["value"];
+  }
+
+  Task<void> ask_channels() {
+    // Without ALL, MariaDB hides channels that have a name.
+    auto told = co_await rows(said().is_mariadb() ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS");
+    const auto refused_with = [this](std::string_view code) {
+      return !last_.rows && last_.rows.error().message().ends_with(code);
+    };
+    if (refused_with("(1064)")) told = co_await rows("SHOW SLAVE STATUS");  // before MySQL 8.0.22
+    if (refused_with("(1227)") && !said().is_galera())
+      warn(std::string("whom it follows is not seen: GRANT ") +
+           (said().is_mariadb() ? "REPLICA MONITOR" : "REPLICATION CLIENT") + " ON *.*");
+    if (!told) co_return;
+    auto& channels = said().channels.emplace();
+    for (const auto& row : *told) {
+      if (!row["channel_name"].starts_with("group_replication_")) channels.push_back(read_mysql_channel(row));
+    }
+  }
+
+  /// By SELECT, since SHOW cuts long values.
+  Task<void> ask_gtids() {
+    const bool mariadb = said().is_mariadb();
+    const auto statement =
+        std::string(kMysqlNow) +
+        (mariadb ? ", @@global.gtid_binlog_state AS logged, @@global.gtid_slave_pos AS applied"
+                 : ", @@global.gtid_executed AS logged");
+    const auto told = co_await rows(statement);
+    const auto row = told && !told->empty() ? told->front() : wire::SqlRow();
+    last_.add_timing(answer_.member, "mysql", parse_uint64(row["micros"]), std::chrono::microseconds(1),
+                     said().besides);
+    if (!told || said().is_aurora() || (!mariadb && said().values["gtid_mode"] != "ON")) co_return;
+    auto gtids = mariadb ? wire::Gtids::of_mariadb(row["logged"], row["applied"])
+                         : wire::Gtids::of_mysql(row["logged"]);
+    if (gtids) {
+      said().gtids = std::move(*gtids);
+    } else {
+      warn(gtids.error().message());
+    }
+  }
+
+  /// ProxySQL and MaxScale greet with a version of their own. MySQL Router is known by its ports alone.
+  bool is_proxy() {
+    const auto version = said().values["version"];
+    const auto port = std::string_view(answer_.member).substr(answer_.member.rfind(':') + 1);
+    return !server_.greeting().contains(version.substr(0, version.find('-'))) ||
+           server_.greeting().contains("maxscale") ||
+           (port != said().values["port"] && (port == "6446" || port == "6447" || port == "6033"));
+  }
+
+  MysqlConnection& server_;
+  SteadyTime deadline_;
+  MysqlAnswer answer_;
+  SqlAnswer last_;
+  std::optional<Error> broken_;
+};
+
+class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
+ public:
+  Mysql(const Clock& clock, std::deque<MysqlConnection> members, const MysqlOptions& options)
+      : MemberProbe(clock, std::move(members)), options_(options), same_(options.access) {}
+
+  void inherit(Probe& before) override {
+    if (auto* const other = dynamic_cast<Mysql*>(&before)) replication_ = std::move(other->replication_);
+    replication_.keep_only(options_.access.members);
+  }
+
+ private:
+  Task<Result<MysqlAnswer>> ask_member(MysqlConnection& member, bool /*second_look*/,
+                                       SteadyTime deadline) override {
+    MysqlLook look(member, deadline);
+    auto answer = co_await look.ask();
+    if (!answer) co_return answer;
+    if (const auto one = balancers_.hear(member, answer->said.identity()); !one)
+      co_return std::unexpected(one.error());
+    co_return answer;
+  }
+
+  Facts read(std::span<const MysqlAnswer> answers) override {
+    Facts facts;
+    // A switch-over makes the old leader read-only first. What fails over is no part of the server.
+    facts.traits = {
+        .settling = std::chrono::seconds(2), .clock_profile = options_.clock_profile, .shows_causes = false};
+    for (const auto& answer : answers) {
+      same_.hear(answer.member, answer.said.identity());
+      facts.append(Facts(answer.said.besides));
+    }
+    replication_.add(answers, facts);
+    add_mysql_groups(answers, size(), facts);
+    return facts;
+  }
+
+  void finish(Facts& facts, bool second_look) override {
+    same_.join(facts);
+    // They compare members, and only one was asked.
+    if (second_look) facts.readings.clear();
+  }
+
+  MysqlOptions options_;
+  SameServer same_;
+  Balancers balancers_;
+  MysqlReplication replication_;
+};
+
+ProbeMaker read_mysql(config::Fields& fields) {
+  MysqlOptions options;
+  options.access = read_access(
+      fields, 3306,
+      "Address of every server, each its own and no router's or proxy's; the port is 3306 if not given.");
+  options.login =
+      read_login(fields, "A user with REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).", true);
+  clock_profile_field(fields, options.clock_profile);
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    std::deque<MysqlConnection> members;
+    for (const auto& address : options.access.members)
+      members.emplace_back(context, address, options.access.tls, options.login);
+    return std::make_unique<Mysql>(context.clock, std::move(members), options);
+  };
+  return with_certificates(options.access.tls, make, {.greeting = net::Greeting::mysql});
+}
+
+constexpr const MetricFamily* kMysqlFamilies[] = {&kDivergedTransactions, &kMysqlStopped,   &kMysqlWritable,
+                                                  &kMemberServing,        &kMysqlGroupSize, &kMysqlComponents,
+                                                  &kGaleraState,          &kGaleraPaused,   &kGaleraQueue};
+
+}  // namespace
+
+extern const ProbeKind kMysql;
+const ProbeKind kMysql{
+    .system = "mysql",
+    .summary = "MySQL 8.0 to 9 and MariaDB 10.6 to 11: replication, Group Replication, Galera, Aurora",
+    .measures =
+        "Who may write and who leads; how far replicas are behind, in transactions and seconds; threads that "
+        "stopped, and why; transactions that only one side has. Where all members write: who has a majority, "
+        "who is synced, and Galera's flow control.",
+    .asks =
+        "SHOW GLOBAL VARIABLES and STATUS (a login); SHOW REPLICA STATUS (REPLICATION CLIENT, in MariaDB "
+        "REPLICA MONITOR); in a group performance_schema.replication_group_members (SELECT on it).",
+    .cannot_see =
+        "Writes that are in no binary log, and errant ones that another server wrote. Without GTIDs, in "
+        "Aurora and where all members write, the lag is the replica's own word, and a lower bound.",
+    .metrics = kMysqlFamilies,
+    .read = read_mysql,
+    .threads_ended = &wait_for_handshake_turns,
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,44 @@
+#include "probes/systems/mysql/mysql_said.hpp"
+
+#include <fmt/format.h>
+#include "daemon/base/text.hpp"
+#include "probes/wire/foreign_time.hpp"
+
+namespace qw::probes {
+
+MysqlChannel read_mysql_channel(const wire::SqlRow& row) {
+  // MySQL 8.0.22 renamed the columns; MariaDB did not.
+  const auto either = [&row](std::string_view now, std::string_view before) {
+    return row[now].empty() ? row[before] : row[now];
+  };
+  const auto time = [](std::string_view text) {
+    return parse_uint64(text).transform(&wire::bounded_time<std::chrono::seconds>);
+  };
+  const auto port =
+      static_cast<std::uint16_t>(parse_uint64(either("source_port", "master_port")).value_or(0));
+  const auto uuid = either("source_uuid", "master_uuid"),
+             receiver = either("replica_io_running", "slave_io_running");
+  // The statement that failed has people's data in it.
+  const auto reason = either("last_sql_error", "last_io_error");
+  return {.address = net::HostPort(sanitize(either("source_host", "master_host")), port).print(),
+          .source = sanitize(uuid.empty() ? row["master_server_id"] : uuid),
+          .receives = receiver == "Yes",
+          .applies = either("replica_sql_running", "slave_sql_running") == "Yes",
+          .connecting = receiver != "Yes" && receiver != "No",
+          .reason = sanitize(reason.substr(0, reason.find(". Query: ")), 400),
+          .behind = time(either("seconds_behind_source", "seconds_behind_master")),
+          .delay = time(row["sql_delay"])};
+}
+
+std::string MysqlSaid::origin() const {
+  return sanitize(values[is_mariadb() ? "server_id" : "server_uuid"]);
+}
+
+std::string MysqlSaid::identity() const {
+  return fmt::format("{:016x}",
+                     stable_hash(fmt::format("{} {} {} {} {} {}", origin(), values["aurora_server_id"],
+                                             values["wsrep_node_name"], values["hostname"], values["port"],
+                                             values["datadir"])));
+}
+
+}  // namespace qw::probes

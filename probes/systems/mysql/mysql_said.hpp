@@ -1,0 +1,50 @@
+#pragma once
+#include "probes/common/member_probe.hpp"
+#include "probes/common/sql_answer.hpp"
+#include "probes/systems/mysql/wire/mysql_gtid.hpp"
+
+namespace qw::probes {
+
+/// One row of SHOW REPLICA STATUS.
+struct MysqlChannel {
+  std::string address,
+      source;  ///< whom it copies: as it was told to, and that one's id when it last connected
+  bool receives = false, applies = false;
+  bool connecting = false;  ///< it tries to receive
+  std::string reason = {};  ///< the server's, for a thread that does not run
+  std::optional<Nanoseconds> behind = std::nullopt, delay = std::nullopt;
+
+  bool runs() const { return receives && applies; }
+};
+MysqlChannel read_mysql_channel(const wire::SqlRow& row);
+
+/// What one server said.
+struct MysqlSaid {
+  wire::SqlRow values;  ///< global variables and status, by their names in lower case
+  std::optional<wire::Gtids> gtids = std::nullopt;  ///< nothing: it keeps none
+  /// Nothing for each of these: a right is missing.
+  std::optional<std::vector<MysqlChannel>> channels = std::nullopt;
+  std::optional<wire::SqlRows> group = std::nullopt;
+  std::optional<Nanoseconds> aurora_lag = std::nullopt;
+  Facts besides = {};  ///< its round trip, its clock and warnings
+
+  bool is_on(std::string_view name) const {
+    return !values[name].empty() && values[name] != "OFF" && values[name] != "0";
+  }
+  bool is_mariadb() const { return values["server_uuid"].empty(); }
+  bool is_aurora() const { return !values["aurora_server_id"].empty(); }
+  bool is_galera() const { return is_on("wsrep_on") && values["wsrep_provider"] != "none"; }
+  bool is_grouped() const { return !values["group_replication_group_name"].empty(); }
+  /// All members write by design.
+  bool has_no_leader() const {
+    return is_galera() || (is_grouped() && !is_on("group_replication_single_primary_mode"));
+  }
+  bool is_writable() const { return !is_on("read_only") && !is_on("innodb_read_only"); }
+  /// What its transactions bear.
+  std::string origin() const;
+  /// What no other server has: the nodes of Galera share a server_id, and those of Aurora a server_uuid.
+  std::string identity() const;
+};
+using MysqlAnswer = Answer<MysqlSaid>;
+
+}  // namespace qw::probes

@@ -1,0 +1,245 @@
+// Measures who leads the meta group and each stream of NATS JetStream, and the backlog of consumers and
+// mirrors. Asks the monitoring port of every server, which has no login. Cannot see streams whose servers are
+// all not asked.
+#include <set>
+#include "daemon/net/url.hpp"
+#include "probes/common/balancers.hpp"
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/clock_profile.hpp"
+#include "probes/common/http_member.hpp"
+#include "probes/common/raft.hpp"
+#include "probes/common/readings.hpp"
+#include "probes/common/same_server.hpp"
+#include "probes/systems/nats/nats_backlogs.hpp"
+
+namespace qw::probes {
+namespace {
+
+// A leader sends a heartbeat each second, and gives up after 10 to 20 s without a quorum.
+constexpr Nanoseconds kLostAfter = std::chrono::seconds(10);
+/// Each costs a request; the streams of further ones are judged without terms.
+constexpr std::size_t kMostAccounts = 32;
+
+struct NatsOptions {
+  Access access;
+  std::string path;
+  NameFilter wanted;
+  QueueOptions queues;
+  std::string clock_profile = "queues";
+};
+
+bool is_heard(const wire::NatsPeer& peer) {
+  return !peer.offline && peer.silent > Nanoseconds{} && peer.silent < kLostAfter;
+}
+
+class Nats final : public MemberProbe<HttpMember, NatsSaid> {
+ public:
+  Nats(const Clock& clock, std::deque<HttpMember> members, const NatsOptions& options)
+      : MemberProbe(clock, std::move(members)),
+        options_(options),
+        same_(options.access),
+        backlogs_(options.queues) {}
+
+  void inherit(Probe& before) override {
+    auto* const other = dynamic_cast<Nats*>(&before);
+    if (other == nullptr) return;
+    backlogs_ = std::move(other->backlogs_);
+    for (const auto& member : options_.access.members)
+      servers_.insert(other->servers_.extract(member.print()));
+  }
+
+ private:
+  using Said = Answer<NatsSaid>;
+  struct Server {
+    std::string id, name, domain;
+    std::vector<std::string> alone;  ///< streams of which it has the only replica
+  };
+
+  Task<Result<Said>> ask_member(HttpMember& member, bool second_look, SteadyTime deadline) override {
+    const std::string page = second_look ? "/jsz?accounts=1&streams=1&raft=1"
+                                         : "/jsz?accounts=1&streams=1&raft=1&consumers=1&config=1";
+    auto state = co_await member.get(options_.path + page, &wire::parse_nats_jsz, deadline);
+    if (!state) co_return std::unexpected(state.error());
+    auto& server = servers_[member.name()];
+    if (server.id != state->value.server_id) {
+      const auto name = co_await member.get(options_.path + "/varz", &wire::parse_nats_name, deadline);
+      if (!name) co_return std::unexpected(name.error());
+      server = {
+          state->value.server_id, name->value, state->value.meta ? state->value.domain : member.name(), {}};
+    }
+    Said answer{member.name(), state->asked, {server.name, std::move(state->value)}};
+    std::erase_if(answer.said.state.streams, [&](const auto& one) {
+      return !options_.wanted.wants(answer.said.topic(one.account, one.name));
+    });
+    if (!answer.said.state.meta) co_return answer;
+    auto done = co_await ask_terms(member, answer, deadline);
+    if (done) done = balancers_.hear(member, server.name);
+    if (!done) co_return std::unexpected(done.error());
+    co_return answer;
+  }
+
+  /// Without an account it tells of the system's, whatever that is called.
+  Task<Result<void>> ask_terms(HttpMember& member, Said& answer, SteadyTime deadline) const {
+    std::set<std::string> queries{""};
+    for (const auto& stream : answer.said.state.streams) {
+      if (queries.size() <= kMostAccounts) queries.insert("?acc=" + net::encode_part(stream.account_id));
+    }
+    for (const auto& query : queries) {
+      auto told = co_await member.get(options_.path + "/raftz" + query, &wire::parse_nats_raftz, deadline);
+      if (!told && told.error().kind() == ErrorKind::protocol) break;  // too old
+      if (!told) co_return std::unexpected(told.error());
+      answer.said.rafts.merge(told->value);
+      answer.asked.received = told->asked.received;
+    }
+    co_return Result<void>();
+  }
+
+  Facts read(std::span<const Said> answers) override {
+    Facts facts;
+    facts.traits = {.fencing = Fencing::fenced,
+                    .failure_detection = std::chrono::seconds(4),
+                    .settling = 2 * kLostAfter,
+                    .consumers = options_.queues.detail,
+                    .clock_profile = options_.clock_profile,
+                    .failover_time = 3 * kLostAfter,
+                    .shows_causes = false};
+    const bool several = std::ranges::any_of(
+        servers_, [this](const auto& one) { return one.second.domain != servers_.begin()->second.domain; });
+    std::vector<Said> all(answers.begin(), answers.end());
+    for (auto& answer : all) {
+      const auto& domain = servers_[answer.member].domain;
+      if (several && !domain.empty()) answer.said.prefix = domain + "/";
+      same_.hear(answer.member, answer.said.state.server_id);
+      if (answer.said.state.meta) add_groups(answer, facts);
+    }
+    for (const auto& answer : all) {
+      if (answer.said.state.meta && answer.said.leads(answer.said.state.meta))
+        add_lost_peers(answer, answers, facts);
+    }
+    backlogs_.add(all, facts);
+    return facts;
+  }
+
+  void add_groups(const Said& answer, Facts& facts) {
+    const auto& said = answer.said;
+    add_claim(answer, *said.state.meta, said.prefix.empty() ? "" : said.prefix + "_meta_", facts);
+    facts.memberships.back().voters = said.state.meta_size;
+    auto& alone = servers_[answer.member].alone;
+    alone.clear();
+    for (const auto& stream : said.state.streams) {
+      if (!stream.group) continue;
+      const auto topic = said.topic(stream.account, stream.name);
+      add_claim(answer, *stream.group, topic, facts);
+      facts.positions.push_back(raft_position(facts.claims.back(), topic, stream.last));
+      if (stream.group->peers.empty()) alone.push_back(topic);
+    }
+  }
+
+  void add_claim(const Said& answer, const wire::NatsGroup& group, const std::string& scope,
+                 Facts& facts) const {
+    auto& claim = facts.claims.emplace_back();
+    claim.member = answer.member;
+    claim.asked = answer.asked;
+    claim.scope = scope;
+    auto leader = group.leader;
+    if (const auto raft = answer.said.rafts.find(group.id); raft != answer.said.rafts.end()) {
+      leader = raft->second.leads ? answer.said.name : raft->second.leader;
+      claim.tenure = {group.id, raft->second.term, {}};
+      claim.campaigning = raft->second.campaigns;
+    }
+    claim.claim = leader == answer.said.name ? Claim::leader : Claim::not_leader;
+    claim.hears_leader = claim.claim != Claim::leader && !leader.empty();
+    if (claim.hears_leader) claim.follows = member_named(leader);
+    facts.memberships.push_back({.member = answer.member,
+                                 .asked = answer.asked,
+                                 .lineage = {},
+                                 .voters = static_cast<unsigned>(group.peers.size()) + 1,
+                                 .scope = scope});
+    if (group.leader == answer.said.name)
+      facts.memberships.back().heard_from = 1 + std::ranges::count_if(group.peers, is_heard);
+  }
+
+  /// Nobody lists a stream whose only server is gone. The meta leader knows that it is.
+  void add_lost_peers(const Said& leader, std::span<const Said> answers, Facts& facts) const {
+    std::vector<std::string> gone;
+    for (const auto& peer : leader.said.state.meta->peers) {
+      const auto member = member_named(peer.name);
+      if (is_heard(peer) || std::ranges::count(answers, member, &Said::member) > 0) continue;
+      const auto server = servers_.find(member);
+      if (server == servers_.end()) {
+        if (peer.offline) gone.push_back(peer.name);
+        continue;
+      }
+      for (const auto& topic : server->second.alone) {
+        facts.claims.push_back({.member = leader.member,
+                                .asked = leader.asked,
+                                .claim = Claim::not_leader,
+                                .tenure = {},
+                                .follows = {},
+                                .votes = false,
+                                .may_lead = false,
+                                .scope = topic});
+      }
+    }
+    if (!gone.empty())
+      facts.warnings.push_back({"", "peers that are offline still count for the quorum: " + name_some(gone) +
+                                        "; where one is gone for good, nats server cluster peer-remove"});
+  }
+
+  std::string member_named(const std::string& name) const {
+    const auto known =
+        std::ranges::find_if(servers_, [&name](const auto& one) { return one.second.name == name; });
+    return known == servers_.end() ? name : known->first;
+  }
+
+  void finish(Facts& facts, bool second_look) override {
+    same_.join(facts);
+    if (second_look) facts.backlogs.clear();
+  }
+
+  NatsOptions options_;
+  SameServer same_;
+  Balancers balancers_;
+  NatsBacklogs backlogs_;
+  std::map<std::string, Server> servers_;  ///< by member
+};
+
+ProbeMaker read_nats(config::Fields& fields) {
+  NatsOptions options;
+  options.access = read_http_access(
+      fields, 8222, "Monitoring address of every server with JetStream; the port is 8222 if not given.");
+  fields.optional("path", &options.path, "The servers' http_base_path, where they have one.");
+  fields.check("path", options.path.empty() || options.path.starts_with('/'), "must begin with a slash");
+  options.path = net::encode_path(options.path.substr(0, options.path.find_last_not_of('/') + 1));
+  options.wanted = read_name_filter(
+      fields, "streams",
+      "Which streams are watched, by their names: `account/stream` in an account other than the global one.");
+  options.queues = read_queue_options(fields);
+  clock_profile_field(fields, options.clock_profile);
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto members = HttpMember::make(context, options.access);
+    if (!members) return std::unexpected(members.error());
+    return std::make_unique<Nats>(context.clock, std::move(*members), options);
+  };
+  return with_certificates(options.access.tls, make);
+}
+
+}  // namespace
+
+extern const ProbeKind kNats;
+const ProbeKind kNats{
+    .system = "nats",
+    .summary = "NATS JetStream 2.9 and later, by the monitoring port",
+    .measures =
+        "Who leads the meta group and each stream, in which term, and how many more servers may fail; how "
+        "far replicas, durable consumers, mirrors and sources are behind.",
+    .asks = "GET /jsz, /raftz and /varz of every server; no permission needed.",
+    .cannot_see =
+        "Terms, where a server has no /raftz (2.9 and early 2.10). Consumers whose leader is not among the "
+        "members, ephemeral ones, and accounts beyond the first 1,024. Messages that a stream's limits "
+        "removed unread.",
+    .metrics = {},
+    .read = read_nats,
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,107 @@
+#include "probes/systems/nats/wire/nats_reply.hpp"
+
+#include "daemon/base/rfc3339.hpp"
+#include "probes/wire/foreign_time.hpp"
+#include "probes/wire/json_reader.hpp"
+
+namespace qw::wire {
+namespace {
+
+std::uint64_t or_zero(const JsonReader& from, std::string_view key) {
+  return from.if_count(key).value_or(0);
+}
+
+std::optional<NatsGroup> read_nats_group(JsonReader& from, std::string_view key, std::string id = "") {
+  if (!from.has(key)) return std::nullopt;
+  auto group = from.inner(key);
+  NatsGroup out{std::move(id), group.name("leader"), {}};
+  for (auto& peer : group.list("replicas"))
+    out.peers.push_back(
+        {peer.name("name"), peer.flag("offline"), bounded_time<Nanoseconds>(or_zero(peer, "active"))});
+  return out;
+}
+
+NatsConsumer read_nats_consumer(JsonReader& from, std::optional<WallTime> now) {
+  auto config = from.if_inner("config"), delivered = from.if_inner("delivered");
+  NatsConsumer out;
+  out.name = from.name("name");
+  out.created = from.name("created");
+  out.group = read_nats_group(from, "cluster");
+  out.durable = config.has("durable_name") || !config.has("inactive_threshold");
+  out.paused = from.flag("paused");
+  out.pending = or_zero(from, "num_pending");
+  out.unacknowledged = or_zero(from, "num_ack_pending");
+  out.listeners = from.flag("push_bound") ? 1 : or_zero(from, "num_waiting");
+  out.deliveries = or_zero(delivered, "consumer_seq");
+  out.reached = or_zero(delivered, "stream_seq");
+  out.ack_wait = bounded_time<Nanoseconds>(or_zero(config, "ack_wait"));
+  const auto last = std::max(parse_timestamp(delivered.text("last_active")),
+                             parse_timestamp(from.if_inner("ack_floor").text("last_active")));
+  if (last && now) out.silent = *now - *last;
+  return out;
+}
+
+NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
+  NatsStream out;
+  out.name = from.name("name");
+  out.created = parse_timestamp(from.text("created"));
+  out.group = read_nats_group(from, "cluster", from.name("stream_raft_group"));
+  out.messages = or_zero(from.if_inner("state"), "messages");
+  out.last = or_zero(from.if_inner("state"), "last_seq");
+  for (auto& consumer : from.list("consumer_detail"))
+    out.consumers.push_back(read_nats_consumer(consumer, now));
+  for (auto& source : from.list("sources"))
+    out.sources.push_back({source.name("name"), or_zero(source, "lag")});
+  if (auto mirror = from.if_inner("config").if_inner("mirror"); mirror.has("name")) {
+    const bool whole = mirror.keys().size() == 1;
+    if (whole || from.has("mirror"))
+      out.sources.push_back({mirror.name("name"), or_zero(from.if_inner("mirror"), "lag"), true, whole});
+  }
+  return out;
+}
+
+}  // namespace
+
+Result<NatsJetStream> parse_nats_jsz(std::string_view body) {
+  auto root = JsonReader::of(body, kMaxJsonListBytes);
+  if (!root.has("server_id")) root.complain("server_id", "the id of a NATS server");
+  if (root.flag("disabled")) return fail(ErrorKind::rejected, "JetStream is off on this server");
+  NatsJetStream out{root.name("server_id"),
+                    root.if_inner("config").name("domain"),
+                    read_nats_group(root, "meta_cluster", "_meta_"),
+                    static_cast<unsigned>(std::min<std::uint64_t>(
+                        or_zero(root.if_inner("meta_cluster"), "cluster_size"), kMaxJsonEntries)),
+                    {}};
+  const auto now = parse_timestamp(root.text("now"));
+  for (auto& account : root.list("account_details")) {
+    for (auto& detail : account.list("stream_detail")) {
+      auto& stream = out.streams.emplace_back(read_nats_stream(detail, now));
+      stream.account = account.name("name");
+      stream.account_id = account.name("id");
+    }
+  }
+  return root.finish(std::move(out));
+}
+
+Result<std::string> parse_nats_name(std::string_view body) {
+  auto root = JsonReader::of(body);
+  if (!root.has("server_name")) root.complain("server_name", "a name");
+  return root.finish(root.name("server_name"));
+}
+
+Result<NatsRafts> parse_nats_raftz(std::string_view body) {
+  auto root = JsonReader::of(body, kMaxJsonListBytes);
+  NatsRafts out;
+  for (const auto& name : root.keys()) {
+    const auto account = root.if_inner(name);
+    for (const auto& id : account.keys()) {
+      auto group = account.if_inner(id);
+      const auto state = group.text("state");
+      out[id] = {state == "LEADER", state == "CANDIDATE", group.plain("term"),
+                 group.if_inner("peers").if_inner(group.text("leader")).name("name")};
+    }
+  }
+  return root.finish(std::move(out));
+}
+
+}  // namespace qw::wire

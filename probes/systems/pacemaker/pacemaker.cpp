@@ -1,0 +1,162 @@
+// Measures who runs each resource of Pacemaker, quorum, fencing and maintenance.
+// Asks crm_mon on this host, and the daemons of `peers` for theirs (permissions: kPacemaker.asks).
+// Cannot see a node whose daemon it does not reach.
+#include "daemon/base/text.hpp"
+#include "probes/common/http_member.hpp"
+#include "probes/common/local.hpp"
+#include "probes/common/members.hpp"
+#include "probes/systems/pacemaker/pacemaker_cluster.hpp"
+
+namespace qw::probes {
+namespace {
+
+struct PacemakerOptions {
+  std::string programs = "/usr/sbin";
+  Access peers;
+  Login login;
+};
+
+/// Pacemaker's own tools on this host.
+class CrmMon {
+ public:
+  CrmMon(ProbeContext context, std::string folder)
+      : context_(std::move(context)), folder_(std::move(folder)) {}
+
+  /// What parse_pacemaker_status() reads.
+  Task<Result<std::string>> ask(SteadyTime deadline) {
+    std::vector<std::string> words{folder_ + "/crm_node", "--name"};
+    // Where it failed, it has printed a sentence.
+    if (self_.empty() || self_.contains(' ')) {
+      auto name = co_await ask_program(context_, words, deadline);
+      if (!name) co_return name;
+      self_ = sanitize(trim(*name));
+    }
+    words = {folder_ + "/crm_mon", "--output-as=xml", "--one-shot", "--inactive"};
+    const auto status = co_await ask_program(context_, words, deadline);
+    co_return status ? self_ + "\n" + *status : status;
+  }
+
+  /// Whoever reaches the page can ask, so only a few at a time may.
+  Task<Result<std::string>> ask_for_peer(SteadyTime deadline) {
+    constexpr long kMostAtOnce = 8;
+    const auto turn = turns_;
+    if (turn.use_count() > kMostAtOnce) co_return fail(ErrorKind::internal, "too many ask at the same time");
+    co_return co_await ask(deadline);
+  }
+
+ private:
+  ProbeContext context_;
+  std::string folder_, self_;
+  std::shared_ptr<bool> turns_ = std::make_shared<bool>();
+};
+
+/// This node, or the daemon on another. It has its node's name once it has told it.
+struct PacemakerSource {
+  std::string known_as;
+  std::optional<HttpMember> daemon;
+  const std::string& name() const { return known_as; }
+};
+
+class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatus> {
+ public:
+  Pacemaker(const ProbeContext& context, std::deque<PacemakerSource> sources, const std::string& programs)
+      : MemberProbe(context.clock, std::move(sources)),
+        context_(context),
+        local_(std::make_shared<CrmMon>(context, programs)),
+        word_(std::make_shared<LocalWord>(
+            [local = local_](SteadyTime deadline) { return local->ask_for_peer(deadline); })) {}
+
+  void inherit(Probe& before) override {
+    if (auto* const other = dynamic_cast<Pacemaker*>(&before)) cluster_ = other->cluster_;
+  }
+
+ private:
+  using Said = Answer<wire::PacemakerStatus>;
+
+  Task<Result<Said>> ask_member(PacemakerSource& source, bool /*second_look*/, SteadyTime deadline) override {
+    if (context_.offer && size() > 1) context_.offer("pacemaker", word_);
+    const auto sent = clock().steady();
+    Result<wire::PacemakerStatus> status;
+    if (source.daemon) {
+      auto told =
+          co_await source.daemon->get("/api/v1/local/pacemaker", &wire::parse_pacemaker_status, deadline);
+      if (!told) co_return std::unexpected(told.error());
+      status = std::move(told->value);
+    } else {
+      auto text = co_await local_->ask(deadline);
+      if (!text) co_return std::unexpected(text.error());
+      status = co_await read_reply<wire::PacemakerStatus>(context_.pool, std::move(*text),
+                                                          &wire::parse_pacemaker_status);
+      if (!status) co_return std::unexpected(status.error());
+    }
+    source.known_as = status->self;
+    co_return Said{status->self, {sent, clock().steady()}, std::move(*status)};
+  }
+
+  /// All nodes may have the same file, which then names each among its own peers.
+  Facts read(std::span<const Said> answers) override {
+    std::vector<Said> nodes;
+    for (const auto& answer : answers) {
+      if (std::ranges::count(nodes, answer.member, &Said::member) == 0) nodes.push_back(answer);
+    }
+    return cluster_.read(nodes);
+  }
+
+  /// In a second look the other nodes are not unknown: they were asked a moment ago.
+  void finish(Facts& facts, bool second_look) override {
+    if (second_look)
+      std::erase_if(facts.claims, [](const LeadershipClaim& claim) { return claim.tenure.token.empty(); });
+  }
+
+  ProbeContext context_;
+  std::shared_ptr<CrmMon> local_;
+  std::shared_ptr<LocalWord> word_;
+  PacemakerCluster cluster_;
+};
+
+ProbeMaker read_pacemaker(config::Fields& fields) {
+  constexpr std::uint16_t kPagePort = 10979;
+  PacemakerOptions options;
+  std::vector<std::string> peers;
+  std::set<net::HostPort> seen;
+  fields.optional("peers", &peers,
+                  "The daemons on the other nodes, host[:port] of their pages, at best on another network "
+                  "than Corosync's; this one may be among them. Each names the others, and answers them at "
+                  "/api/v1/local/pacemaker.");
+  options.peers.members = read_members(fields, {.key = "peers", .default_port = kPagePort}, peers, seen);
+  config::tls_fields(fields, options.peers.tls);
+  options.login = read_login(fields, "The user of the peers' pages, where they want a login.");
+  fields.optional("programs", &options.programs, "The folder of crm_mon and crm_node.");
+  return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto daemons =
+        HttpMember::make(context, options.peers,
+                         HttpMember::Token::basic(options.login.username, options.login.password.value));
+    if (!daemons) return std::unexpected(daemons.error());
+    std::deque<PacemakerSource> sources;
+    sources.push_back({"localhost", std::nullopt});
+    for (auto& daemon : *daemons) sources.push_back({daemon.name(), std::move(daemon)});
+    return std::make_unique<Pacemaker>(context, std::move(sources), options.programs);
+  };
+}
+
+}  // namespace
+
+extern const ProbeKind kPacemaker;
+const ProbeKind kPacemaker{
+    .system = "pacemaker",
+    .summary = "Pacemaker 2.0.3 to 3 and Corosync on this host, with a daemon on each node",
+    .measures =
+        "Who runs each resource or is promoted in a clone (scopes), by each node's own word, and two that "
+        "run the same one; quorum; nodes that are unclean or were fenced; fencing that is off or fails; "
+        "maintenance.",
+    .asks =
+        "crm_mon and crm_node on this host (the group haclient, with an ACL that only reads), and the same "
+        "of the daemons in `peers`.",
+    .cannot_see =
+        "A node whose daemon it does not reach: that a resource runs twice is then a danger, and not proven. "
+        "Resources in bundles; single rings of Corosync.",
+    .metrics = pacemaker_families(),
+    .read = read_pacemaker,
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,144 @@
+#include "probes/systems/pacemaker/pacemaker_cluster.hpp"
+
+#include "probes/common/member_metrics.hpp"
+#include "probes/common/readings.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr MetricFamily kPacemakerQuorate{
+    "quorumwatch_pacemaker_quorate", MetricType::gauge,
+    "Whether the node's part of the cluster has the quorum; of two nodes both sides keep it.", "member"};
+constexpr MetricFamily kPacemakerUnclean{"quorumwatch_pacemaker_unclean_nodes", MetricType::gauge,
+                                         "Nodes that are lost and not fenced yet: their resources wait.",
+                                         "member"};
+constexpr MetricFamily kPacemakerStandby{"quorumwatch_pacemaker_standby_nodes", MetricType::gauge,
+                                         "Nodes that were told to run nothing.", "member"};
+constexpr MetricFamily kPacemakerMaintenance{
+    "quorumwatch_pacemaker_maintenance_nodes", MetricType::gauge,
+    "Nodes in maintenance, all where the cluster is: nothing on them is monitored.", "member"};
+constexpr MetricFamily kPacemakerFencing{"quorumwatch_pacemaker_fencing_ready", MetricType::gauge,
+                                         "0 where fencing is off, none of its devices runs, or it has failed "
+                                         "for a node that is still unclean; absent for a single node.",
+                                         "member"};
+constexpr MetricFamily kPacemakerFenced{"quorumwatch_pacemaker_fenced_total", MetricType::counter,
+                                        "Nodes that were fenced, by the history that the cluster keeps.",
+                                        "member"};
+constexpr MetricFamily kPacemakerTakeover{
+    "quorumwatch_pacemaker_unfenced_takeover", MetricType::gauge,
+    "Where fencing is off: whether this node has started a resource that a lost node ran, and may still run.",
+    "member scope"};
+constexpr const MetricFamily* kPacemakerFamilies[] = {
+    &kPacemakerQuorate, &kPacemakerUnclean, &kPacemakerStandby,  &kPacemakerMaintenance,
+    &kPacemakerFencing, &kPacemakerFenced,  &kPacemakerTakeover, &kMembersDown};
+
+void add_nodes(const wire::PacemakerStatus& said, const Readings& out) {
+  const auto count = [&](const MetricFamily& family, const auto& holds) {
+    std::vector<std::string> names;
+    for (const auto& [name, node] : said.nodes) {
+      if (holds(node)) names.push_back(name);
+    }
+    out.add(family, names.size(), name_some(names));
+  };
+  out.add(kPacemakerQuorate, said.quorate);
+  count(kMembersDown, [](const auto& node) { return !node.online && node.expected; });
+  count(kPacemakerUnclean, [](const auto& node) { return node.unclean; });
+  count(kPacemakerStandby, [](const auto& node) { return node.standby; });
+  count(kPacemakerMaintenance, [&said](const auto& node) { return said.maintenance || node.maintenance; });
+}
+
+void add_fencing(const wire::PacemakerStatus& said, const Readings& out) {
+  out.add(kPacemakerFenced, said.fenced.size(),
+          said.fenced.empty() ? "" : "the last that was fenced is " + said.fenced.front());
+  if (said.nodes.size() < 2) return;
+  std::string flaw;
+  for (const auto& [name, node] : said.nodes) {
+    if (node.unclean && said.not_fenced.contains(name)) flaw = "it has failed for " + name;
+  }
+  // A watchdog (SBD) fences without a device.
+  if (said.devices > 0 && said.devices_running == 0) flaw = "none of its devices runs";
+  if (!said.fencing) flaw = "it is switched off";
+  out.add(kPacemakerFencing, flaw.empty(), flaw);
+}
+
+/// So that a node which is not asked is a member of unknown state, and no stranger.
+void add_unasked(std::span<const Answer<wire::PacemakerStatus>> answers, Facts& into) {
+  std::set<std::pair<std::string, std::string>> named;
+  for (const auto& claim : into.claims) {
+    if (claim.follows &&
+        std::ranges::count(answers, *claim.follows, &Answer<wire::PacemakerStatus>::member) == 0)
+      named.emplace(*claim.follows, claim.scope);
+  }
+  for (const auto& [node, scope] : named)
+    into.claims.push_back({.member = node,
+                           .asked = answers.front().asked,
+                           .tenure = {},
+                           .follows = {},
+                           .votes = false,
+                           .scope = scope});
+}
+
+}  // namespace
+
+std::span<const MetricFamily* const> pacemaker_families() {
+  return kPacemakerFamilies;
+}
+
+Facts PacemakerCluster::read(std::span<const Answer<wire::PacemakerStatus>> answers) {
+  Facts facts;
+  // A resource is started only after it has stopped elsewhere, or its node was fenced.
+  facts.traits = {.settling = kNeverSettling, .shows_causes = false};
+  for (const auto& answer : answers) {
+    facts.traits.failover_time = answer.said.fencing_timeout + std::chrono::minutes(1);
+    add_claims(answer, facts);
+    add_takeovers(answer.said, facts);
+    add_nodes(answer.said, Readings(facts).of("member", answer.member));
+    add_fencing(answer.said, Readings(facts).of("member", answer.member));
+  }
+  add_unasked(answers, facts);
+  return facts;
+}
+
+void PacemakerCluster::add_claims(const Answer<wire::PacemakerStatus>& answer, Facts& into) {
+  const auto& said = answer.said;
+  for (const auto& [name, resource] : said.resources) {
+    // Both sides of a cut show one; two are promoted together only where the cluster allows it.
+    if ((resource.promotable && resource.nodes.size() > 1) || (!resource.wanted && resource.nodes.empty()))
+      continue;
+    LeadershipClaim claim{.member = answer.member,
+                          .asked = answer.asked,
+                          .tenure = {{}, {}, said.self},
+                          .follows = {},
+                          .votes = false,
+                          .scope = name};
+    if (resource.nodes.contains(said.self)) {
+      if (!resource.moving) claim.claim = Claim::leader;
+    } else if (said.quorate) {
+      claim.claim = Claim::not_leader;
+      for (const auto& [other, node] : said.nodes) {
+        if (node.online && !node.unclean && resource.nodes.contains(other)) claim.follows = other;
+      }
+      claim.hears_leader = claim.follows.has_value();
+    }
+    into.claims.push_back(std::move(claim));
+  }
+}
+
+void PacemakerCluster::add_takeovers(const wire::PacemakerStatus& said, Facts& into) {
+  const auto before = std::exchange(ran_on_[said.self], {});
+  if (said.fencing) return;
+  for (const auto& [name, resource] : said.resources) {
+    const auto known = before.find(name);
+    const auto node = known == before.end() ? said.nodes.end() : said.nodes.find(known->second);
+    const bool lost = node != said.nodes.end() && !node->second.online && node->second.expected;
+    if (lost || !resource.nodes.empty())
+      ran_on_[said.self][name] = lost ? node->first : *resource.nodes.begin();
+    const bool taken = lost && resource.nodes.contains(said.self);
+    Readings(into)
+        .of("member", said.self)
+        .of("scope", name)
+        .add(kPacemakerTakeover, taken, taken ? node->first : "");
+  }
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,300 @@
+#include "probes/systems/postgres/postgres_cluster.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "probes/systems/postgres/postgres_warnings.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr Nanoseconds kHistoryPause = std::chrono::seconds(30);
+constexpr std::size_t kMostHistories = 64;
+
+std::string lineage(const std::string& system, std::uint64_t timeline) {
+  return fmt::format("{}/{}", system, timeline);
+}
+
+std::vector<std::string> names_of(const std::vector<net::HostPort>& members) {
+  std::vector<std::string> names;
+  for (const auto& member : members) names.push_back(member.print());
+  return names;
+}
+
+/// No two servers that run have the same: copies of one cluster begin at different times or ports.
+std::string identity_of(const PostgresSaid& said) {
+  return said.started == 0 ? "" : fmt::format("{}/{}/{}", said.system, said.started, said.port);
+}
+
+}  // namespace
+
+PostgresCluster::PostgresCluster(const std::vector<net::HostPort>& members, bool found)
+    : members_(names_of(members)), same_(members_, found), streams_(members) {}
+
+void PostgresCluster::inherit(const PostgresCluster& before) {
+  same_.inherit(before.same_);
+  streams_.inherit(before.streams_);
+  links_ = before.links_;
+  readings_ = before.readings_;
+  histories_ = before.histories_;
+  standbys_ = before.standbys_;
+  leading_ = before.leading_;
+  const auto is_gone = [this](const auto& one) {
+    return std::ranges::find(members_, one.first) == members_.end();
+  };
+  std::erase_if(standbys_, is_gone);
+  std::erase_if(leading_, is_gone);
+}
+
+std::optional<std::uint32_t> PostgresCluster::wants_history(const PostgresSaid& said, SteadyTime now) const {
+  const bool may = said.may_replicate || said.may_read_files;
+  if (said.in_recovery || said.system.empty() || !may || said.timeline.value_or(0) < 2) return std::nullopt;
+  const auto known = histories_.find({said.system, *said.timeline});
+  const bool wanted =
+      known == histories_.end() || (known->second.failed && now - *known->second.failed > kHistoryPause);
+  return wanted ? std::optional(static_cast<std::uint32_t>(*said.timeline)) : std::nullopt;
+}
+
+void PostgresCluster::learn_history(const PostgresSaid& said, SteadyTime now,
+                                    const Result<std::vector<wire::TimelineSwitch>>& history) {
+  if (histories_.size() >= kMostHistories) histories_.clear();
+  auto& known = histories_[{said.system, *said.timeline}];
+  known.failed = history ? std::nullopt : std::optional(now);
+  if (history) known.switches = *history;
+}
+
+Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
+  Facts facts;
+  for (const auto& outcome : outcomes) {
+    if (outcome.said) continue;
+    // Only of a primary is being told to end a hand-over.
+    if (outcome.ended_in_order && leading_.contains(outcome.member)) {
+      LeadershipClaim claim;
+      claim.member = outcome.member;
+      claim.asked = outcome.asked;
+      claim.votes = false;
+      claim.handing_over = true;
+      facts.claims.push_back(std::move(claim));
+    }
+    facts.unanswered.push_back({outcome.member, outcome.asked, outcome.said.error()});
+  }
+  learn(outcomes);
+  const auto primaries = std::ranges::count_if(outcomes, [this](const auto& one) {
+    return one.said && !one.said->in_recovery && same_.stands_for(one.member) == one.member;
+  });
+  for (const auto& outcome : outcomes) {
+    if (!outcome.said) continue;
+    const PostgresSaid& said = *outcome.said;
+    add_claim(said, facts);
+    add_position(said, facts);
+    add_senders(said, facts);
+    readings_.add(said, hides_history(said), facts);
+    if (said.told_all) add_warnings(said, facts);
+    if (primaries > 1 && hides_history(said)) {
+      facts.warnings.push_back(
+          {said.member, "where its timeline left the other primary's is hidden: ALTER ROLE " + said.user +
+                            " REPLICATION, and admit it to replication in pg_hba.conf"});
+    }
+    facts.round_trips.push_back({.member = said.member,
+                                 .method = "postgres",
+                                 .asked = said.pinged,
+                                 .value = said.pinged.received - said.pinged.sent,
+                                 .error = {}});
+    if (!said.clock) continue;
+    facts.clocks.push_back({.member = said.member,
+                            .source = "postgres",
+                            .asked = said.timed,
+                            .local_sent = said.sent_wall,
+                            .local_received = said.received_wall,
+                            .remote = *said.clock,
+                            .resolution = std::chrono::microseconds(1)});
+  }
+  same_.join(facts);
+  return facts;
+}
+
+void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {
+  for (const auto& outcome : outcomes) {
+    streams_.learn_address(outcome.member, outcome.peer);
+    if (!outcome.said) {
+      streams_.miss(outcome.member);
+      if (const auto known = standbys_.find(outcome.member); known != standbys_.end()) {
+        known->second.link = Link::unknown;
+      }
+      continue;
+    }
+    const PostgresSaid& said = *outcome.said;
+    same_.hear(said.member, identity_of(said));
+    if (said.in_recovery) {
+      leading_.erase(said.member);
+    } else {
+      leading_[said.member] = {{said.system, said.timeline.value_or(0)}, said.written.value_or(0)};
+      standbys_.erase(said.member);
+    }
+    streams_.learn(said);
+    links_.learn(said);
+  }
+  receivers_.clear();
+  if (named_leaders_.size() > kMostHistories) named_leaders_.clear();
+  for (const auto& outcome : outcomes) {
+    if (!outcome.said || !outcome.said->told_all || outcome.said->hides("senders")) continue;
+    const auto& receivers = receivers_[outcome.member] = streams_.match(*outcome.said, same_);
+    links_.learn(*outcome.said, receivers);
+  }
+  for (const auto& outcome : outcomes) {
+    if (!outcome.said || !outcome.said->in_recovery) continue;
+    const PostgresSaid& said = *outcome.said;
+    auto& standby = standbys_[said.member];
+    if (standby.started != said.started) standby.timeline = 0;
+    standby.started = said.started;
+    standby.sender = said.receiver ? streams_.sender_of(said) : "";
+    standby.link = links_.link_of(said, standby.sender);
+    if (said.receiver && said.receiver->timeline) standby.timeline = *said.receiver->timeline;
+  }
+}
+
+/// Who is at the top of the cascade that the standby is in. A copy of the log comes from whoever writes in
+/// its timeline, through whatever hosts and names.
+std::optional<PostgresCluster::Leader> PostgresCluster::find_leader(const PostgresSaid& standby) {
+  const auto& receiver = standby.receiver;
+  if (!receiver || receiver->sender_host.empty()) return std::nullopt;
+  const Standby* below = &standbys_.at(standby.member);
+  Leader leader{.name = below->sender, .heard = below->link == Link::up};
+  for (std::size_t climbed = 0; !leading_.contains(leader.name); ++climbed) {
+    const auto next = standbys_.find(std::string(same_.stands_for(leader.name)));
+    if (next == standbys_.end() || next->second.sender.empty()) break;
+    // They follow each other in a circle.
+    if (climbed == members_.size()) return Leader{.name = standbys_.at(standby.member).sender};
+    leader = {.name = next->second.sender, .heard = leader.heard && next->second.link == Link::up};
+  }
+  if (leading_.contains(leader.name)) return leader;
+  const Timeline timeline{standby.system, receiver->timeline.value_or(0)};
+  if (const auto* const only = only_leader_of(timeline)) {
+    leader.name = *only;
+  } else if (timeline.second > 0 && !standbys_.contains(leader.name)) {
+    // It is no member, or does not answer, and each standby may know it by another name.
+    leader.name = named_leaders_.emplace(timeline, leader.name).first->second;
+  }
+  return leader;
+}
+
+const std::string* PostgresCluster::only_leader_of(const Timeline& timeline) const {
+  const std::string* found = nullptr;
+  for (const auto& [member, leading] : leading_) {
+    if (leading.timeline != timeline || timeline.second == 0) continue;
+    if (found != nullptr && same_.stands_for(*found) != same_.stands_for(member)) return nullptr;
+    found = &member;
+  }
+  return found;
+}
+
+// What takes no writes leads nobody, even where it has not given its office up.
+void PostgresCluster::add_claim(const PostgresSaid& said, Facts& into) {
+  LeadershipClaim claim;
+  claim.member = said.member;
+  claim.asked = said.asked;
+  claim.claim = said.in_recovery || said.read_only ? Claim::not_leader : Claim::leader;
+  claim.votes = false;
+  claim.tenure.lineage = said.system;
+  if (!said.in_recovery) {
+    claim.tenure.epoch = said.timeline;
+    // A server that ended and came back as a primary may have had another one in between.
+    claim.tenure.token = std::to_string(said.started);
+  } else if (said.receiver) {
+    claim.tenure.epoch = said.receiver->timeline;
+    if (auto leader = find_leader(said)) {
+      claim.follows = std::move(leader->name);
+      claim.hears_leader = leader->heard;
+    }
+  } else {
+    // Nobody can tell whose log an archive holds.
+    claim.names_leader = !said.hides("receiver") && !said.fed_by_archive.value_or(true);
+  }
+  into.claims.push_back(std::move(claim));
+}
+
+void PostgresCluster::add_position(const PostgresSaid& said, Facts& into) const {
+  ReplicaPosition position;
+  position.member = position.reported_by = said.member;
+  position.asked = said.asked;
+  position.role = said.in_recovery ? Role::replica : Role::leader;
+  auto timeline = said.timeline;
+  if (said.in_recovery) {
+    const auto& known = standbys_.at(said.member);
+    timeline = known.timeline > 0 ? std::optional(known.timeline) : said.known_timeline;
+    position.link = known.link;
+  } else {
+    position.forked_from = fork_of(said);
+  }
+  const auto reached = said.in_recovery ? said.replayed : said.written;
+  if (!reached || !timeline) return;
+  position.position = *reached;
+  position.lineage = lineage(said.system, *timeline);
+  if (said.in_recovery) position.delay = wanted_delay(said, {said.system, *timeline});
+  into.positions.push_back(std::move(position));
+}
+
+/// An archive gets the log a segment at a time, so that a standby which it feeds is behind by the one that is
+/// not full yet, for as long as that takes.
+std::optional<Nanoseconds> PostgresCluster::wanted_delay(const PostgresSaid& standby,
+                                                         const Timeline& timeline) const {
+  const auto* const leader = only_leader_of(timeline);
+  const auto segment = standby.segment_size;
+  if (!standby.receiver && standby.fed_by_archive.value_or(false) && leader != nullptr && segment > 0) {
+    const auto archived = leading_.at(*leader).written / segment * segment;
+    // The last record of a segment mostly ends in the next one.
+    const auto record = segment / 16;
+    if (*standby.replayed + record >= archived) return Nanoseconds::max();
+  }
+  return standby.apply_delay > Nanoseconds{} ? std::optional(standby.apply_delay) : std::nullopt;
+}
+
+/// What a primary says of its replicas. One that is not a member has the name that it gave itself.
+void PostgresCluster::add_senders(const PostgresSaid& said, Facts& into) const {
+  const auto receivers = receivers_.find(said.member);
+  if (said.in_recovery || !said.timeline || receivers == receivers_.end()) return;
+  std::set<std::string> named;
+  for (const auto& [sender, member] : receivers->second) {
+    std::string name = member.value_or(sender.application);
+    if (!member && named.contains(name)) name += "@" + sender.address;
+    const std::string first = name;
+    for (int i = 2; named.contains(name); ++i) name = fmt::format("{}#{}", first, i);
+    if (name.empty()) continue;
+    named.insert(name);
+    const bool flows = sender.state == "streaming" || sender.state == "catchup";
+    ReplicaPosition position;
+    position.member = std::move(name);
+    position.reported_by = said.member;
+    position.asked = said.asked;
+    position.role = Role::replica;
+    position.lineage = lineage(said.system, *said.timeline);
+    position.position = *sender.replayed;
+    position.link = member ? links_.seen_by(said.member, *member) : (flows ? Link::up : Link::down);
+    into.positions.push_back(std::move(position));
+  }
+}
+
+bool PostgresCluster::hides_history(const PostgresSaid& said) const {
+  if (said.in_recovery || said.timeline.value_or(0) < 2) return false;
+  const auto history = histories_.find({said.system, *said.timeline});
+  return history == histories_.end() || history->second.switches.empty();
+}
+
+/// Where its history left that of another primary; where there is no other, where it left its parent's.
+std::optional<Fork> PostgresCluster::fork_of(const PostgresSaid& leader) const {
+  const auto history = histories_.find({leader.system, leader.timeline.value_or(0)});
+  if (history == histories_.end() || history->second.switches.empty()) return std::nullopt;
+  const auto& switches = history->second.switches;
+  const auto* chosen = &switches.back();
+  for (const auto& one : switches) {
+    const Timeline left{leader.system, one.timeline};
+    const bool leads =
+        std::ranges::any_of(leading_, [&](const auto& other) { return other.second.timeline == left; });
+    if (leads) chosen = &one;
+  }
+  return Fork{.lineage = lineage(leader.system, chosen->timeline), .position = chosen->position};
+}
+
+}  // namespace qw::probes

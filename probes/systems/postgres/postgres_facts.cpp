@@ -1,0 +1,242 @@
+#include "probes/systems/postgres/postgres_facts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+
+#include "daemon/base/text.hpp"
+#include "probes/systems/postgres/postgres_statements.hpp"
+#include "probes/systems/postgres/wire/postgres_text.hpp"
+
+namespace qw::probes {
+namespace {
+
+using namespace postgres;
+
+// Names come from others; labels and memory are bounded.
+constexpr std::size_t kLongestName = 64;
+constexpr std::string_view kCancelled = "57014";  // it took too long, and says nothing about the server
+
+/// One row, by column. A column that is not there is null.
+class Row {
+ public:
+  explicit Row(const PostgresRow& row) : row_(row) {}
+  std::optional<std::string_view> text(std::size_t column) const {
+    if (column >= row_.size() || !row_[column]) return std::nullopt;
+    return *row_[column];
+  }
+  std::string name(std::size_t column) const { return sanitize(text(column).value_or(""), kLongestName); }
+  std::optional<std::uint64_t> number(std::size_t column) const {
+    const auto found = text(column);
+    return found ? parse_uint64(*found) : std::nullopt;
+  }
+  std::optional<std::uint64_t> lsn(std::size_t column) const {
+    const auto found = text(column);
+    return found ? wire::parse_lsn(*found) : std::nullopt;
+  }
+  bool flag(std::size_t column) const { return number(column) == 1; }
+  /// Of milliseconds; what is less than nothing (a clock that was set) is nothing.
+  std::optional<Nanoseconds> milliseconds(std::size_t column) const {
+    const auto found = text(column);
+    const auto value = found ? parse_int64(*found) : std::nullopt;
+    constexpr std::int64_t kMost = std::int64_t{1'000'000'000} * 1000;
+    if (!value) return std::nullopt;
+    return std::chrono::milliseconds(std::clamp<std::int64_t>(*value, 0, kMost));
+  }
+
+ private:
+  const PostgresRow& row_;
+};
+
+std::optional<WallTime> wall_time(std::optional<std::uint64_t> microseconds) {
+  constexpr std::uint64_t kMost = UINT64_MAX / 2 / 1000;
+  if (!microseconds || *microseconds > kMost) return std::nullopt;
+  return WallTime(std::chrono::microseconds(static_cast<std::int64_t>(*microseconds)));
+}
+
+Result<void> read_role(const PostgresTable& table, PostgresSaid& into) {
+  using Column = RoleColumn;
+  if (table.size() != 1) return fail(ErrorKind::protocol, "expected one row about its role");
+  const Row row(table.front());
+  if (!row.number(Column::in_recovery)) {
+    return fail(ErrorKind::protocol, "it does not say whether it is in recovery");
+  }
+  into.in_recovery = row.flag(Column::in_recovery);
+  into.read_only = !into.in_recovery && row.flag(Column::read_only);
+  into.started = row.number(Column::started).value_or(0);
+  into.port = row.number(Column::port).value_or(0);
+  into.clock = wall_time(row.number(Column::clock));
+  into.user = row.name(Column::user);
+  into.may_read_statistics = row.flag(Column::may_read_statistics);
+  if (row.number(Column::fed_by_archive)) into.fed_by_archive = row.flag(Column::fed_by_archive);
+  into.apply_delay = row.milliseconds(Column::apply_delay).value_or(Nanoseconds{});
+  into.receiver_timeout = row.milliseconds(Column::receiver_timeout).value_or(Nanoseconds{});
+  into.status_interval = row.milliseconds(Column::status_interval).value_or(Nanoseconds{});
+  into.segment_size = row.number(Column::segment_size).value_or(0);
+  if (const auto wanted = row.number(Column::synchronous_wanted)) {
+    into.synchronous_wanted =
+        static_cast<unsigned>(std::min<std::uint64_t>(*wanted, std::numeric_limits<int>::max()));
+  }
+  into.may_replicate = row.flag(Column::may_replicate);
+  into.may_read_files = row.flag(Column::may_read_files);
+  return {};
+}
+
+Result<void> read_log(const PostgresTable& table, PostgresSaid& into) {
+  using Column = LogColumn;
+  if (table.size() != 1) return fail(ErrorKind::protocol, "expected one row about its log");
+  const Row row(table.front());
+  // It may have been promoted since it told its role.
+  into.in_recovery = row.flag(Column::in_recovery);
+  into.written = row.lsn(Column::written);
+  into.replayed = row.lsn(Column::replayed);
+  into.timeline = wire::timeline_of_segment(row.text(Column::segment).value_or(""));
+  if (row.number(Column::paused)) into.replay_paused = row.flag(Column::paused);
+  if (!into.in_recovery && (!into.written || !into.timeline)) {
+    return fail(ErrorKind::protocol, "a primary without position or timeline");
+  }
+  return {};
+}
+
+void read_identity(const PostgresTable& table, PostgresSaid& into) {
+  using Column = IdentityColumn;
+  if (table.size() != 1) return;
+  const Row row(table.front());
+  into.system = row.name(Column::system);
+  const auto timeline = std::max(row.number(Column::recovery_timeline).value_or(0),
+                                 row.number(Column::checkpoint_timeline).value_or(0));
+  if (timeline > 0) into.known_timeline = timeline;
+}
+
+void read_receiver(const PostgresTable& table, PostgresSaid& into) {
+  using Column = ReceiverColumn;
+  if (table.empty()) return;
+  const Row row(table.front());
+  // Without pg_read_all_stats there is the row, and nothing in it.
+  if (!row.text(Column::status)) {
+    into.hidden.push_back("receiver");
+    return;
+  }
+  into.receiver =
+      PostgresReceiver{.status = row.name(Column::status),
+                       .timeline = row.number(Column::timeline),
+                       .sender_host = row.name(Column::sender_host),
+                       .sender_port = static_cast<std::uint16_t>(row.number(Column::sender_port).value_or(0)),
+                       .silent_for = row.milliseconds(Column::silent_for),
+                       .slot = row.name(Column::slot),
+                       .application = row.name(Column::application)};
+  if (into.receiver->timeline == 0) into.receiver->timeline.reset();
+}
+
+void read_senders(const PostgresTable& table, PostgresSaid& into) {
+  using Column = SenderColumn;
+  for (const PostgresRow& one : table) {
+    const Row row(one);
+    if (!row.text(Column::state)) {
+      into.hidden.push_back("senders");
+      into.senders.clear();
+      return;
+    }
+    into.senders.push_back({.application = row.name(Column::application),
+                            .address = row.name(Column::address),
+                            .state = row.name(Column::state),
+                            .synchronous = row.flag(Column::synchronous),
+                            .replayed = row.lsn(Column::replayed),
+                            .replied = row.name(Column::replied),
+                            .slot = row.name(Column::slot),
+                            .logical = row.flag(Column::logical)});
+  }
+}
+
+void read_slots(const PostgresTable& table, PostgresSaid& into) {
+  using Column = SlotColumn;
+  for (const PostgresRow& one : table) {
+    const Row row(one);
+    const auto retained = row.text(Column::retained);
+    const auto bytes = retained ? parse_int64(*retained) : std::nullopt;
+    PostgresSlot slot{.name = row.name(Column::name), .active = {}, .lost = {}, .retained = {}};
+    if (row.number(Column::active)) slot.active = row.flag(Column::active);
+    if (row.number(Column::lost)) slot.lost = row.flag(Column::lost);
+    // A standby that has replayed less than the slot needs retains nothing for it.
+    if (bytes) slot.retained = static_cast<std::uint64_t>(std::max<std::int64_t>(*bytes, 0));
+    into.slots.push_back(std::move(slot));
+  }
+}
+
+void read_commits(const PostgresTable& table, PostgresSaid& into) {
+  using Column = CommitColumn;
+  for (const PostgresRow& one : table) {
+    const Row row(one);
+    into.commits.push_back(
+        {.process = row.number(Column::process).value_or(0), .began = row.number(Column::began).value_or(0)});
+  }
+}
+
+struct PartReader {
+  Part part;
+  std::string_view name;  ///< under which it is hidden
+  void (*read)(const PostgresTable&, PostgresSaid&);
+};
+constexpr PartReader kReaders[]{{identity, "identity", &read_identity},
+                                {receiver, "receiver", &read_receiver},
+                                {senders, "senders", &read_senders},
+                                {slots, "slots", &read_slots},
+                                {commits, "commits", &read_commits}};
+
+}  // namespace
+
+bool PostgresSaid::hides(std::string_view part) const {
+  return std::ranges::find(hidden, part) != hidden.end();
+}
+
+std::vector<std::string> postgres_second_look(int server_version) {
+  return statements(server_version, true);
+}
+
+std::vector<std::string> postgres_statements(int server_version) {
+  return statements(server_version, false);
+}
+
+Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExchange& exchange) {
+  const auto& answers = exchange.answers;
+  if (answers.size() != parts && answers.size() != senders) {
+    return fail(ErrorKind::protocol, fmt::format("{} answers", answers.size()));
+  }
+  const auto& its_role = answers[role];
+  const auto& its_log = answers[log];
+  if (!its_role.table) return std::unexpected(its_role.table.error());
+  PostgresSaid said;
+  said.member = member;
+  said.pinged = {exchange.sent, exchange.pinged};
+  said.asked = {exchange.sent, its_log.received};
+  said.timed = {exchange.sent, its_role.received};
+  said.sent_wall = exchange.sent_wall;
+  said.received_wall = its_role.received_wall;
+  said.other_database = exchange.other_database;
+  said.told_all = answers.size() == parts;
+  auto read = read_role(*its_role.table, said);
+  if (read && its_log.table) read = read_log(*its_log.table, said);
+  if (!read) return std::unexpected(read.error());
+  if (!its_log.table) {
+    if (its_log.table.error().message().contains(kCancelled)) return std::unexpected(its_log.table.error());
+    said.log_refused = its_log.table.error().message();
+  }
+  const auto process = Row(its_role.table->front()).number(RoleColumn::process);
+  said.pooled = exchange.greeted_by != 0 && process && std::cmp_not_equal(*process, exchange.greeted_by);
+  for (const auto& [part, name, reader] : kReaders) {
+    if (part >= answers.size()) break;
+    const auto& table = answers[part].table;
+    if (!table) {
+      said.hidden.push_back(name);
+    } else if (table->size() > kMostRows) {
+      said.cut.push_back(name);
+      reader(PostgresTable(table->begin(), table->begin() + kMostRows), said);
+    } else {
+      reader(*table, said);
+    }
+  }
+  return said;
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,105 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "daemon/model/facts.hpp"
+#include "probes/systems/postgres/postgres_connection.hpp"
+
+/// From rows to what a server said, without I/O: which statements are asked, and what their answers mean.
+namespace qw::probes {
+
+/// The connection over which a standby receives, as the standby tells.
+struct PostgresReceiver {
+  std::string status;  ///< "streaming" when all is well
+  std::optional<std::uint64_t> timeline;
+  std::string sender_host;
+  std::uint16_t sender_port = 0;
+  std::optional<Nanoseconds> silent_for;  ///< since the last message, on the standby's own clock
+  std::string slot;                       ///< from which it receives; empty: none
+  std::string application;                ///< the name that it gives itself there
+};
+
+/// One receiver, as the server tells that sends to it.
+struct PostgresSender {
+  std::string application;
+  std::string address;  ///< of the receiver; empty: a Unix socket
+  std::string state;    ///< "streaming", "catchup", "startup", "backup", "stopping"
+  bool synchronous = false;
+  std::optional<std::uint64_t> replayed;
+  std::string replied;   ///< when it last replied, by its own clock; another text means another reply
+  std::string slot;      ///< from which it receives; empty: none
+  bool logical = false;  ///< it gets changes, and no copy of the log: change capture, a subscriber
+};
+
+struct PostgresSlot {
+  std::string name;
+  std::optional<bool> active;  ///< nothing: another server has the say (a failover slot on a standby)
+  std::optional<bool> lost;    ///< what it should have retained is gone; 12 does not tell
+  std::optional<std::uint64_t> retained;
+};
+
+/// A commit that waits for synchronous standbys. No other has the same process and time.
+struct PostgresCommit {
+  std::uint64_t process = 0;
+  std::uint64_t began = 0;
+  auto operator<=>(const PostgresCommit&) const = default;
+};
+
+/// What a server said of itself. Parts that its role may not see are in `hidden`.
+struct PostgresSaid {
+  std::string member;
+  Asked pinged;  ///< until it answered before any work: the round trip
+  Asked asked;   ///< until it had told its role and where its log ends
+  Asked timed;   ///< until it had told its clock; the walls' times are of the same two instants
+  WallTime sent_wall;
+  WallTime received_wall;
+
+  bool in_recovery = false;
+  bool read_only = false;     ///< a primary that the whole server's configuration keeps from writing
+  std::uint64_t started = 0;  ///< the process, in microseconds: not the one of before a restart
+  std::uint64_t port = 0;     ///< at which it listens
+  std::optional<WallTime> clock;
+  Nanoseconds apply_delay{};           ///< by which a standby was told to stay behind
+  Nanoseconds receiver_timeout{};      ///< the receiver asks for a message at half of it; 0: never
+  Nanoseconds status_interval{};       ///< a standby's receiver replies at least so often; 0: only when asked
+  std::optional<bool> fed_by_archive;  ///< a standby that is told of an archive, and of no sender
+  std::uint64_t segment_size = 0;      ///< what is archived at a time
+  std::optional<unsigned> synchronous_wanted;  ///< so many standbys must have a commit; nothing: none
+
+  std::optional<std::uint64_t> written, replayed;
+  std::optional<std::uint64_t> timeline;  ///< of a primary: in which it writes
+  std::optional<bool> replay_paused;
+  std::string log_refused;  ///< why it does not tell of its log, in its words; empty: it does
+
+  std::string user;                 ///< our role, quoted as a statement needs it
+  bool may_read_statistics = true;  ///< else the receiver, the senders and who waits are hidden
+  bool may_replicate = false, may_read_files = false;
+  bool pooled = false;         ///< something between us and the server hands its sessions out
+  std::string other_database;  ///< to which we are connected for want of ours; mostly empty
+
+  std::string system;                           ///< its identifier; empty: hidden
+  std::optional<std::uint64_t> known_timeline;  ///< of its last checkpoint or recovery: it may be an old one
+  std::optional<PostgresReceiver> receiver;
+  std::vector<PostgresSender> senders;
+  std::vector<PostgresSlot> slots;
+  std::vector<PostgresCommit> commits;   ///< those that wait longest
+  std::vector<std::string_view> cut;     ///< "senders", "slots": there are more
+  std::vector<std::string_view> hidden;  ///< "identity", "receiver", "senders", "slots"
+  bool told_all = false;                 ///< senders, slots and commits were asked too
+
+  bool hides(std::string_view part) const;
+};
+
+/// The statements of a look; the first ones are those of postgres_second_look.
+std::vector<std::string> postgres_statements(int server_version);
+/// Only the role, the log, the identity and the receiver.
+std::vector<std::string> postgres_second_look(int server_version);
+
+/// The answers to either list. Errors: what the server must tell and does not.
+Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExchange& exchange);
+
+}  // namespace qw::probes

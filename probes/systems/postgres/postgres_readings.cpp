@@ -1,0 +1,89 @@
+#include "probes/systems/postgres/postgres_readings.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace qw::probes {
+
+const MetricFamily kPostgresReadOnly{
+    "quorumwatch_postgres_read_only", MetricType::gauge,
+    "Whether a primary is kept from writing by default_transaction_read_only "
+    "in the server's configuration.",
+    "member"};
+const MetricFamily kPostgresReplayPaused{"quorumwatch_postgres_replay_paused", MetricType::gauge,
+                                         "Whether a standby was told to pause its replay.", "member"};
+const MetricFamily kPostgresSynchronous{
+    "quorumwatch_postgres_synchronous_standbys", MetricType::gauge,
+    "Streaming standbys that count as synchronous. Absent where none are asked for.", "member"};
+const MetricFamily kPostgresCommitsHanging{"quorumwatch_postgres_commits_hanging", MetricType::gauge,
+                                           "Commits that wait for synchronous standbys in vain: fewer than "
+                                           "asked for are there, or the commit waited "
+                                           "already when we looked before. Absent where none are asked for.",
+                                           "member"};
+const MetricFamily kPostgresSlotActive{
+    "quorumwatch_postgres_slot_active", MetricType::gauge,
+    "Whether somebody receives from the replication slot. Absent for the copy that a standby keeps of its "
+    "primary's slot.",
+    "member slot"};
+const MetricFamily kPostgresSlotRetained{"quorumwatch_postgres_slot_retained_bytes", MetricType::gauge,
+                                         "Write-ahead log that the server keeps for the replication slot.",
+                                         "member slot"};
+const MetricFamily kPostgresSlotLost{
+    "quorumwatch_postgres_slot_lost", MetricType::gauge,
+    "Whether log that the replication slot needs is gone (max_slot_wal_keep_size).", "member slot"};
+const MetricFamily kPostgresHidden{"quorumwatch_postgres_hidden", MetricType::gauge,
+                                   "A part that the role may not see: identity, receiver, senders, slots, "
+                                   "commits, or history (where a timeline left its parent).",
+                                   "member part"};
+
+namespace {
+
+bool is_cut(const PostgresSaid& said, std::string_view part) {
+  return std::ranges::find(said.cut, part) != said.cut.end();
+}
+
+double count_synchronous(const PostgresSaid& said) {
+  return static_cast<double>(std::ranges::count_if(said.senders, [](const PostgresSender& sender) {
+    return sender.synchronous && sender.state == "streaming";
+  }));
+}
+
+}  // namespace
+
+void PostgresReadings::add(const PostgresSaid& said, bool history_hidden, Facts& into) {
+  using Label = std::pair<std::string, std::string>;
+  const auto add = [&](const MetricFamily& family, double value, const std::optional<Label>& label = {}) {
+    Reading reading{.family = &family, .labels = {{"member", said.member}}, .value = value};
+    if (label) reading.labels.push_back(*label);
+    into.readings.push_back(std::move(reading));
+  };
+  if (!said.in_recovery) add(kPostgresReadOnly, said.read_only ? 1 : 0);
+  if (said.replay_paused) add(kPostgresReplayPaused, *said.replay_paused ? 1 : 0);
+  if (!said.told_all) return;
+  if (!said.in_recovery && said.synchronous_wanted && !said.hides("senders")) {
+    add(kPostgresSynchronous, count_synchronous(said));
+  }
+  if (const auto hanging = count_hanging(said)) add(kPostgresCommitsHanging, *hanging);
+  for (const auto& slot : said.slots) {
+    const Label label{"slot", slot.name};
+    if (slot.active) add(kPostgresSlotActive, *slot.active ? 1 : 0, label);
+    if (slot.lost) add(kPostgresSlotLost, *slot.lost ? 1 : 0, label);
+    if (slot.retained) add(kPostgresSlotRetained, static_cast<double>(*slot.retained), label);
+  }
+  for (const auto part : said.hidden) add(kPostgresHidden, 1, Label{"part", part});
+  if (history_hidden) add(kPostgresHidden, 1, Label{"part", "history"});
+}
+
+// A healthy commit waits for milliseconds, and on a busy server there is always one that does. It hangs when
+// nobody can release it, however soon its client gives up, or when it is still the same one a look later.
+std::optional<double> PostgresReadings::count_hanging(const PostgresSaid& said) {
+  const auto before = std::exchange(waited_[said.member], said.commits);
+  const bool told = said.may_read_statistics && !said.hides("senders") && !said.hides("commits");
+  if (said.in_recovery || !said.synchronous_wanted || !told) return std::nullopt;
+  const bool too_few = !is_cut(said, "senders") && count_synchronous(said) < *said.synchronous_wanted;
+  return static_cast<double>(std::ranges::count_if(said.commits, [&](const PostgresCommit& commit) {
+    return too_few || std::ranges::find(before, commit) != before.end();
+  }));
+}
+
+}  // namespace qw::probes

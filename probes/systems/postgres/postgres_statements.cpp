@@ -1,0 +1,98 @@
+#include "probes/systems/postgres/postgres_statements.hpp"
+
+#include <fmt/format.h>
+
+#include <string_view>
+
+namespace qw::probes::postgres {
+namespace {
+
+constexpr int kVersion13 = 130000;
+constexpr int kVersion17 = 170000;
+
+// Nothing in it is refused by any server that speaks the protocol. The clock stands first: it is read before
+// the rest is worked out. What a role or a database sets for itself (source 'user') says nothing about the
+// server.
+constexpr std::string_view kRole =
+    "SELECT pg_is_in_recovery()::int,"
+    " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint,"
+    " now_us, pg_backend_pid(), current_setting('port'), quote_ident(current_user),"
+    " pg_has_role('pg_read_all_stats', 'usage')::int,"
+    " CASE WHEN current_setting('default_transaction_read_only') = 'on' THEN"
+    "  (SELECT (source IN ('configuration file', 'command line'))::int FROM pg_settings"
+    "   WHERE name = 'default_transaction_read_only') ELSE 0 END,"
+    " CASE WHEN pg_is_in_recovery() AND pg_has_role('pg_read_all_settings', 'usage') THEN"
+    "  (current_setting('primary_conninfo') = '' AND current_setting('restore_command') <> '')::int END,"
+    " (extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) * 1000)::bigint,"
+    " (extract(epoch FROM current_setting('wal_receiver_timeout')::interval) * 1000)::bigint,"
+    " (extract(epoch FROM current_setting('wal_receiver_status_interval')::interval) * 1000)::bigint,"
+    " pg_size_bytes(current_setting('wal_segment_size')),"
+    // "FIRST 2 (a, b)", "ANY 2 (a, b)", "2 (a, b)" and "a, b", which is the first one of them.
+    " CASE WHEN current_setting('synchronous_standby_names') <> '' THEN"
+    "  coalesce(substring(lower(current_setting('synchronous_standby_names')) FROM"
+    "   '^[[:space:]]*(?:(?:first|any)[[:space:]]+)?([0-9]{1,9})[[:space:]]*[(]'), '1') END,"
+    " (SELECT (rolreplication OR rolsuper)::int FROM pg_roles WHERE rolname = current_user),"
+    " has_function_privilege('pg_read_file(text)', 'execute')::int"
+    " FROM (SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS now_us OFFSET 0) AS clock";
+
+// Servers that keep no log of their own (Amazon Aurora) refuse it. A name of the log's segment has the
+// timeline in which the server writes; the control file keeps the old one until the first checkpoint after a
+// promotion.
+constexpr std::string_view kLog =
+    "SELECT pg_is_in_recovery()::int,"
+    " CASE WHEN NOT pg_is_in_recovery() THEN pg_walfile_name(pg_current_wal_lsn()) END,"
+    " CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_lsn() END,"
+    " pg_last_wal_replay_lsn(),"
+    " CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused()::int END";
+
+constexpr std::string_view kIdentity =
+    "SELECT s.system_identifier, r.min_recovery_end_timeline, c.timeline_id"
+    " FROM pg_control_system() s, pg_control_recovery() r, pg_control_checkpoint() c";
+
+constexpr std::string_view kReceiver =
+    "SELECT status, received_tli, sender_host, sender_port,"
+    " (extract(epoch FROM clock_timestamp() - last_msg_receipt_time) * 1000)::bigint, slot_name,"
+    " coalesce(substring(conninfo FROM '(?:^| )application_name=([^ ]*)'),"
+    "  substring(conninfo FROM '(?:^| )fallback_application_name=([^ ]*)'))"
+    " FROM pg_stat_wal_receiver";
+
+// Whoever decodes the log (change capture, subscribers) has a slot.
+constexpr std::string_view kSenders =
+    "SELECT application_name, host(client_addr), state, (sync_state IN ('sync', 'quorum'))::int, replay_lsn,"
+    " reply_time::text, slot_name, (slot_type = 'logical')::int"
+    " FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid"
+    " ORDER BY application_name, client_addr LIMIT {}";
+
+// On a standby nobody receives from a slot that is kept in step with its primary's: whether it is in use is
+// the primary's to say.
+constexpr std::string_view kSlots =
+    "SELECT slot_name, CASE WHEN NOT (pg_is_in_recovery() AND {synced}) THEN active::int END, {lost}::int,"
+    " pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() "
+    "END,"
+    "  restart_lsn)"
+    " FROM pg_replication_slots ORDER BY coalesce({lost}, false) DESC, restart_lsn NULLS LAST, slot_name"
+    " LIMIT {most}";
+
+// A procedure commits many times in one statement, and a transaction may be much older than its commit.
+constexpr std::string_view kCommits =
+    "SELECT pid, (extract(epoch FROM greatest(query_start, xact_start)) * 1000000)::bigint"
+    " FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND current_setting('synchronous_standby_names') <> "
+    "''"
+    " ORDER BY 2 LIMIT {}";
+
+}  // namespace
+
+std::vector<std::string> statements(int server_version, bool second_look) {
+  std::vector<std::string> out;
+  for (const auto text : {kRole, kLog, kIdentity, kReceiver}) out.emplace_back(text);
+  if (second_look) return out;
+  out.push_back(fmt::format(kSenders, kMostRows + 1));
+  out.push_back(
+      fmt::format(kSlots, fmt::arg("synced", server_version < kVersion17 ? "false" : "synced"),
+                  fmt::arg("lost", server_version < kVersion13 ? "NULL::boolean" : "(wal_status = 'lost')"),
+                  fmt::arg("most", kMostRows + 1)));
+  out.push_back(fmt::format(kCommits, kMostRows));
+  return out;
+}
+
+}  // namespace qw::probes::postgres

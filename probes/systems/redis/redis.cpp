@@ -1,0 +1,331 @@
+// Measures which Redis node leads, how far its replicas are behind, how far two histories have diverged, whom
+// each Sentinel takes for the master and whether it could fail over; round trip and clock of each server from
+// the same replies.
+// Asks one pipeline of PING, TIME, ROLE and INFO of each data node, and of PING, SENTINEL MASTER, SENTINEL
+// CKQUORUM and INFO of each Sentinel, each on its own address (RESP2; permissions: kRedis.asks). It changes
+// nothing, not even on its own connection, which a proxy may share with others.
+// Of a Redis Cluster it asks every node that the members know. Only the lock canary writes.
+// Cannot see what clients were told, and writes that were lost before we looked.
+#include <list>
+#include <set>
+
+#include "probes/common/certificate_watch.hpp"
+#include "probes/probe.hpp"
+#include "probes/systems/redis/redis_cluster.hpp"
+#include "probes/systems/redis/redis_events.hpp"
+#include "probes/systems/redis/redis_facts.hpp"
+#include "probes/systems/redis/redis_group.hpp"
+#include "probes/systems/redis/redis_locks.hpp"
+#include "probes/systems/redis/redis_options.hpp"
+#include "probes/systems/redis/redis_stream.hpp"
+
+namespace qw::probes {
+namespace {
+
+class RedisProbe final : public Probe {
+ public:
+  RedisProbe(const ProbeContext& context, const RedisOptions& options,
+             const std::shared_ptr<net::TlsContext>& tls);
+  Task<Result<Facts>> ask(Question question, SteadyTime deadline) override;
+  void inherit(Probe& before) override;
+
+ private:
+  struct Server {
+    std::string name;
+    RedisConnection connection;
+    std::string master = {};  ///< of a Sentinel: the name to ask for; empty until it is known
+    std::optional<Warning> warning = std::nullopt;
+  };
+  Task<std::vector<RedisSaid>> ask_servers(Question question, SteadyTime deadline);
+  Facts read(std::vector<RedisSaid> said);
+  Task<void> ask_keys(Facts& facts, SteadyTime deadline);
+  void add_node(const net::HostPort& address);
+  std::vector<std::string> follow_cluster();
+  RedisLocks::Master master_of(std::string_view key, const Facts& facts);
+  Task<RedisSaid> ask_node(Server& node, SteadyTime deadline);
+  Task<RedisSaid> ask_sentinel(Server& sentinel, SteadyTime deadline);
+  Task<RedisSaid> ask_for_master(Server& sentinel, SteadyTime deadline);
+  Task<void> ask_quorum(Server& sentinel, RedisSentinelSaid& said, SteadyTime deadline);
+  RedisSaid no_answer(const Server& server, SteadyTime since, const Error& error) const;
+
+  net::Net& net_;
+  const Clock& clock_;
+  RedisOptions options_;
+  std::shared_ptr<net::TlsContext> tls_;
+  std::string sentinel_master_;  ///< as configured; empty: it is not
+  std::list<Server> nodes_;
+  std::list<Server> sentinels_;
+  RedisGroup group_;
+  RedisCluster cluster_;
+  std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
+  Locks locks_;
+  std::vector<RedisStream> streams_;
+  std::list<RedisEvents> events_;
+};
+
+RedisGroup::Options group_of(const RedisOptions& options) {
+  RedisGroup::Options group;
+  // With the port, so that a node and a Sentinel on one host are two members.
+  for (const auto& address : options.nodes) group.members.push_back(address.print());
+  for (const auto& address : options.sentinel_nodes) group.members.push_back(address.print());
+  group.sentinel_master = options.sentinel_master.value_or("");
+  group.has_sentinels = options.has_sentinels;
+  group.finds_members = options.finds_members || options.finds_sentinels;
+  group.clock_profile = options.clock_profile;
+  return group;
+}
+
+RedisCluster cluster_of(const RedisOptions& options) {
+  using enum RedisCluster::Shards;
+  std::set<std::string> members;
+  for (const auto& address : options.nodes) members.insert(address.print());
+  return {std::move(members), options.shards == "all" ? all : options.shards == "given" ? given : automatic};
+}
+
+RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
+                       const std::shared_ptr<net::TlsContext>& tls)
+    : net_(context.net),
+      clock_(context.clock),
+      options_(options),
+      tls_(tls),
+      sentinel_master_(options.sentinel_master.value_or("")),
+      group_(group_of(options)),
+      cluster_(cluster_of(options)),
+      locks_(options.locks) {
+  for (const auto& address : options.nodes) add_node(address);
+  for (const auto& key : options.streams) streams_.emplace_back(key, options.queues);
+  for (const auto& one : options.events) events_.emplace_back(context, one);
+  for (const auto& address : options.sentinel_nodes) {
+    sentinels_.push_back({address.print(),
+                          RedisConnection(context.net, context.clock, address, tls,
+                                          {options.sentinel_username, options.sentinel_password.value}),
+                          sentinel_master_});
+  }
+}
+
+Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
+  const bool second_look = !question.only.empty();
+  // A node that hangs must leave time for the keys.
+  const bool with_keys = !second_look && (locks_.any() || !streams_.empty() || !events_.empty());
+  const auto soon = with_keys ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
+  auto said = co_await ask_servers(std::move(question), soon);
+  bool complete = true;
+  if (!second_look) {
+    cluster_.learn(said, clock_.steady());
+    auto found = follow_cluster();
+    complete = found.empty() || clock_.steady() < soon;
+    if (!found.empty() && complete) {
+      auto more = co_await ask_servers(Question(std::move(found)), soon);
+      std::ranges::move(more, std::back_inserter(said));
+      cluster_.learn(said, clock_.steady());
+    }
+  }
+  Facts facts = read(std::move(said));
+  cluster_.amend(facts, second_look);
+  // Who leads a shard is not known while some of its nodes have not been asked.
+  if (!complete) {
+    for (auto& claim : facts.claims)
+      claim.claim = claim.claim == Claim::leader ? Claim::leader : Claim::unknown;
+  }
+  if (with_keys && !facts.claims.empty()) co_await ask_keys(facts, deadline);
+  co_return facts;
+}
+
+Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
+  RedisLocks store([&](std::string_view key) { return master_of(key, facts); });
+  if (locks_.any()) co_await locks_.ask(store, clock_, facts, deadline);
+  for (auto& stream : streams_) {
+    const auto master = master_of(stream.key(), facts);
+    if (master.connection != nullptr) {
+      co_await stream.ask(master.name, *master.connection, facts, deadline);
+    } else {
+      facts.warnings.push_back(
+          {"", "the stream " + stream.key() + " is not seen: no single master answers for it"});
+    }
+  }
+  auto left = std::ssize(events_);
+  for (auto& stream : events_) {
+    const auto now = clock_.steady();
+    co_await stream.read(master_of(stream.key(), facts).connection, facts, now + (deadline - now) / left--);
+  }
+}
+
+Task<std::vector<RedisSaid>> RedisProbe::ask_servers(Question question, SteadyTime deadline) {
+  // One member may answer for another name of the same server.
+  const auto wanted = [&](const Server& server) {
+    return question.includes(server.name) || question.includes(group_.server_of(server.name));
+  };
+  std::vector<Task<RedisSaid>> asked;
+  for (Server& node : nodes_) {
+    if (wanted(node)) asked.push_back(ask_node(node, deadline));
+  }
+  for (Server& sentinel : sentinels_) {
+    if (wanted(sentinel)) asked.push_back(ask_sentinel(sentinel, deadline));
+  }
+  co_return co_await async::all(std::move(asked));
+}
+
+Facts RedisProbe::read(std::vector<RedisSaid> said) {
+  std::erase_if(said, [this](const RedisSaid& one) {
+    return !group_.has(std::visit([](const auto& any) { return any.member; }, one));
+  });
+  for (const Server& node : nodes_) group_.reached(node.name, node.connection.peer());
+  Facts facts = group_.read(std::move(said), cluster_.is_whole());
+  for (auto* const servers : {&nodes_, &sentinels_}) {
+    for (Server& server : *servers) {
+      if (server.warning) facts.warnings.push_back(*std::exchange(server.warning, std::nullopt));
+    }
+  }
+  return facts;
+}
+
+void RedisProbe::add_node(const net::HostPort& address) {
+  nodes_.push_back({address.print(), RedisConnection(net_, clock_, address, tls_,
+                                                     {options_.username, options_.password.value})});
+  if (!options_.streams.empty() || !options_.events.empty()) nodes_.back().connection.allow_large_replies();
+}
+
+/// Makes the nodes that the cluster has now the ones that are asked, and returns those that are new.
+std::vector<std::string> RedisProbe::follow_cluster() {
+  if (cluster_.found() == found_) return {};
+  for (const auto& address : found_) {
+    if (!cluster_.found().contains(address))
+      nodes_.remove_if([name = address.print()](const Server& node) { return node.name == name; });
+  }
+  auto members = group_of(options_);
+  std::erase_if(members.members, [this](const auto& member) { return cluster_.is_entrance(member); });
+  std::vector<std::string> added;
+  for (const auto& address : cluster_.found()) {
+    members.members.push_back(address.print());
+    if (found_.contains(address)) continue;
+    add_node(address);
+    added.push_back(address.print());
+  }
+  found_ = cluster_.found();
+  auto before = std::exchange(group_, RedisGroup(std::move(members)));
+  group_.inherit(before);
+  return added;
+}
+
+/// Nobody while two lead: what the canary wrote to the older one would be writes that diverge.
+RedisLocks::Master RedisProbe::master_of(std::string_view key, const Facts& facts) {
+  const auto shard = cluster_.shard_with(key);
+  const auto leads = [&](const LeadershipClaim& claim) {
+    return claim.claim == Claim::leader && claim.scope == shard;
+  };
+  if (std::ranges::count_if(facts.claims, leads) != 1) return {};
+  const auto& name = std::ranges::find_if(facts.claims, leads)->member;
+  return {name, &std::ranges::find(nodes_, name, &Server::name)->connection};
+}
+
+void RedisProbe::inherit(Probe& before) {
+  auto* const other = dynamic_cast<RedisProbe*>(&before);
+  if (!other) return;
+  cluster_.inherit(other->cluster_);
+  follow_cluster();
+  group_.inherit(other->group_);
+  locks_ = other->locks_;
+  streams_.swap(other->streams_);
+  events_.swap(other->events_);
+}
+
+Task<RedisSaid> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
+  const SteadyTime since = clock_.steady();
+  const RedisPipeline pipeline = node_pipeline();
+  const auto exchange = co_await node.connection.exchange(pipeline, deadline);
+  if (!exchange) co_return no_answer(node, since, exchange.error());
+  node.warning = find_missing_rights(node.name, node.connection.username(), pipeline, *exchange);
+  auto said = read_node(node.name, *exchange);
+  // Whoever was refused logs in again next time: the password may have been set or changed since.
+  if (std::holds_alternative<Unanswered>(said)) node.connection.close();
+  if (auto* const known = std::get_if<RedisNodeSaid>(&said))
+    co_await cluster_.ask(node.connection, *known, deadline);
+  co_return said;
+}
+
+Task<RedisSaid> RedisProbe::ask_sentinel(Server& sentinel, SteadyTime deadline) {
+  auto said = co_await ask_for_master(sentinel, deadline);
+  const auto* const known = std::get_if<RedisSentinelSaid>(&said);
+  if (!known || known->master || sentinel.master.empty()) co_return said;
+  // The master may be watched under another name by now.
+  const auto renamed = group_.find_renamed(*known);
+  sentinel.master = renamed.value_or(sentinel_master_);
+  if (renamed) said = co_await ask_for_master(sentinel, deadline);
+  co_return said;
+}
+
+Task<RedisSaid> RedisProbe::ask_for_master(Server& sentinel, SteadyTime deadline) {
+  const SteadyTime since = clock_.steady();
+  const RedisPipeline pipeline = sentinel_pipeline(sentinel.master);
+  const auto exchange = co_await sentinel.connection.exchange(pipeline, deadline);
+  if (!exchange) co_return no_answer(sentinel, since, exchange.error());
+  sentinel.warning = find_missing_rights(sentinel.name, sentinel.connection.username(), pipeline, *exchange);
+  auto said = read_sentinel(sentinel.name, sentinel.master, *exchange);
+  if (std::holds_alternative<Unanswered>(said)) sentinel.connection.close();
+  auto* const known = std::get_if<RedisSentinelSaid>(&said);
+  if (known && known->master && sentinel.master.empty()) co_await ask_quorum(sentinel, *known, deadline);
+  co_return said;
+}
+
+/// CKQUORUM wants a name, which a Sentinel that was asked for all its masters has only now given.
+Task<void> RedisProbe::ask_quorum(Server& sentinel, RedisSentinelSaid& said, SteadyTime deadline) {
+  const RedisPipeline pipeline = quorum_pipeline(said.master->name);
+  const auto exchange = co_await sentinel.connection.exchange(pipeline, deadline);
+  if (!exchange) co_return;
+  said.quorum = wire::read_sentinel_quorum(exchange->value(0));
+  auto missing = find_missing_rights(sentinel.name, sentinel.connection.username(), pipeline, *exchange);
+  if (missing) sentinel.warning = std::move(missing);
+}
+
+RedisSaid RedisProbe::no_answer(const Server& server, SteadyTime since, const Error& error) const {
+  return Unanswered{server.name, {since, clock_.steady()}, error};
+}
+
+ProbeMaker read(config::Fields& fields) {
+  const auto options = read_redis_options(fields);
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto tls = context.tls(options.tls);
+    if (!tls) return std::unexpected(tls.error());
+    return std::make_unique<RedisProbe>(context, options, *tls);
+  };
+  return with_certificates(options.tls, make);
+}
+
+std::span<const MetricFamily* const> redis_families() {
+  static const auto kAll = [] {
+    std::vector<const MetricFamily*> all{&kSentinelTilt,       &kSentinelQuorum,    &kSentinelQuorumReachable,
+                                         &kSentinelMasterDown, &kSlotsUnserved,     &kLockCanaryAttempts,
+                                         &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
+    all.insert(all.end(), event_families().begin(), event_families().end());
+    return all;
+  }();
+  return kAll;
+}
+
+}  // namespace
+
+extern const ProbeKind kRedis;
+const ProbeKind kRedis{
+    .system = "redis",
+    .summary =
+        "Redis 6 and 7, Valkey and what speaks their protocol: replication with or without Sentinels, and "
+        "Redis Cluster.",
+    .measures =
+        "Which node leads, how far the replicas are behind, how far two leaders have diverged, whom each "
+        "Sentinel takes for the master, and whether the Sentinels could fail over. Of a Redis Cluster the "
+        "same for each shard, and slots that nobody serves. Who holds each of `locks`. How far the groups of "
+        "`streams` are behind, and whether `events` arrive once and in order.",
+    .asks =
+        "PING, TIME, ROLE and INFO of each data node (ACL: +ping +time +role +info); PING, INFO and SENTINEL "
+        "MASTERS and CKQUORUM of each Sentinel (ACL: +ping +info +sentinel|masters +sentinel|ckquorum), "
+        "MASTER instead of MASTERS where sentinel_master names one (+sentinel|master). CLUSTER INFO and "
+        "NODES in a Redis Cluster (+cluster|info +cluster|nodes); TYPE, PTTL and GET or HKEYS of each lock; "
+        "XINFO, XPENDING and XRANGE of each stream.",
+    .cannot_see =
+        "A leader among KeyDB's active replicas, which all take writes; what clients were told, and writes "
+        "that were lost before it looked; holders of a lock that come and go between two looks.",
+    .metrics = redis_families(),
+    .read = &read,
+};
+
+}  // namespace qw::probes

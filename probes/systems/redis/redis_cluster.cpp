@@ -1,0 +1,205 @@
+#include "probes/systems/redis/redis_cluster.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "daemon/base/text.hpp"
+
+namespace qw::probes {
+
+const MetricFamily kSlotsUnserved{"quorumwatch_slots_unserved", MetricType::gauge,
+                                  "Slots of a Redis Cluster that have no master, or one that is not heard "
+                                  "from, as half of the nodes that answer see it.",
+                                  ""};
+
+namespace {
+
+// Each node lists all nodes, so that the lists of a cluster grow with the square of its size. They are asked
+// for when something has changed, and else so often.
+constexpr Nanoseconds kListAgain = std::chrono::seconds(30);
+// Each refusal is a line in the ACL LOG.
+constexpr Nanoseconds kTryRefusedAgain = std::chrono::minutes(1);
+
+Task<Result<std::string>> ask_cluster_for(std::string_view what, RedisConnection& connection,
+                                          SteadyTime deadline) {
+  RedisPipeline pipeline;
+  pipeline.add({"CLUSTER", what});
+  const auto exchange = co_await connection.exchange(pipeline, deadline);
+  if (!exchange) co_return std::unexpected(exchange.error());
+  const auto& reply = exchange->value(0);
+  if (reply.is_text()) co_return reply.text;
+  if (wire::error_code(reply) == "NOPERM")
+    co_return fail(ErrorKind::rejected, "the user lacks +cluster|info +cluster|nodes");
+  co_return fail(ErrorKind::protocol, sanitize(reply.text));
+}
+
+}  // namespace
+
+Task<void> RedisCluster::ask(RedisConnection& connection, RedisNodeSaid& said, SteadyTime deadline) {
+  if (!said.info.clustered || said.loading || shards_ == Shards::given) co_return;
+  if (!whole_ && said.informed.sent < next_try_) co_return;
+  const auto told = co_await ask_node(connection, said, deadline);
+  if (!told && told.error().kind() == ErrorKind::rejected) {
+    refusal_ = told.error().message();
+    next_try_ = said.informed.received + kTryRefusedAgain;
+  }
+  // A role and an epoch of different times would be an election that never was.
+  if (whole_ && (!told || words_.at(said.member).self.replica == said.leads())) said.role.reset();
+}
+
+Task<Result<void>> RedisCluster::ask_node(RedisConnection& connection, const RedisNodeSaid& said,
+                                          SteadyTime deadline) {
+  const auto summary = co_await ask_cluster_for("INFO", connection, deadline);
+  if (!summary) co_return std::unexpected(summary.error());
+  const auto info = wire::parse_cluster_info(*summary);
+  if (!info) co_return std::unexpected(info.error());
+  const auto now = said.informed.received;
+  const auto history = said.info.run_id + said.info.replid;
+  if (const auto known = words_.find(said.member); known != words_.end()) {
+    const auto& word = known->second;
+    const bool same = word.info == *info && word.history == history && word.self.replica != said.leads();
+    if (same && now - word.listed < kListAgain) co_return Result<void>();
+  }
+  const auto list = co_await ask_cluster_for("NODES", connection, deadline);
+  if (!list) co_return std::unexpected(list.error());
+  auto nodes = wire::parse_cluster_nodes(*list);
+  if (!nodes) co_return std::unexpected(nodes.error());
+  Word word{.self = *std::ranges::find_if(*nodes, &wire::RedisClusterNode::myself),
+            .info = *info,
+            .history = history,
+            .listed = now};
+  hear_list(said.member, std::move(word), std::move(*nodes));
+  co_return Result<void>();
+}
+
+/// A node that is cut off, or new, knows less than the others: its list counts only when there is no better.
+void RedisCluster::hear_list(const std::string& member, Word word,
+                             std::vector<wire::RedisClusterNode> nodes) {
+  const auto rank = [](const Word& one) { return std::tuple(one.info.current_epoch, one.info.slots_ok); };
+  auto& known = words_[member];
+  if (given_.contains(member) && known.self.id != word.self.id) {
+    const auto before = std::ranges::find(nodes, known.self.id, &wire::RedisClusterNode::id);
+    if (before != nodes.end() && !before->failed && !before->host.empty()) entrances_.insert(member);
+  }
+  if (rank(word) >= rank(informant_) || word.listed - informant_.listed > 2 * kListAgain) {
+    informant_ = word;
+    directory_.clear();
+    for (auto& node : nodes) directory_.emplace(node.id, node);
+  }
+  known = std::move(word);
+}
+
+void RedisCluster::learn(std::span<const RedisSaid> said, SteadyTime now) {
+  if (now >= next_try_) refusal_.clear();
+  if (directory_.empty()) return;
+  std::set<std::string> silent;
+  for (const auto& one : said) {
+    if (const auto* const none = std::get_if<Unanswered>(&one)) silent.insert(none->member);
+  }
+  // A node's own word goes before what others say of it. The last word of one that is silent keeps a dead
+  // master with its shard, while its successor has the slots.
+  auto nodes = directory_;
+  for (const auto& [member, word] : words_) {
+    const auto node = nodes.find(word.self.id);
+    if (node == nodes.end() || (silent.contains(member) && node->second.epoch > word.self.epoch)) continue;
+    auto own = word.self;
+    std::tie(own.host, own.port) = std::tie(node->second.host, node->second.port);
+    node->second = std::move(own);
+  }
+  slots_.learn(nodes, now);
+  find_members(nodes);
+  whole_ = whole_ || shards_ == Shards::all || !is_one_shard();
+  if (!whole_) found_.clear();
+  std::erase_if(words_, [this](const auto& word) {
+    return !ids_.contains(word.first) && !given_.contains(word.first);
+  });
+}
+
+void RedisCluster::find_members(const RedisSlots::Nodes& nodes) {
+  ids_.clear();
+  found_.clear();
+  std::set<std::string> named;
+  for (const auto& [member, word] : words_) {
+    if (!given_.contains(member) || is_entrance(member)) continue;
+    ids_[member] = word.self.id;
+    named.insert(word.self.id);
+  }
+  for (const auto& [id, node] : nodes) {
+    // What died before we came and has no slots stays in the list until somebody says CLUSTER FORGET.
+    if (named.contains(id) || node.host.empty() || (node.failed && slots_.shard_of(id).empty())) continue;
+    const net::HostPort address{node.host, node.port};
+    if (given_.contains(address.print())) {
+      entrances_.erase(address.print());  // it is the address of a node after all
+    } else {
+      found_.insert(address);
+    }
+    ids_.emplace(address.print(), id);
+  }
+}
+
+/// A single member is a way into the cluster, unless it is all that its shard has.
+bool RedisCluster::is_one_shard() const {
+  std::set<std::string> shards;
+  for (const auto& member : given_) shards.insert(shard_of(member));
+  shards.erase("");
+  if (shards.size() != 1) return shards.empty();
+  return given_.size() > 1 || std::ranges::none_of(found_, [&](const auto& node) {
+           return shards.contains(shard_of(node.print()));
+         });
+}
+
+std::string RedisCluster::shard_of(const std::string& member) const {
+  const auto id = ids_.find(member);
+  return id == ids_.end() ? "" : slots_.shard_of(id->second);
+}
+
+std::string RedisCluster::shard_with(std::string_view key) const {
+  return whole_ ? slots_.shard_of(slots_.master_of(wire::slot_of(key))) : "";
+}
+
+void RedisCluster::amend(Facts& facts, bool second_look) const {
+  if (!refusal_.empty() && (whole_ || shards_ == Shards::all))
+    facts.warnings.push_back({"", "the shards are hidden: " + refusal_});
+  if (!whole_) return;
+  facts.traits.shared_epochs = true;
+  std::vector<std::uint64_t> served;
+  for (auto& claim : facts.claims) {
+    claim.scope = shard_of(claim.member);
+    const auto known = words_.find(claim.member);
+    if (known == words_.end() || claim.claim == Claim::unknown) continue;
+    const auto& word = known->second;
+    if (!directory_.contains(word.self.id)) {
+      facts.warnings.push_back(
+          {claim.member,
+           "it is no node of the cluster that the others form: add it there, or take it out of 'members'"});
+      continue;
+    }
+    served.push_back(word.info.slots_ok);
+    if (claim.claim != Claim::leader) continue;
+    // A master that is cut off keeps its role, but refuses every write after cluster-node-timeout.
+    if (!word.info.serves && slots_.is_deposed(word.self.id)) {
+      claim.claim = Claim::not_leader;
+    } else {
+      claim.tenure.epoch = word.self.epoch;
+    }
+  }
+  for (auto& position : facts.positions) position.scope = shard_of(position.reported_by);
+  for (auto& none : facts.unanswered) none.scope = shard_of(none.member);
+  const auto in_no_shard = [](const auto& fact) { return fact.scope.empty(); };
+  std::erase_if(facts.claims, in_no_shard);
+  std::erase_if(facts.positions, in_no_shard);
+  if (second_look || served.empty()) return;
+  std::ranges::sort(served);
+  facts.readings.push_back(
+      {&kSlotsUnserved, {}, static_cast<double>(wire::kRedisSlots - served[(served.size() - 1) / 2])});
+}
+
+void RedisCluster::inherit(const RedisCluster& before) {
+  auto given = std::move(given_);
+  *this = before;
+  given_ = std::move(given);
+  next_try_ = {};
+  std::erase_if(found_, [this](const auto& node) { return given_.contains(node.print()); });
+}
+
+}  // namespace qw::probes

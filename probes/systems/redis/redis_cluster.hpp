@@ -1,0 +1,70 @@
+#pragma once
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "probes/systems/redis/redis_answers.hpp"
+#include "probes/systems/redis/redis_slots.hpp"
+
+namespace qw::probes {
+
+extern const MetricFamily kSlotsUnserved;
+
+/// A Redis Cluster as one target: which nodes it has beyond the members given, and which shard each is in.
+class RedisCluster {
+ public:
+  /// `automatic`: all, unless the members given are those of one shard.
+  enum class Shards : std::uint8_t { automatic, all, given };
+  RedisCluster(std::set<std::string> given, Shards shards) : given_(std::move(given)), shards_(shards) {}
+
+  /// Asks a node that has just said `said` about its cluster, if it is in one. A role that it no longer has
+  /// by then is taken out of `said`.
+  Task<void> ask(RedisConnection& connection, RedisNodeSaid& said, SteadyTime deadline);
+  /// Puts together what the nodes of a look have said.
+  void learn(std::span<const RedisSaid> said, SteadyTime now);
+
+  /// Whether its shards are scopes. It stays so.
+  bool is_whole() const { return whole_; }
+  /// The nodes to ask beside the members given.
+  const std::set<net::HostPort>& found() const { return found_; }
+  /// A member that leads to another node from time to time, as a Service does. It only shows the way.
+  bool is_entrance(const std::string& member) const { return whole_ && entrances_.contains(member); }
+  /// The scope that has the slot of `key`; empty: none has.
+  std::string shard_with(std::string_view key) const;
+  /// Gives the facts of a look their scopes and epochs, and adds the cluster's own.
+  void amend(Facts& facts, bool second_look) const;
+
+  void inherit(const RedisCluster& before);
+
+ private:
+  /// What a member said last.
+  struct Word {
+    wire::RedisClusterNode self;
+    wire::RedisClusterInfo info;
+    std::string history;  ///< changes when it restarts or follows another master
+    SteadyTime listed;    ///< when it last listed all nodes
+  };
+  Task<Result<void>> ask_node(RedisConnection& connection, const RedisNodeSaid& said, SteadyTime deadline);
+  void hear_list(const std::string& member, Word word, std::vector<wire::RedisClusterNode> nodes);
+  void find_members(const RedisSlots::Nodes& nodes);
+  bool is_one_shard() const;
+  std::string shard_of(const std::string& member) const;
+
+  std::set<std::string> given_;
+  Shards shards_;
+  bool whole_ = false;
+  std::map<std::string, Word> words_;  ///< by member
+  RedisSlots::Nodes directory_;        ///< all nodes, as `informant_` listed them
+  Word informant_;
+  RedisSlots slots_;
+  std::map<std::string, std::string> ids_;  ///< by member, of the silent ones too
+  std::set<net::HostPort> found_;
+  std::set<std::string> entrances_;
+  std::string refusal_;  ///< why the nodes do not tell, with its cure
+  SteadyTime next_try_;
+};
+
+}  // namespace qw::probes

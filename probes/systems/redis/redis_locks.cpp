@@ -1,0 +1,64 @@
+#include "probes/systems/redis/redis_locks.hpp"
+
+#include <fmt/format.h>
+
+#include "daemon/base/shown_name.hpp"
+#include "daemon/base/text.hpp"
+#include "probes/systems/redis/wire/redis_reply.hpp"
+#include "probes/wire/foreign_time.hpp"
+
+namespace qw::probes {
+namespace {
+
+/// An error in any reply is the error of all.
+Task<Result<RedisExchange>> ask_master(RedisLocks::Master master, RedisPipeline pipeline,
+                                       SteadyTime deadline) {
+  if (!master.connection) co_return fail(ErrorKind::unreachable, "no single master answers for it");
+  auto exchange = co_await master.connection->exchange(pipeline, deadline);
+  if (!exchange) co_return exchange;
+  for (const auto& answer : exchange->answers) {
+    if (wire::error_code(answer.value) == "NOPERM")
+      co_return fail(ErrorKind::rejected,
+                     fmt::format("the user lacks {} on this key", fmt::join(pipeline.rights(), " ")));
+    if (answer.value.is(wire::RespValue::Kind::error))
+      co_return fail(ErrorKind::protocol, sanitize(answer.value.text));
+  }
+  co_return exchange;
+}
+
+}  // namespace
+
+Task<Result<Grant>> RedisLocks::read(std::string name, SteadyTime deadline) {
+  const auto master = master_of_(name);
+  RedisPipeline kind;
+  kind.add({"TYPE", name});
+  const auto type = co_await ask_master(master, std::move(kind), deadline);
+  if (!type) co_return std::unexpected(type.error());
+  Grant grant{.scope = {}, .member = master.name, .asked = type->asked(0)};
+  if (type->value(0).text == "none") co_return grant;
+  RedisPipeline pipeline;
+  pipeline.add({type->value(0).text == "hash" ? "HKEYS" : "GET", name});
+  pipeline.add({"PTTL", name});
+  const auto told = co_await ask_master(master, std::move(pipeline), deadline);
+  if (!told) co_return std::unexpected(told.error());
+  grant.asked = told->asked(1);
+  const auto& holder = told->value(0).items.empty() ? told->value(0) : told->value(0).items.back();
+  if (!holder.is_text()) co_return grant;
+  grant.holder = grant.tenure = holder.text.empty() ? "unnamed" : shown_name(holder.text, kLongestHolder);
+  if (const auto left = told->value(1).integer; left >= 0)
+    grant.left = wire::bounded_time<std::chrono::milliseconds>(static_cast<std::uint64_t>(left));
+  co_return grant;
+}
+
+Task<Result<void>> RedisLocks::take_and_release(std::string name, SteadyTime deadline) {
+  RedisPipeline pipeline;
+  pipeline.add({"SET", name, "quorumwatch", "NX", "PX", "10000"});
+  pipeline.add({"DEL", name});
+  const auto told = co_await ask_master(master_of_(name), std::move(pipeline), deadline);
+  if (!told) co_return std::unexpected(told.error());
+  if (told->value(1).integer != 1)
+    co_return fail(ErrorKind::protocol, "the lock was gone before it was given back");
+  co_return Result<void>();
+}
+
+}  // namespace qw::probes

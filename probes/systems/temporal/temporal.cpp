@@ -1,0 +1,130 @@
+// Measures which tasks of Temporal wait and since when, whether workers poll, and workflows that are stuck by
+// an error. Asks every front end whether it answers, and one for the task queues (permission: Read on the
+// namespaces). Cannot see who owns which shard: the HTTP API does not tell.
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/clock_profile.hpp"
+#include "probes/common/member_probe.hpp"
+#include "probes/systems/temporal/temporal_queue.hpp"
+
+namespace qw::probes {
+namespace {
+
+struct TemporalOptions {
+  Access access;
+  config::SecretFile token;
+  std::vector<std::string> namespaces{"default"}, task_queues;
+  QueueOptions queues;
+  std::string clock_profile = "queues";
+};
+
+class Temporal final : public MemberProbe<HttpMember, std::string> {
+ public:
+  Temporal(const Clock& clock, std::deque<HttpMember> members, const TemporalOptions& options)
+      : MemberProbe(clock, std::move(members)) {
+    traits_.consumers = options.queues.detail;
+    traits_.clock_profile = options.clock_profile;
+    for (const auto& space : options.namespaces) {
+      for (const auto& name : options.task_queues) queues_.emplace_back(space, name, options.queues);
+    }
+  }
+
+ private:
+  using Said = Answer<std::string>;
+
+  Task<Result<Said>> ask_member(HttpMember& member, bool /*second_look*/, SteadyTime deadline) override {
+    const auto told = co_await member.get("/api/v1/system-info", &wire::parse_temporal_version, deadline);
+    if (told) co_return Said{member.name(), told->asked, told->value};
+    const auto kind = told.error().kind();
+    const bool no_api = kind == ErrorKind::protocol || kind == ErrorKind::refused;
+    co_return fail(
+        kind, told.error().message() +
+                  (no_api ? " (the HTTP API is there since Temporal 1.22, at frontend.rpc.httpPort)" : ""));
+  }
+
+  Facts read(std::span<const Said> /*answers*/) override {
+    Facts facts;
+    facts.traits = traits_;
+    return facts;
+  }
+
+  bool asks_cluster() const override { return true; }
+  Task<void> ask_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
+    auto& server = client_of(answers[failures_ % answers.size()]);
+    const auto date = std::ranges::find(into.clocks, server.name(), &ClockReading::member);
+    const auto now = date == into.clocks.end() ? clock().wall() : date->remote;
+    std::vector<TemporalQueue*> counted;
+    for (auto& queue : queues_) {
+      const auto told = co_await queue.ask_counts(server, now, deadline);
+      if (told) {
+        counted.push_back(&queue);
+      } else {
+        into.warnings.push_back(
+            {"", "the task queue " + queue.topic() + " is not seen: " + told.error().message()});
+      }
+    }
+    if (counted.empty()) ++failures_;
+    // Those that have no turn now are still due in the next round.
+    const auto enough = half_way(deadline);
+    for (auto* const queue : counted) {
+      if (clock().steady() < enough) {
+        const auto told = co_await queue->ask_workflows(server, deadline);
+        if (!told)
+          into.warnings.push_back(
+              {"", "the workflows of " + queue->topic() + " are not seen: " + told.error().message()});
+      }
+      queue->add_backlogs(server.name(), into);
+    }
+  }
+
+  Traits traits_;
+  std::vector<TemporalQueue> queues_;
+  std::size_t failures_ = 0;  ///< after each, another front end is asked
+};
+
+ProbeMaker read_temporal(config::Fields& fields) {
+  TemporalOptions options;
+  options.access = read_http_access(
+      fields, 7243, "HTTP address of front ends, or of their balancer; the port is 7243 if not given.");
+  fields.optional("token_file", &options.token,
+                  "A token or API key with Read on the namespaces, where the server has an authorizer.");
+  fields.optional("namespaces", &options.namespaces,
+                  "Each of `task_queues` is watched in each of these; its `topic` is `namespace/queue` in "
+                  "one other than `default`.");
+  fields.required("task_queues", &options.task_queues, "Their names: Temporal does not list them.");
+  const auto count = options.namespaces.size() * options.task_queues.size();
+  fields.check("task_queues", count > 0 && count <= 500,
+               "expected 1 to 500 of them, in all namespaces together");
+  for (const auto& name : options.task_queues)
+    fields.check("task_queues", !name.empty() && name.find_first_of("'\\") == std::string::npos,
+                 "a name must not be empty, nor have a quote or a backslash");
+  options.queues = read_queue_options(fields);
+  clock_profile_field(fields, options.clock_profile);
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto members = HttpMember::make(context, options.access, HttpMember::Token::bearer(options.token.value));
+    if (!members) return std::unexpected(members.error());
+    return std::make_unique<Temporal>(context.clock, std::move(*members), options);
+  };
+  return with_certificates(options.access.tls, make);
+}
+
+}  // namespace
+
+extern const ProbeKind kTemporal;
+const ProbeKind kTemporal{
+    .system = "temporal",
+    .summary = "Temporal's task queues, by its HTTP API (1.22 and later)",
+    .measures =
+        "How many tasks wait and since when, with `workflow` and `activity` as the groups of each queue; "
+        "queues without workers; workflows whose task fails again and again (status poison). One that waits "
+        "for a timer or a person is no backlog.",
+    .asks =
+        "GET /api/v1/system-info of every front end; task queues of one and, twice a `consumer_window` where "
+        "a count is in doubt, the 50 newest workflows that run (Read on the namespace).",
+    .cannot_see =
+        "Who owns which shard; sticky tasks. Stuck workflows beyond the 50 newest, where the server has no "
+        "TemporalReportedProblems.",
+    .metrics = {},
+    .read = read_temporal,
+};
+
+}  // namespace qw::probes

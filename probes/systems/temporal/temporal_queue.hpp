@@ -1,0 +1,53 @@
+#pragma once
+#include <array>
+#include "probes/common/consumer_options.hpp"
+#include "probes/common/http_member.hpp"
+#include "probes/systems/temporal/wire/temporal_reply.hpp"
+
+namespace qw::probes {
+
+/// One task queue, whose workflow tasks and activity tasks are a backlog each. The server's count falls to 0
+/// where nobody polls, and stays up after workflows were cancelled: so the workflows themselves are asked
+/// where it is in doubt.
+class TemporalQueue {
+ public:
+  TemporalQueue(const std::string& space, std::string name, const QueueOptions& options);
+
+  const std::string& topic() const { return topic_; }
+  /// A look is these three. `now` is by the server's clock.
+  Task<Result<void>> ask_counts(HttpMember& server, WallTime now, SteadyTime deadline);
+  /// Nothing where they were asked lately.
+  Task<Result<void>> ask_workflows(HttpMember& server, SteadyTime deadline);
+  void add_backlogs(const std::string& member, Facts& into) const;
+
+ private:
+  /// What workflows say of their tasks of one kind.
+  struct Tasks {
+    std::uint64_t waiting = 0, started = 0, attempts = 0;
+    Nanoseconds oldest{};
+    std::string hardest;  ///< the workflow with those attempts
+  };
+  struct Sample {
+    std::array<Tasks, 2> tasks;
+    bool whole = false;  ///< all that run were asked
+  };
+  std::uint64_t count_workers(std::size_t kind) const;
+  bool is_in_doubt() const;
+  Task<Result<Sample>> take_sample(HttpMember& server, std::string condition, SteadyTime deadline) const;
+  std::optional<Backlog> backlog_of(std::size_t kind) const;
+
+  std::string path_, name_, topic_;
+  Nanoseconds window_;
+  bool parked_;
+  std::array<wire::TemporalQueue, 2> counts_;  ///< of workflow tasks, and of activity tasks
+  Asked asked_;
+  WallTime now_;
+  Sample sample_;
+  std::optional<SteadyTime> sampled_;
+};
+
+/// The age of the oldest task, of which the server tells `told` now, and which was `before` a time `since`
+/// ago. An age that stands still in the server's cache would look like a queue that moves.
+Nanoseconds true_task_age(Nanoseconds told, Nanoseconds before, Nanoseconds since);
+
+}  // namespace qw::probes

@@ -1,0 +1,68 @@
+#include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
+
+#include <charconv>
+
+#include "daemon/base/text.hpp"
+
+namespace qw::wire {
+namespace {
+
+std::optional<ZookeeperMode> mode_of(std::string_view word) {
+  if (word == "leader") return ZookeeperMode::leader;
+  if (word == "follower") return ZookeeperMode::follower;
+  if (word == "observer") return ZookeeperMode::observer;
+  if (word == "standalone") return ZookeeperMode::standalone;
+  return std::nullopt;
+}
+
+/// "3" and, where Prometheus' numbers are on, "3.0".
+std::optional<unsigned> count_of(std::string_view text) {
+  unsigned out = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
+  if (error != std::errc() || (end != text.data() + text.size() && *end != '.')) return std::nullopt;
+  return out;
+}
+
+}  // namespace
+
+Result<ZookeeperState> parse_zookeeper_srvr(std::string_view text) {
+  ZookeeperState out;
+  if (text.contains("not in the whitelist"))
+    return fail(ErrorKind::rejected, "it does not allow 'srvr': add it to 4lw.commands.whitelist");
+  if (text.contains("not currently serving requests")) return out;
+  const bool read_only = text.contains("READ-ONLY mode");
+  bool any_zxid = false, any_mode = false;
+  for (const auto line : split(text, '\n')) {
+    const auto colon = line.find(": ");
+    if (colon == std::string_view::npos) continue;
+    const auto name = line.substr(0, colon);
+    const auto value = trim(line.substr(colon + 2));
+    if (name.starts_with("ClickHouse Keeper")) out.keeper = true;
+    if (name == "Mode") {
+      out.mode = mode_of(value);
+      any_mode = out.mode.has_value();
+    }
+    if (name == "Zxid") {
+      const auto zxid = value.starts_with("0x") ? parse_hex_uint64(value.substr(2)) : parse_uint64(value);
+      any_zxid = zxid.has_value();
+      out.zxid = zxid.value_or(0);
+    }
+  }
+  if (read_only) return ZookeeperState();
+  if (!any_mode || !any_zxid) return fail(ErrorKind::protocol, "this is no answer to 'srvr': not ZooKeeper?");
+  return out;
+}
+
+ZookeeperFollowers parse_zookeeper_mntr(std::string_view text) {
+  ZookeeperFollowers out;
+  for (const auto line : split(text, '\n')) {
+    const auto tab = line.find('\t');
+    if (tab == std::string_view::npos) continue;
+    const auto name = line.substr(0, tab);
+    if (name == "zk_quorum_size") out.voters = count_of(trim(line.substr(tab + 1)));
+    if (name == "zk_synced_followers") out.synced = count_of(trim(line.substr(tab + 1)));
+  }
+  return out;
+}
+
+}  // namespace qw::wire

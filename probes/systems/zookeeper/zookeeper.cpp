@@ -1,0 +1,229 @@
+// Measures who leads a ZooKeeper ensemble and since which epoch, how far each follower is behind, and how
+// many more voters may fail. Asks every member `srvr`, which every ZooKeeper allows, and the leader `mntr`
+// where that is allowed, too. Cannot see the clocks, nor which member leads where the leader serves no
+// clients (leaderServes=no).
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "probes/common/certificate_watch.hpp"
+#include "probes/common/member_probe.hpp"
+#include "probes/common/text_client.hpp"
+#include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
+
+namespace qw::probes {
+namespace {
+
+using wire::ZookeeperMode;
+
+constexpr std::uint16_t kPort = 2181;
+constexpr unsigned kEpochShift = 32;  ///< a zxid is the epoch and a number within it
+/// Followers see the connection to a dead leader close, and then gather votes for so long.
+constexpr Nanoseconds kElection = std::chrono::milliseconds(200);
+/// A leader that was cut off notices it after tickTime * syncLimit, by default 10 s.
+constexpr Nanoseconds kSettling = std::chrono::seconds(12);
+/// A word that is not allowed leaves a line in the server's log each time.
+constexpr Nanoseconds kAskRefusedAgain = std::chrono::minutes(10);
+
+struct Said {
+  wire::ZookeeperState state;
+  wire::ZookeeperFollowers followers = {};
+
+  bool leads() const { return state.mode == ZookeeperMode::leader || alone(); }
+  bool alone() const { return state.mode == ZookeeperMode::standalone; }
+  std::optional<std::uint64_t> epoch() const {
+    if (state.keeper || state.mode != ZookeeperMode::leader) return std::nullopt;
+    return state.zxid >> kEpochShift;
+  }
+};
+using ZookeeperAnswer = Answer<Said>;
+
+class Zookeeper final : public MemberProbe<TextClient, Said> {
+ public:
+  Zookeeper(const Clock& clock, std::deque<TextClient> members) : MemberProbe(clock, std::move(members)) {}
+
+  void inherit(Probe& before) override {
+    auto* const other = dynamic_cast<Zookeeper*>(&before);
+    if (!other) return;
+    leader_ = other->leader_;
+    epoch_ = other->epoch_;
+    observers_ = other->observers_;
+    voters_ = other->voters_;
+  }
+
+ private:
+  Task<Result<ZookeeperAnswer>> ask_member(TextClient& member, bool second_look,
+                                           SteadyTime deadline) override {
+    auto answer = co_await ask_state(member, deadline);
+    // For an instant a new leader still tells the epoch of its predecessor, as if both led in the same one.
+    const bool is_new = answer && answer->said.leads() && leader_ != answer->member;
+    if (is_new) answer = co_await ask_state(member, deadline);
+    if (!second_look && answer && answer->said.epoch() && clock().steady() >= next_mntr_) {
+      const auto now = clock().steady();
+      const auto told = co_await member.ask("mntr", half_way(deadline));
+      if (told) answer->said.followers = wire::parse_zookeeper_mntr(told->text);
+      if (told && !answer->said.followers.voters) next_mntr_ = now + kAskRefusedAgain;
+    }
+    co_return answer;
+  }
+
+  static Task<Result<ZookeeperAnswer>> ask_state(TextClient& member, SteadyTime deadline) {
+    const auto told = co_await member.ask("srvr", deadline);
+    if (!told) co_return std::unexpected(told.error());
+    const auto state = wire::parse_zookeeper_srvr(told->text);
+    if (!state) co_return std::unexpected(state.error());
+    co_return ZookeeperAnswer{member.name(), told->asked, Said{.state = *state}};
+  }
+
+  Facts read(std::span<const ZookeeperAnswer> answers) override {
+    Facts facts;
+    facts.traits = {.fencing = Fencing::fenced,
+                    .failure_detection = kElection,
+                    .settling = kSettling,
+                    .failover_time = 2 * kSettling};
+    const auto* const leader = find_leader(answers);
+    const bool stands = has_quorum(answers);
+    for (const auto& answer : answers) {
+      add_claim(answer, leader, stands, facts);
+      if (answer.said.state.mode && !answer.said.alone()) add_position(answer, facts);
+      if (answer.said.followers.voters) add_membership(answer, facts);
+      voters_ = answer.said.followers.voters.value_or(voters_);
+    }
+    return facts;
+  }
+
+  /// Where `mntr` is closed, all members vote that were never seen to observe. So one counts that has been
+  /// down since we started.
+  void finish(Facts& facts, bool /*second_look*/) override {
+    if (voters_ > 0 || observers_.size() >= size()) return;
+    for (const auto& claim : facts.claims) {
+      if (claim.claim != Claim::leader || claim.tenure.lineage != "ensemble") continue;
+      // A leader has a majority, so that fewer voters are down than answer. The others must be observers.
+      const auto heard =
+          static_cast<std::size_t>(std::ranges::count_if(facts.claims, &LeadershipClaim::votes));
+      most_voters_ = std::max(most_voters_, 2 * heard - 1);
+      const auto voters = static_cast<unsigned>(std::min(size() - observers_.size(), most_voters_));
+      facts.memberships.push_back(
+          {.member = claim.member, .asked = claim.asked, .lineage = "ensemble", .voters = voters});
+    }
+  }
+
+  /// Null: nobody, or more than one, says that it leads the ensemble.
+  const ZookeeperAnswer* find_leader(std::span<const ZookeeperAnswer> answers) {
+    const ZookeeperAnswer* found = nullptr;
+    for (const auto& answer : answers) {
+      if (answer.said.state.mode != ZookeeperMode::leader) continue;
+      if (found) return nullptr;
+      found = &answer;
+    }
+    if (!found) return nullptr;
+    leader_ = found->member;
+    epoch_ = found->said.epoch();
+    return found;
+  }
+
+  /// Whoever belongs to a quorum serves clients, but for a leader that leaves them to the others. So there is
+  /// none where a majority serves nobody; where fewer say so, one may stand among those that do not answer.
+  bool has_quorum(std::span<const ZookeeperAnswer> answers) const {
+    const auto serves = [](const ZookeeperAnswer& answer) { return answer.said.state.mode.has_value(); };
+    const auto refuses = [](const ZookeeperAnswer& answer) { return !answer.said.state.mode.has_value(); };
+    return std::ranges::any_of(answers, serves) ||
+           std::cmp_less_equal(std::ranges::count_if(answers, refuses), std::max(size(), voters_) / 2);
+  }
+
+  void add_claim(const ZookeeperAnswer& answer, const ZookeeperAnswer* leader, bool stands, Facts& facts) {
+    const auto& said = answer.said;
+    LeadershipClaim claim;
+    claim.member = answer.member;
+    claim.asked = answer.asked;
+    if (said.state.mode == ZookeeperMode::observer) observers_.insert(answer.member);
+    if (said.state.mode == ZookeeperMode::follower) observers_.erase(answer.member);
+    claim.votes = claim.may_lead = !observers_.contains(answer.member);
+    if (said.state.mode) {
+      claim.claim = said.leads() ? Claim::leader : Claim::not_leader;
+      claim.tenure.epoch = said.epoch();
+      // Each that stands alone has data of its own.
+      claim.tenure.lineage = said.alone() ? "standalone " + answer.member : "ensemble";
+    }
+    if (!stands) claim.claim = Claim::not_leader;
+    if (stands && claim.claim == Claim::not_leader) {
+      // It serves only while it hears from a leader, and does not say from whom.
+      claim.hears_leader = true;
+      claim.names_leader = leader != nullptr;
+      if (leader) claim.follows = leader->member;
+    }
+    facts.claims.push_back(std::move(claim));
+  }
+
+  /// Until its first transaction of an epoch a follower tells the last one that it knew before, or none.
+  void add_position(const ZookeeperAnswer& answer, Facts& facts) const {
+    const auto& said = answer.said;
+    ReplicaPosition position;
+    position.member = position.reported_by = answer.member;
+    position.asked = answer.asked;
+    position.role = said.leads() ? Role::leader : Role::replica;
+    position.unit = PositionUnit::entries;
+    position.link = said.leads() ? Link::unknown : Link::up;
+    if (said.state.keeper) {
+      position.lineage = "log";
+      position.position = said.state.zxid;
+    } else if (said.leads() || epoch_ == said.state.zxid >> kEpochShift) {
+      position.lineage = fmt::format("epoch {}", said.state.zxid >> kEpochShift);
+      position.position = said.state.zxid & 0xFFFF'FFFFU;
+    }
+    facts.positions.push_back(std::move(position));
+  }
+
+  static void add_membership(const ZookeeperAnswer& answer, Facts& facts) {
+    const auto& followers = answer.said.followers;
+    facts.memberships.push_back(
+        {.member = answer.member,
+         .asked = answer.asked,
+         .lineage = "ensemble",
+         .voters = *followers.voters,
+         .learners = 0,
+         .heard_from = followers.synced ? std::optional(*followers.synced + 1) : std::nullopt});
+  }
+
+  std::string leader_;                  ///< who led last
+  std::optional<std::uint64_t> epoch_;  ///< in which it did
+  std::set<std::string> observers_;     ///< also while they answer nothing else
+  std::size_t voters_ = 0;              ///< as a leader counted them last; 0: none has
+  std::size_t most_voters_ = 0;         ///< that the majorities which we saw allow
+  SteadyTime next_mntr_{};              ///< not before
+};
+
+ProbeMaker read(config::Fields& fields) {
+  const auto access = read_access(fields, kPort,
+                                  "Client address of every member, observers included; the port is 2181 if "
+                                  "not given.");
+  const auto make = [access](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto clients = TextClient::make(context, access);
+    if (!clients) return std::unexpected(clients.error());
+    return std::make_unique<Zookeeper>(context.clock, std::move(*clients));
+  };
+  return with_certificates(access.tls, make);
+}
+
+}  // namespace
+
+extern const ProbeKind kZookeeper;
+const ProbeKind kZookeeper{
+    .system = "zookeeper",
+    .summary = "ZooKeeper 3.5 to 3.9, and ClickHouse Keeper",
+    .measures =
+        "Who leads and since which epoch, how far each follower is behind, and how many more voters may "
+        "fail.",
+    .asks =
+        "The word `srvr` of each member, which every ZooKeeper allows, and `mntr` of the leader, if "
+        "4lw.commands.whitelist has it; no permission needed.",
+    .cannot_see =
+        "Clocks. Which member leads where the leader serves no clients (leaderServes=no). Voters that are "
+        "not configured, where `mntr` is not allowed. Epochs of ClickHouse Keeper: its elections are counted "
+        "by changes of the leader.",
+    .metrics = {},
+    .read = read,
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,139 @@
+#include <gmock/gmock.h>
+
+#include "probes/systems/application/application_lock.hpp"
+#include "tests/unit/systems/text_cluster.hpp"
+
+namespace qw::probes {
+
+extern const ProbeKind kApplication;
+
+namespace {
+
+using ::testing::HasSubstr;
+
+const std::string kByName = "leader: {pointer: /leads}, instance: /name, settling: 0s";
+
+Words page(const std::string& body) {
+  return {{"GET / HTTP/1.1", http(body)}};
+}
+Words job(std::size_t number, bool leads) {
+  return page(fmt::format(R"({{"name":"job-{}","leads":{}}})", number, leads));
+}
+void look_beside_holder(TextCluster& jobs, const std::string& holder) {
+  Facts facts;
+  facts.grants.push_back(
+      {.scope = "l", .member = "keeper", .asked = {jobs.now(), jobs.now()}, .holder = holder});
+  jobs.set_other(std::move(facts));
+  jobs.look_again();
+}
+
+TEST(Application, TwoThatLeadAreProvenAndTheHolderIsNamed) {
+  TextCluster jobs(kApplication, {job(1, true), job(10, true)},
+                   kByName + ", lock: {target: consul/c, scope: l}");
+  EXPECT_EQ(jobs.value("quorumwatch_leaders"), 2);
+  look_beside_holder(jobs, "job-10_0fdf508a");
+  EXPECT_EQ(jobs.value("quorumwatch_split_brain", "kind", "unfenced"), 1);
+  EXPECT_EQ(jobs.value("quorumwatch_leader_without_lock", "member", jobs.name(0)), 1);
+  EXPECT_EQ(jobs.value("quorumwatch_leader_without_lock", "member", jobs.name(1)), 0);
+  EXPECT_EQ(jobs.value("quorumwatch_leader_lock_holder", "holder", jobs.name(1)), 1);
+}
+
+TEST(Application, ALockThatIsNotReadOrHasOtherNamesAccusesNobody) {
+  TextCluster jobs(kApplication, {job(1, true)}, kByName + ", lock: {target: consul/c, scope: l}");
+  jobs.look_again();
+  EXPECT_THAT(jobs.warnings(), HasSubstr("consul/c must be asked by this daemon"));
+  look_beside_holder(jobs, "0fdf508a");
+  EXPECT_THAT(jobs.warnings(), HasSubstr("has the name of no member"));
+  EXPECT_FALSE(jobs.value("quorumwatch_leader_without_lock"));
+}
+
+TEST(Application, KnowsAHolderByAWholeWord) {
+  for (const auto* holder : {"job-1", "job-1_77", "lock@job-1", "job-1.example.com", R"({"id":"job-1"})"})
+    EXPECT_TRUE(names_holder(holder, "job-1")) << holder;
+  for (const auto* holder : {"", "job-10", "cron-job-1", "job-1-b"})
+    EXPECT_FALSE(names_holder(holder, "job-1")) << holder;
+}
+
+TEST(Application, ARollingRestartOfTenIsNeitherASplitNorUnplanned) {
+  std::vector<Words> all;
+  for (std::size_t i = 0; i < 10; ++i) all.push_back(job(i, i == 0));
+  TextCluster jobs(kApplication, all, kByName);
+  for (std::size_t i = 0; i < 10; ++i) {
+    jobs.member(i) = {};
+    jobs.look_again();
+    // The first one is back and leads again before any look has met it as a standby.
+    jobs.member((i + 1) % 10) = job((i + 1) % 10, true);
+    jobs.look_again();
+    if (i > 0) jobs.member(i) = job(i, false);
+  }
+  EXPECT_EQ(jobs.value("quorumwatch_split_brain_overlaps_total"), 0);
+  EXPECT_EQ(jobs.value("quorumwatch_leader_elections_total"), 10);
+  EXPECT_EQ(jobs.value("quorumwatch_leader_elections_total", "cause", "unknown"), 10);
+}
+
+TEST(Application, AnAnswerThatIsLostIsNoElection) {
+  TextCluster jobs(kApplication, {job(1, true), job(2, false)}, kByName);
+  for (const auto& words : {Words(), job(1, true)}) {
+    jobs.member(0) = words;
+    jobs.look_again();
+  }
+  EXPECT_EQ(jobs.value("quorumwatch_leader_elections_total"), 0);
+}
+
+TEST(Application, ALoadBalancerIsNamedAndOneInstanceIsNeverTwoLeaders) {
+  TextCluster jobs(kApplication, {job(1, true), job(1, true)}, kByName);
+  EXPECT_EQ(jobs.value("quorumwatch_leaders"), 1);
+  for (const auto& words : {job(2, false), job(1, true)}) {
+    jobs.member(1) = words;
+    jobs.look_again();
+  }
+  EXPECT_THAT(jobs.round().facts.unanswered.at(0).error.message(), HasSubstr("name each instance"));
+}
+
+TEST(Application, AStarInALabelMakesScopes) {
+  const TextCluster two(
+      kApplication,
+      {page("# up\nup_not 1\nup{name=\"a\\\"},\",x=\"y\"} 1.0 17\r\nup{name=\"b\"} 0\nterm 7\n"), {}},
+      "leader: {metric: up, labels: {name: '*'}}, epoch: term, silent_standbys: true");
+  EXPECT_EQ(two.value("quorumwatch_leader_epoch", "scope", "a\"},"), 7);
+  EXPECT_EQ(two.value("quorumwatch_leaders", "scope", "b"), 0);
+  EXPECT_TRUE(two.round().facts.unanswered.empty());
+  EXPECT_THAT(TextCluster(kApplication, {page("up{a=\"1\"} 1\nup{a=\"2\"} 0\n")}, "leader: {metric: up}")
+                  .round()
+                  .reason,
+              HasSubstr("several series"));
+}
+
+TEST(Application, GroupsThatNameThemselvesHaveALeaderEach) {
+  const TextCluster two(kApplication,
+                        {page(R"({"leads":true,"group":1})"), page(R"({"leads":true,"group":2})")},
+                        "leader: {pointer: /leads}, scope: /group");
+  EXPECT_EQ(two.value("quorumwatch_leaders", "scope", "2"), 1);
+  EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
+}
+
+TEST(Application, WhereAllAreActiveNobodyLeads) {
+  const TextCluster pair(kApplication, {page("Ready."), page("Ready.")}, "expect: all_active");
+  EXPECT_EQ(pair.value("quorumwatch_application_active"), 2);
+  EXPECT_FALSE(pair.value("quorumwatch_leaders"));
+}
+
+TEST(Application, APointerThatFindsNothingIsUnknownAndSaidSo) {
+  const TextCluster one(kApplication, {job(1, true)}, "leader: {pointer: /leader}");
+  EXPECT_FALSE(one.value("quorumwatch_leader_absent_seconds"));
+  EXPECT_THAT(one.warnings(), HasSubstr("no answer has a value for /leader"));
+}
+
+TEST(Application, RefusesKeysThatContradictEachOther) {
+  EXPECT_THAT(problem_with(kApplication, ""), HasSubstr("unless 'expect' is all_active"));
+  EXPECT_THAT(problem_with(kApplication, "leader: {pointer: a.b}"), HasSubstr("begins with '/'"));
+  EXPECT_THAT(problem_with(kApplication, "leader: {pointer: /*/role}, expect: one_leader"),
+              HasSubstr("say one_per_scope"));
+  EXPECT_THAT(problem_with(kApplication, "leader: {metric: up}, epoch: /term"),
+              HasSubstr("name of a metric"));
+  EXPECT_THAT(problem_with(kApplication, kByName + ", lock: {target: c, scope: l}"),
+              HasSubstr("system/name"));
+}
+
+}  // namespace
+}  // namespace qw::probes

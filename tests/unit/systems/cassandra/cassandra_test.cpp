@@ -1,0 +1,76 @@
+#include <gmock/gmock.h>
+#include "probes/systems/cassandra/cassandra_ring.hpp"
+#include "tests/judged.hpp"
+
+namespace qw::probes {
+namespace {
+
+class CassandraNodes : public ::testing::Test {
+ protected:
+  void add(const std::string& name, const std::string& schema = "s", const std::string& release = "5.0.6") {
+    answers_.push_back(
+        {name, {}, {{{{"host_id", name}, {"schema_version", schema}, {"release_version", release}}}}});
+  }
+  /// As the first node knows it; no status: its gossip has forgotten it.
+  void peer(const std::string& address, const std::string& host, const std::string& status, bool beats) {
+    answers_.front().said.peers.push_back({{{"peer", address}, {"host_id", host}}});
+    if (!status.empty())
+      gossip_.push_back(
+          {{{"address", address}, {"status_with_port", status}, {"heartbeat", beats ? "1" : ""}}});
+  }
+  void look(int rounds = 5) {
+    for (int i = 0; i < rounds; ++i) {
+      for (auto& row : gossip_) row.values["heartbeat"] += row["heartbeat"].empty() ? "" : "0";
+      answers_.front().said.gossip = gossip_;
+      answers_.front().asked = seen_.asked();
+      Facts facts;
+      ring_.add(answers_, facts);
+      seen_.round(facts);
+    }
+  }
+
+  std::vector<Answer<CassandraSaid>> answers_;
+  wire::SqlRows gossip_;
+  CassandraRing ring_;
+  Judged seen_;
+};
+
+TEST_F(CassandraNodes, SchemasAreComparedWithinARelease) {
+  add("a", "s", "4.1.9");
+  add("b", "s", "4.1.10");
+  add("c", "t");
+  look();
+  EXPECT_EQ(seen_("cassandra_schema_odd"), 0);
+  EXPECT_EQ(seen_("cassandra_releases"), 2);
+  add("d", "u", "4.1.10");
+  look();
+  EXPECT_EQ(seen_("cassandra_schema_odd"), 1);
+  EXPECT_EQ(seen_("cassandra_schema_odd", "member", "d"), 1);
+}
+
+TEST_F(CassandraNodes, GhostsAndOldAddressesAreNoDeadNodes) {
+  add("a");
+  add("b");
+  peer("old", "b", "NORMAL", false);
+  peer("new", "b", "NORMAL", true);
+  peer("replaced", "x", "", false);
+  peer("left", "y", "LEFT,1", false);
+  look();
+  EXPECT_EQ(seen_("members_down"), 0);
+  EXPECT_EQ(seen_("members_unseen"), 0);
+  EXPECT_EQ(seen_("cassandra_ghost_peers"), 3);
+}
+
+TEST_F(CassandraNodes, AReplacementHasFailedOnceItsHeartbeatStandsStill) {
+  add("a");
+  peer("streams", "x", "hibernate,true", true);
+  peer("died", "y", "hibernate,true", false);
+  look(2);
+  EXPECT_FALSE(seen_("members_down"));
+  look();
+  EXPECT_EQ(seen_("cassandra_failed_replacements"), 1);
+  EXPECT_EQ(seen_("members_down"), 1);
+}
+
+}  // namespace
+}  // namespace qw::probes

@@ -1,0 +1,180 @@
+// Consul as people run it: what the servers answer, and what must come of it.
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include "probes/systems/consul/consul_gossip.hpp"
+#include "tests/unit/systems/text_cluster.hpp"
+
+namespace qw::probes {
+
+extern const ProbeKind kConsul;
+
+namespace {
+
+using ::testing::HasSubstr;
+
+struct Server {
+  int number = 1;
+  std::string_view state = "Follower";
+  int leader = 1;  ///< 0: it knows none
+  int term = 2;
+  std::string_view datacenter = "dc1";
+  std::string_view address = "10.1.0.";
+  int commit = 90;
+};
+
+std::string self(const Server& server) {
+  const auto leader = server.leader ? fmt::format("{}{}:8300", server.address, server.leader) : "";
+  return fmt::format(R"({{"Config":{{"NodeID":"id-{0}","Datacenter":"{1}","Version":"1.14.11"}},)"
+                     R"("DebugConfig":{{"ConsulRaftHeartbeatTimeout":"1s"}},)"
+                     R"("Stats":{{"consul":{{"server":"true","leader_addr":"{2}"}},)"
+                     R"("raft":{{"state":"{3}","term":"{4}","commit_index":"{6}"}}}},)"
+                     R"("Member":{{"Addr":"{5}{0}","Tags":{{"port":"8300"}}}}}})",
+                     server.number, server.datacenter, leader, server.state, server.term, server.address,
+                     server.commit);
+}
+
+std::string servers(int voters, int watchers = 0) {
+  std::string out;
+  for (int i = 1; i <= voters + watchers; ++i)
+    out += fmt::format(R"({}{{"ID":"id-{}","Address":"10.1.0.{}:8300","Voter":{}}})", i > 1 ? "," : "", i, i,
+                       i <= voters);
+  return R"({"Servers":[)" + out + "]}";
+}
+
+/// A request has more lines than its first; only that counts here.
+Words says(const std::string& self_reply, const std::string& servers_reply = http(servers(3))) {
+  return {{"GET /v1/agent/self HTTP/1.1", self_reply},
+          {"GET /v1/operator/raft/configuration?stale HTTP/1.1", servers_reply}};
+}
+
+struct Datacenter : TextCluster {
+  explicit Datacenter(std::vector<Words> servers) : TextCluster(kConsul, std::move(servers)) {}
+};
+
+TEST(Consul, OneLeadsByItsTermAndTheOthersFollowItByAnAddressThatNobodyConfigured) {
+  Datacenter three({says(http(self({.number = 1, .state = "Leader"}))), says(http(self({.number = 2}))),
+                    says(http(self({.number = 3})))});
+  EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
+  EXPECT_EQ(three.value("quorumwatch_leader_views"), 1);
+  EXPECT_EQ(three.value("quorumwatch_leader_epoch"), 2);
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
+  EXPECT_EQ(three.value("quorumwatch_replication_lag_entries"), 0);
+  for (const auto& claim : three.round().facts.claims) {
+    if (claim.claim == Claim::not_leader) {
+      EXPECT_EQ(claim.follows, three.name(0));
+    }
+  }
+}
+
+TEST(Consul, AServerThatComesBackAtANewAddressIsTheSame) {
+  Datacenter three({says(http(self({.number = 1, .state = "Leader"}))), says(http(self({.number = 2}))),
+                    says(http(self({.number = 3})))});
+  for (int i = 0; i < 3; ++i)
+    three.member(static_cast<std::size_t>(i)) =
+        says(http(self({.number = i + 1, .state = i ? "Follower" : "Leader", .address = "10.9.0."})));
+  three.look_again();
+  EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
+  EXPECT_EQ(three.value("quorumwatch_leader_elections_total"), 0);
+  EXPECT_EQ(three.round().facts.claims[1].follows, three.name(0));
+}
+
+TEST(Consul, ReadReplicasDoNotVote) {
+  const auto list = http(servers(3, 2));
+  std::vector<Words> all;
+  for (int i = 1; i <= 5; ++i)
+    all.push_back(says(http(self({.number = i, .state = i == 1 ? "Leader" : "Follower"})), list));
+  Datacenter five(std::move(all));
+  EXPECT_EQ(five.value("quorumwatch_quorum_members"), 3);
+  five.member(3) = five.member(4) = {};
+  five.look_again();
+  EXPECT_EQ(five.value("quorumwatch_quorum_failures_tolerated"), 1);
+}
+
+TEST(Consul, TwoDatacentersAreTwoClusters) {
+  Datacenter two(
+      {says(http(self({.number = 1, .state = "Leader", .term = 9}))),
+       says(http(self({.number = 2, .state = "Leader", .leader = 2, .term = 4, .datacenter = "dc2"})))});
+  two.look_again();
+  EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
+  EXPECT_EQ(two.value("quorumwatch_leader_epoch", "scope", "dc2"), 4);
+  EXPECT_THAT(two.warnings(), HasSubstr("several datacenters"));
+}
+
+TEST(Consul, WhoHasJustStartedFollowsNobodyYet) {
+  Datacenter three({says(http(self({.number = 1, .state = "Leader"}))), says(http(self({.number = 2}))),
+                    says(http(self({.number = 3, .leader = 0, .term = 0, .commit = 0})))});
+  EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
+  EXPECT_EQ(three.value("quorumwatch_leader_absent_seconds"), 0);
+  // How much is committed it does not know yet: that is no lag of all there is.
+  EXPECT_EQ(three.value("quorumwatch_replication_lag_entries", "member", three.name(2)), std::nullopt);
+}
+
+TEST(Consul, SaysWhyItGetsNoAnswer) {
+  Datacenter two({says(http(R"({"Config":{},"Stats":{"consul":{"server":"false"}},"Member":{}})")),
+                  says(http("Permission denied: token lacks permission 'agent:read'", "403 Forbidden"))});
+  EXPECT_FALSE(two.round().success);
+  EXPECT_THAT(two.round().reason, HasSubstr("it is a client agent and no server: name the servers"));
+  EXPECT_THAT(two.round().reason, HasSubstr("Permission denied: token lacks permission 'agent:read'"));
+  EXPECT_TRUE(two.round().facts.claims.empty());
+}
+
+TEST(Consul, WithoutTheListOfServersThoseThatAreConfiguredVote) {
+  const auto denied = http("Permission denied", "403 Forbidden");
+  Datacenter three({says(http(self({.number = 1, .state = "Leader"})), denied),
+                    says(http(self({.number = 2})), denied), says(http(self({.number = 3})), denied)});
+  EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
+}
+
+TEST(Consul, AnUpgradeByAutopilotIsOnePlannedChange) {
+  const auto six_led_by = [](int leader, int term, int voters) {
+    std::vector<Words> all;
+    for (int i = 1; i <= 6; ++i)
+      all.push_back(says(
+          http(self(
+              {.number = i, .state = i == leader ? "Leader" : "Follower", .leader = leader, .term = term})),
+          http(servers(voters, 6 - voters))));
+    return all;
+  };
+  Datacenter six(six_led_by(6, 2, 6));
+  const auto after = six_led_by(1, 3, 3);
+  for (std::size_t i = 0; i < after.size(); ++i) six.member(i) = after[i];
+  six.look_again();
+  EXPECT_EQ(six.value("quorumwatch_leader_elections_total"), 1);
+  EXPECT_EQ(six.value("quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
+  EXPECT_EQ(six.value("quorumwatch_quorum_failures_tolerated"), 1);
+}
+
+TEST(Consul, SaysWhatItsTokenHides) {
+  auto words = says(http(self({.state = "Leader"})));
+  words["GET /v1/agent/members HTTP/1.1"] = words["GET /v1/session/info/0fdf508a-77 HTTP/1.1"] = http("[]");
+  words["GET /v1/kv/a%20b%3F HTTP/1.1"] =
+      http(R"([{"Session":"0fdf508a-77","LockIndex":4,"CreateIndex":9}])");
+  words["GET /v1/kv/closed HTTP/1.1"] = words["PUT /v1/session/create HTTP/1.1"] = http("", "403 Forbidden");
+  TextCluster one(kConsul, {words}, "locks: ['a b?', closed], lock_canary: {}");
+  one.look_again();
+  for (const auto* right : {"node:read", "session:read", "closed: the token lacks key:read", "session:write"})
+    EXPECT_THAT(one.warnings(), HasSubstr(right));
+  EXPECT_FALSE(one.value("quorumwatch_gossip_members"));
+  EXPECT_FALSE(one.value("quorumwatch_lock_held", "scope", "closed"));
+  EXPECT_EQ(one.value("quorumwatch_lock_holder", "holder", "session 0fdf508a"), 1);
+  EXPECT_EQ(one.value("quorumwatch_lock_canary_failures_total"), 0);
+}
+
+TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {
+  using enum wire::GossipState;
+  ConsulGossip gossip;
+  const auto lost_by_b = [&](const std::vector<wire::GossipNode>& a, const std::vector<wire::GossipNode>& b) {
+    gossip.hear({{"a", "dc1", &a}, {"b", "dc1", &b}}, {});
+    Facts facts;
+    gossip.add_readings("b", facts);
+    return facts.readings.back().value;
+  };
+  EXPECT_EQ(lost_by_b({{1, alive}, {2, failed}}, {{1, failed}, {2, alive}}), 0) << "news is under way";
+  EXPECT_EQ(lost_by_b({{1, alive}, {2, failed}}, {{1, failed}, {2, alive}}), 1);
+  EXPECT_EQ(lost_by_b({{1, left}, {3, alive}}, {{1, failed}}), 0) << "other news is";
+}
+
+}  // namespace
+}  // namespace qw::probes

@@ -1,0 +1,490 @@
+// From what the members of a cluster answer to facts.
+#include <algorithm>
+#include <set>
+
+#include "daemon/base/text.hpp"
+#include "tests/unit/systems/postgres/postgres_fixture.hpp"
+
+namespace qw::probes {
+namespace {
+
+using namespace std::chrono_literals;
+
+const std::vector<net::HostPort> kMembers{{"10.0.0.1", 5432}, {"10.0.0.2", 5432}, {"10.0.0.3", 5432}};
+constexpr std::uint64_t kSegment3 = 0x3000000;
+
+/// A cluster of three members that is asked once a second.
+class PostgresClusterTest : public testing::Test {
+ protected:
+  /// No two servers began at the same time: under the address of one member `server` answers.
+  PostgresOutcome said(std::size_t index, PostgresRows rows, std::optional<std::size_t> server = {}) {
+    const auto& member = kMembers[index];
+    auto& started = rows.role[postgres::RoleColumn::started];
+    started = std::to_string(parse_uint64(*started).value_or(0) + server.value_or(index));
+    PostgresExchange exchange{
+        .sent = now_, .sent_wall = WallTime(1700000000s), .pinged = now_ + 1ms, .answers = {}};
+    for (auto& table : rows.tables()) {
+      const auto after = 2ms * static_cast<int>(exchange.answers.size() + 1);
+      exchange.answers.push_back({std::move(table), now_ + after, WallTime(1700000000s + after)});
+    }
+    auto read = read_postgres(member.print(), exchange);
+    EXPECT_TRUE(read) << read.error().message();
+    return {
+        .member = member.print(), .peer = member.host, .asked = {now_, now_ + 2ms}, .said = std::move(read)};
+  }
+  PostgresOutcome silent(std::size_t index, bool in_order = false) {
+    return {.member = kMembers[index].print(),
+            .peer = {},
+            .asked = {now_, now_ + 2ms},
+            .said = fail(ErrorKind::refused, "connection refused"),
+            .ended_in_order = in_order};
+  }
+  Facts look(std::vector<PostgresOutcome> outcomes) {
+    now_ += 1s;
+    return cluster_.read(outcomes);
+  }
+
+  PostgresCluster cluster_{kMembers};
+  SteadyTime now_{1h};
+};
+
+PostgresRow sender(std::string name, std::string address, std::string state, std::string replied,
+                   std::string replayed = "0/3000080") {
+  return {std::move(name),     std::move(address), std::move(state), "0",
+          std::move(replayed), std::move(replied), std::nullopt,     std::nullopt};
+}
+
+const std::string kFirst = "10.0.0.1:5432", kSecond = "10.0.0.2:5432", kThird = "10.0.0.3:5432";
+
+std::vector<std::string> warnings_of(const Facts& facts, std::string_view member) {
+  std::vector<std::string> texts;
+  for (const auto& warning : facts.warnings) {
+    if (warning.member == member) texts.push_back(warning.text);
+  }
+  return texts;
+}
+
+std::set<std::string> replicas_in(const Facts& facts) {
+  std::set<std::string> names;
+  for (const auto& position : facts.positions) {
+    if (position.role == Role::replica) names.insert(position.member);
+  }
+  return names;
+}
+
+TEST_F(PostgresClusterTest, TellsRolesPositionsAndClocks) {
+  auto primary = primary_rows();
+  primary.senders = {sender("walreceiver", "10.0.0.2", "streaming", "12:00:00"),
+                     sender("archive", "10.0.9.9", "streaming", "12:00:00")};
+  primary.slots = {
+      {"s2", "1", "0", "16777216"}, {"gone", "0", "1", std::nullopt}, {"old", "0", std::nullopt, "1"}};
+  const Facts facts = look({said(0, primary), said(1, standby_rows("0/3000080"))});
+
+  const auto* leader = claim_of(facts, "10.0.0.1:5432");
+  ASSERT_TRUE(leader);
+  EXPECT_EQ(leader->claim, Claim::leader);
+  EXPECT_EQ(leader->tenure, (Tenure{"7710639032056344760", 1, "1700000000000000"}));
+  EXPECT_FALSE(leader->votes);
+  const auto* follower = claim_of(facts, "10.0.0.2:5432");
+  ASSERT_TRUE(follower);
+  EXPECT_EQ(follower->claim, Claim::not_leader);
+  EXPECT_EQ(follower->follows, "10.0.0.1:5432");
+  EXPECT_EQ(follower->tenure.epoch, 1u);
+
+  const auto* own = position_of(facts, "10.0.0.2:5432", "10.0.0.2:5432");
+  const auto* reported = position_of(facts, "10.0.0.2:5432", "10.0.0.1:5432");
+  ASSERT_TRUE(own && reported);
+  EXPECT_EQ(own->position, kSegment3 + 0x80);
+  EXPECT_EQ(own->lineage, "7710639032056344760/1");
+  EXPECT_EQ(own->link, Link::up);
+  EXPECT_EQ(reported->position, own->position);
+  EXPECT_EQ(position_of(facts, "10.0.0.1:5432", "10.0.0.1:5432")->position, kSegment3 + 0x100);
+  EXPECT_TRUE(position_of(facts, "archive", "10.0.0.1:5432")) << "who is no member has its own name";
+
+  EXPECT_EQ(reading_of(facts, "quorumwatch_postgres_slot_retained_bytes", "10.0.0.1:5432", "s2"), 16777216);
+  EXPECT_EQ(reading_of(facts, "quorumwatch_postgres_slot_lost", "10.0.0.1:5432", "gone"), 1);
+  EXPECT_FALSE(reading_of(facts, "quorumwatch_postgres_slot_retained_bytes", "10.0.0.1:5432", "gone"));
+  EXPECT_FALSE(reading_of(facts, "quorumwatch_postgres_slot_lost", "10.0.0.1:5432", "old"))
+      << "12 cannot tell";
+  ASSERT_EQ(facts.clocks.size(), 2u);
+  EXPECT_EQ(facts.clocks[0].remote, WallTime(1700000100s));
+  EXPECT_EQ(facts.clocks[0].asked.received - facts.clocks[0].asked.sent,
+            facts.clocks[0].local_received - facts.clocks[0].local_sent)
+      << "else a slow answer that follows looks like a step of the clock";
+  EXPECT_EQ(facts.round_trips[0].value, 1ms);
+}
+
+TEST_F(PostgresClusterTest, ALinkIsDownWhenEitherEndSaysSo) {
+  const auto link = [this](const std::string& replied, const PostgresRows& standby) {
+    auto primary = primary_rows();
+    if (!replied.empty()) primary.senders = {sender("w", "10.0.0.2", "streaming", replied)};
+    return position_of(look({said(0, primary), said(1, standby)}), "10.0.0.2:5432", "10.0.0.2:5432")->link;
+  };
+  EXPECT_EQ(link("", standby_rows()), Link::up) << "behind another address it may be listed under that one";
+  EXPECT_EQ(link("1", standby_rows()), Link::up);
+  for (const auto* reply : {"2", "2", "2", "2"})
+    EXPECT_EQ(link(reply, standby_rows()), Link::up) << now_ - SteadyTime(1h);
+  EXPECT_EQ(link("2", standby_rows()), Link::down)
+      << "more than two of its intervals and a second without a reply";
+  EXPECT_EQ(link("3", standby_rows()), Link::up);
+  EXPECT_EQ(link("", standby_rows()), Link::down) << "it was listed, and is no more";
+  EXPECT_EQ(link("4", standby_rows()), Link::up);
+  auto cut = standby_rows();
+  cut.receiver.clear();
+  EXPECT_EQ(link("5", cut), Link::down);
+  auto waiting = standby_rows();
+  waiting.receiver.front()[0] = "waiting";
+  EXPECT_EQ(link("6", waiting), Link::down);
+  auto deaf = standby_rows();
+  deaf.receiver.front()[4] = "35001";
+  EXPECT_EQ(link("7", deaf), Link::down) << "it asked at half of wal_receiver_timeout, and heard nothing";
+  auto hidden = standby_rows();
+  hidden.receiver.front() = PostgresRow(7);
+  EXPECT_EQ(link("8", hidden), Link::unknown);
+}
+
+TEST_F(PostgresClusterTest, ASilentStandbyKeepsWhatItsPrimarySaysOfIt) {
+  auto primary = primary_rows();
+  primary.senders = {sender("w", "10.0.0.2", "streaming", "1")};
+  look({said(0, primary), said(1, standby_rows())});
+  Link link = Link::up;
+  for (int i = 0; i < 4; ++i) {
+    const Facts facts = look({said(0, primary), silent(1)});
+    EXPECT_TRUE(unanswered_by(facts, "10.0.0.2:5432"));
+    link = position_of(facts, "10.0.0.2:5432", "10.0.0.1:5432")->link;
+  }
+  EXPECT_EQ(link, Link::down);
+}
+
+TEST_F(PostgresClusterTest, ForksComeFromTheHistoryOfTheTimelineThatLeads) {
+  auto newer = said(1, primary_rows("000000030000000000000004", "0/4000000"));
+  EXPECT_FALSE(cluster_.wants_history(*newer.said, now_)) << "its role may not read it";
+  newer.said->may_replicate = true;
+  EXPECT_EQ(cluster_.wants_history(*newer.said, now_), 3u);
+  EXPECT_FALSE(cluster_.wants_history(*said(0, primary_rows()).said, now_)) << "the first timeline has none";
+
+  cluster_.learn_history(*newer.said, now_, fail(ErrorKind::rejected, "no"));
+  EXPECT_FALSE(cluster_.wants_history(*newer.said, now_ + 1s)) << "not in every round";
+  EXPECT_TRUE(cluster_.wants_history(*newer.said, now_ + 1min));
+  EXPECT_EQ(reading_of(look({newer}), "quorumwatch_postgres_hidden", "10.0.0.2:5432", "history"), 1);
+  EXPECT_TRUE(look({newer}).warnings.empty()) << "nobody misses it";
+
+  cluster_.learn_history(*newer.said, now_,
+                         std::vector<wire::TimelineSwitch>{{1, 0x3000000}, {2, 0x3800000}});
+  const Facts alone = look({newer});
+  const auto* fork = &*position_of(alone, "10.0.0.2:5432", "10.0.0.2:5432")->forked_from;
+  EXPECT_EQ(fork->lineage, "7710639032056344760/2") << "its parent, while nobody else leads";
+  const Facts both = look({said(0, primary_rows()), newer});
+  fork = &*position_of(both, "10.0.0.2:5432", "10.0.0.2:5432")->forked_from;
+  EXPECT_EQ(fork->lineage, "7710639032056344760/1") << "the other leader's, two timelines back";
+  EXPECT_EQ(fork->position, 0x3000000u);
+}
+
+TEST_F(PostgresClusterTest, AHiddenHistoryIsToldWhileTwoLead) {
+  const auto newer = said(1, primary_rows("000000030000000000000004", "0/4000000"));
+  EXPECT_TRUE(look({said(0, primary_rows()), newer}).warnings.at(0).text.contains("REPLICATION"));
+}
+
+TEST_F(PostgresClusterTest, OnlyAPrimaryThatWasToldToEndHandsOver) {
+  look({said(0, primary_rows()), said(1, standby_rows())});
+  const Facts crashed = look({silent(0), silent(1, true)});
+  EXPECT_TRUE(crashed.claims.empty());
+  const Facts ended = look({silent(0, true), said(1, standby_rows())});
+  ASSERT_TRUE(claim_of(ended, "10.0.0.1:5432"));
+  EXPECT_TRUE(claim_of(ended, "10.0.0.1:5432")->handing_over);
+  EXPECT_EQ(claim_of(ended, "10.0.0.1:5432")->claim, Claim::unknown);
+  EXPECT_TRUE(unanswered_by(ended, "10.0.0.1:5432"));
+}
+
+TEST_F(PostgresClusterTest, AStandbyKeepsItsTimelineWhileItsReceiverIsGone) {
+  auto linked = standby_rows();
+  linked.receiver.front()[1] = "2";
+  look({said(1, linked)});
+  auto cut = standby_rows();
+  cut.receiver.clear();
+  Facts facts = look({said(1, cut)});
+  EXPECT_EQ(position_of(facts, "10.0.0.2:5432", "10.0.0.2:5432")->lineage, "7710639032056344760/2");
+  EXPECT_FALSE(claim_of(facts, "10.0.0.2:5432")->tenure.epoch) << "an epoch that it may have left is none";
+  cut.started("1700000999000000");
+  facts = look({said(1, cut)});
+  EXPECT_EQ(position_of(facts, "10.0.0.2:5432", "10.0.0.2:5432")->lineage, "7710639032056344760/1")
+      << "after a restart only the control file is left";
+}
+
+TEST_F(PostgresClusterTest, WithOtherMembersTheTimelinesOfThoseThatStayAreKnown) {
+  auto linked = standby_rows();
+  linked.receiver.front()[1] = "2";
+  look({said(0, primary_rows()), said(1, linked)});
+  PostgresCluster fewer({kMembers[1]});
+  fewer.inherit(cluster_);
+  auto cut = standby_rows();
+  cut.receiver.clear();
+  const Facts facts = fewer.read({said(1, cut), silent(0, true)});
+  EXPECT_EQ(position_of(facts, "10.0.0.2:5432", "10.0.0.2:5432")->lineage, "7710639032056344760/2");
+  EXPECT_FALSE(claim_of(facts, "10.0.0.1:5432")) << "that it led is forgotten with it";
+}
+
+TEST_F(PostgresClusterTest, AServiceNameIsWhoeverWritesInTheTimeline) {
+  auto primary = primary_rows();
+  primary.senders = {sender("walreceiver", "10.0.0.2", "streaming", "1")};
+  auto standby = standby_rows();
+  standby.receiver.front()[2] = "orders-rw";
+  Facts facts = look({said(0, primary), said(1, standby)});
+  EXPECT_EQ(claim_of(facts, kSecond)->follows, kFirst);
+  EXPECT_TRUE(claim_of(facts, kSecond)->hears_leader);
+  for (int i = 0; i < 4; ++i) facts = look({said(0, primary), said(1, standby)});
+  EXPECT_EQ(position_of(facts, kSecond, kSecond)->link, Link::down)
+      << "its sender's word counts all the same";
+  facts = look({silent(0), said(1, standby)});
+  EXPECT_EQ(claim_of(facts, kSecond)->follows, kFirst) << "it led when it last answered";
+}
+
+TEST_F(PostgresClusterTest, AStandbyOfAStandbyFollowsThatOnesLeader) {
+  auto below = standby_rows();
+  below.receiver.front()[2] = "10.0.0.2";
+  Facts facts = look({said(0, primary_rows()), said(1, standby_rows()), said(2, below)});
+  EXPECT_EQ(claim_of(facts, kThird)->follows, kFirst);
+  EXPECT_TRUE(claim_of(facts, kThird)->hears_leader);
+  auto cut = standby_rows();
+  cut.receiver.front()[0] = "waiting";
+  facts = look({silent(0), said(1, cut), said(2, below)});
+  EXPECT_EQ(claim_of(facts, kThird)->follows, kFirst);
+  EXPECT_FALSE(claim_of(facts, kThird)->hears_leader) << "what it hears is a standby that hears nobody";
+
+  auto circle = standby_rows();
+  circle.receiver.front()[2] = "10.0.0.3";
+  PostgresCluster two({kMembers[1], kMembers[2]});
+  facts = two.read({said(1, circle), said(2, below)});
+  EXPECT_FALSE(claim_of(facts, kSecond)->hears_leader) << "they follow each other";
+  EXPECT_EQ(claim_of(facts, kSecond)->follows, kThird);
+}
+
+TEST_F(PostgresClusterTest, StandbysHearALeaderThatWeCannotAsk) {
+  Facts facts = look({silent(0), said(1, standby_rows()), said(2, standby_rows())});
+  for (const auto& member : {kSecond, kThird}) {
+    EXPECT_EQ(claim_of(facts, member)->follows, kFirst);
+    EXPECT_TRUE(claim_of(facts, member)->hears_leader);
+  }
+  // A standby cluster: the first of them receives from elsewhere, the others from it.
+  auto first = standby_rows();
+  first.receiver.front()[2] = "primary.elsewhere";
+  PostgresCluster standbys(kMembers);
+  facts = standbys.read({said(0, first), said(1, standby_rows()), said(2, standby_rows())});
+  for (const auto& member : {kFirst, kSecond, kThird}) {
+    EXPECT_EQ(claim_of(facts, member)->follows, "primary.elsewhere:5432");
+    EXPECT_TRUE(claim_of(facts, member)->hears_leader);
+  }
+}
+
+TEST_F(PostgresClusterTest, ALeaderThatIsNoMemberHasOneNameForAll) {
+  auto by_service = standby_rows();
+  by_service.receiver.front()[postgres::ReceiverColumn::sender_host] = "orders-rw";
+  auto by_address = standby_rows();
+  by_address.receiver.front()[postgres::ReceiverColumn::sender_host] = "10.9.9.9";
+  Facts facts = look({said(1, by_service), said(2, by_address)});
+  EXPECT_EQ(claim_of(facts, kSecond)->follows, "orders-rw:5432");
+  EXPECT_EQ(claim_of(facts, kThird)->follows, "orders-rw:5432") << "one writes in a timeline";
+  EXPECT_EQ(claim_of(look({said(2, by_address)}), kThird)->follows, "orders-rw:5432") << "in a second look";
+  by_address.receiver.front()[postgres::ReceiverColumn::timeline] = "2";
+  facts = look({said(1, by_service), said(2, by_address)});
+  EXPECT_EQ(claim_of(facts, kThird)->follows, "10.9.9.9:5432");
+}
+
+TEST_F(PostgresClusterTest, WhoGetsChangesAndNoCopyOfTheLogIsNoReplica) {
+  auto primary = primary_rows();
+  primary.senders = {sender("Debezium Streaming", "10.0.0.2", "streaming", "1", "0/100"),
+                     sender("walreceiver", "10.0.0.2", "streaming", "1"),
+                     sender("copy", "10.0.9.9", "backup", "1")};
+  primary.senders[0][postgres::SenderColumn::slot] = "cdc";
+  primary.senders[0][postgres::SenderColumn::logical] = "1";
+  const Facts facts = look({said(0, primary), said(1, standby_rows("0/3000080"))});
+  EXPECT_EQ(replicas_in(facts), std::set{kSecond});
+  EXPECT_EQ(position_of(facts, kSecond, kFirst)->position, kSegment3 + 0x80);
+}
+
+TEST_F(PostgresClusterTest, StandbysOfOneAddressAreCountedOnce) {
+  const std::vector<net::HostPort> members{{"10.0.0.1", 5432}, {"10.0.0.1", 5433}, {"10.0.0.1", 5434}};
+  const auto replicas = [&](std::vector<PostgresRow> senders, std::size_t standbys, auto&& change) {
+    PostgresCluster cluster(members);
+    auto primary = primary_rows();
+    primary.senders = std::move(senders);
+    std::vector<PostgresOutcome> outcomes{said(0, primary)};
+    for (std::size_t i = 1; i <= standbys; ++i) {
+      auto rows = standby_rows(i == 1 ? "0/3000080" : "0/2000000");
+      change(i, rows.receiver.front());
+      outcomes.push_back(said(i, rows));
+      outcomes.back().member = outcomes.back().said->member = members[i].print();
+      outcomes.back().peer = "10.0.0.1";
+    }
+    return cluster.read(outcomes);
+  };
+  const auto nothing = [](std::size_t, PostgresRow&) {};
+  const auto one = sender("walreceiver", "10.0.0.1", "streaming", "1");
+  const auto late = sender("walreceiver", "10.0.0.1", "streaming", "2", "0/2000000");
+  const std::string first = "10.0.0.1:5433", second = "10.0.0.1:5434";
+
+  EXPECT_EQ(replicas_in(replicas({one, late}, 2, nothing)), (std::set{first, second}));
+  Facts facts =
+      replicas({one, late, sender("walreceiver", "10.0.0.1", "streaming", "3", "0/1000000")}, 2, nothing);
+  EXPECT_EQ(replicas_in(facts), (std::set{first, second, std::string("walreceiver")})) << "who is no member";
+  EXPECT_EQ(position_of(facts, "walreceiver", "10.0.0.1:5432")->position, 0x1000000u);
+
+  auto slotted = std::vector{late, one};
+  slotted[0][postgres::SenderColumn::slot] = "s2";
+  slotted[1][postgres::SenderColumn::slot] = "s1";
+  facts = replicas(slotted, 2, [](std::size_t i, PostgresRow& receiver) {
+    receiver[postgres::ReceiverColumn::slot] = "s" + std::to_string(i);
+  });
+  EXPECT_EQ(replicas_in(facts), (std::set{first, second}));
+  ASSERT_TRUE(position_of(facts, second, "10.0.0.1:5432")) << "slots tell which is which";
+  EXPECT_EQ(position_of(facts, second, "10.0.0.1:5432")->position, 0x2000000u);
+}
+
+TEST_F(PostgresClusterTest, AStandbyBehindAGatewayIsTheMemberThatSaysThatItReceives) {
+  auto primary = primary_rows();
+  primary.senders = {sender("walreceiver", "172.17.0.1", "streaming", "1")};
+  Facts facts = look({said(0, primary), said(1, standby_rows())});
+  EXPECT_EQ(replicas_in(facts), std::set{kSecond});
+  facts = look({said(0, primary), silent(1)});
+  EXPECT_EQ(replicas_in(facts), std::set{kSecond}) << "it was there before";
+  PostgresCluster fresh(kMembers);
+  facts = fresh.read({said(0, primary), silent(1)});
+  EXPECT_EQ(replicas_in(facts), std::set{std::string("walreceiver")}) << "nobody said that it is a member";
+}
+
+TEST_F(PostgresClusterTest, OneServerUnderTwoNamesIsOneMember) {
+  const Facts facts = look({said(0, primary_rows()), said(1, primary_rows(), 0), said(2, standby_rows())});
+  EXPECT_TRUE(claim_of(facts, kFirst));
+  EXPECT_FALSE(claim_of(facts, kSecond));
+  EXPECT_EQ(claim_of(facts, kThird)->follows, kFirst);
+  ASSERT_EQ(warnings_of(facts, kFirst).size(), 1u);
+  EXPECT_TRUE(warnings_of(facts, kFirst).front().contains(kSecond));
+  EXPECT_TRUE(facts.unanswered.empty());
+}
+
+TEST_F(PostgresClusterTest, AStandbyFedFromAnArchiveHasNoLinkAndIsBehindByASegment) {
+  auto fed = standby_rows("0/2FFFFA0");
+  fed.receiver.clear();
+  fed.role[postgres::RoleColumn::fed_by_archive] = "1";
+  const auto position = [&](const std::string& written) {
+    const Facts facts = look({said(0, primary_rows("000000010000000000000003", written)), said(1, fed)});
+    return *position_of(facts, kSecond, kSecond);
+  };
+  EXPECT_EQ(position("0/3500000").link, Link::unknown);
+  EXPECT_EQ(position("0/3500000").delay, Nanoseconds::max()) << "what it lacks is not archived yet";
+  EXPECT_FALSE(position("0/4000100").delay) << "a whole segment waits for it";
+  auto primary = primary_rows();
+  primary.senders = {sender("other", "10.0.0.2", "streaming", "1")};
+  EXPECT_FALSE(position_of(look({said(0, primary), said(1, fed)}), kSecond, kFirst))
+      << "who receives is another one";
+  fed.role[postgres::RoleColumn::fed_by_archive] = std::nullopt;
+  EXPECT_EQ(position("0/3500000").link, Link::unknown) << "its role may not see whether it should have one";
+  fed.role[postgres::RoleColumn::fed_by_archive] = "0";
+  EXPECT_EQ(position("0/3500000").link, Link::down);
+}
+
+TEST_F(PostgresClusterTest, WhomAnArchiveFollowsIsNotToBeLearnt) {
+  auto fed = standby_rows();
+  fed.receiver.clear();
+  const auto names_leader = [&](std::optional<std::string> by_archive) {
+    fed.role[postgres::RoleColumn::fed_by_archive] = std::move(by_archive);
+    return claim_of(look({said(1, fed)}), kSecond)->names_leader;
+  };
+  EXPECT_FALSE(names_leader("1"));
+  EXPECT_FALSE(names_leader(std::nullopt)) << "its role may not see it";
+  EXPECT_TRUE(names_leader("0")) << "it has none now";
+  fed.receiver.emplace_back(7);
+  EXPECT_FALSE(names_leader("0")) << "it receives, and its role may not see from whom";
+}
+
+TEST_F(PostgresClusterTest, TellsTheDelayThatAStandbyWasToldToKeep) {
+  auto delayed = standby_rows();
+  delayed.role[postgres::RoleColumn::apply_delay] = "3600000";
+  const Facts facts = look({said(0, primary_rows()), said(1, delayed), said(2, standby_rows())});
+  EXPECT_EQ(position_of(facts, kSecond, kSecond)->delay, 1h);
+  EXPECT_FALSE(position_of(facts, kThird, kThird)->delay);
+}
+
+TEST_F(PostgresClusterTest, CommitsHangWhenNobodyCanReleaseThem) {
+  const auto hanging = [this](const std::string& wanted, int synchronous, PostgresTable commits) {
+    auto primary = primary_rows();
+    primary.role[postgres::RoleColumn::synchronous_wanted] = wanted;
+    for (int i = 0; i < synchronous; ++i) {
+      primary.senders.push_back(sender(fmt::format("s{}", i), fmt::format("10.0.9.{}", i), "streaming", "1"));
+      primary.senders.back()[postgres::SenderColumn::synchronous] = "1";
+    }
+    primary.commits = std::move(commits);
+    return reading_of(look({said(0, primary)}), "quorumwatch_postgres_commits_hanging", kFirst);
+  };
+  EXPECT_EQ(hanging("2", 1, {{"7", "100"}}), 1) << "FIRST 2, one is left";
+  EXPECT_EQ(hanging("2", 1, {{"8", "200"}}), 1) << "and its client gave up, but the next one waits";
+  EXPECT_EQ(hanging("1", 0, {}), 0) << "synchronous_commit=local waits for nobody";
+  EXPECT_EQ(hanging("1", 1, {{"7", "300"}}), 0) << "every commit waits for a moment";
+  EXPECT_EQ(hanging("1", 1, {{"7", "301"}}), 0) << "this is another one";
+  EXPECT_EQ(hanging("1", 1, {{"7", "301"}, {"9", "302"}}), 1) << "a standby that is there and frozen";
+  EXPECT_FALSE(reading_of(look({said(0, primary_rows())}), "quorumwatch_postgres_commits_hanging", kFirst))
+      << "none are asked for";
+}
+
+TEST_F(PostgresClusterTest, AStandbysCopyOfASlotIsNotUnused) {
+  auto standby = standby_rows();
+  standby.slots = {{"cdc", std::nullopt, "0", "67108864"}};
+  const Facts facts = look({said(1, standby)});
+  EXPECT_FALSE(reading_of(facts, "quorumwatch_postgres_slot_active", kSecond, "cdc"));
+  EXPECT_EQ(reading_of(facts, "quorumwatch_postgres_slot_retained_bytes", kSecond, "cdc"), 67108864);
+}
+
+TEST_F(PostgresClusterTest, AServerThatKeepsItsLogToItselfStillSaysWhoLeads) {
+  auto writer = said(0, primary_rows()), reader = said(1, standby_rows());
+  for (auto* outcome : {&writer, &reader}) {
+    PostgresExchange exchange{.sent = now_, .sent_wall = {}, .pinged = now_ + 1ms, .answers = {}};
+    auto rows = outcome == &writer ? primary_rows() : standby_rows();
+    if (outcome == &reader) rows.receiver.clear();
+    for (auto& table : rows.tables()) exchange.answers.push_back({std::move(table), now_ + 2ms, {}});
+    exchange.answers[postgres::log].table =
+        fail(ErrorKind::rejected, "not supported for Aurora (SQLSTATE 0A000)");
+    outcome->said = read_postgres(outcome->member, exchange);
+    ASSERT_TRUE(outcome->said);
+    exchange.answers[postgres::log].table = fail(ErrorKind::rejected, "canceling statement (SQLSTATE 57014)");
+    EXPECT_FALSE(read_postgres(outcome->member, exchange))
+        << "what took too long says nothing about the server";
+  }
+  reader.said->started += 1;
+  const Facts facts = look({writer, reader});
+  EXPECT_EQ(claim_of(facts, kFirst)->claim, Claim::leader);
+  EXPECT_EQ(claim_of(facts, kSecond)->claim, Claim::not_leader);
+  EXPECT_TRUE(facts.positions.empty());
+  EXPECT_TRUE(facts.unanswered.empty());
+  ASSERT_EQ(warnings_of(facts, kFirst).size(), 1u);
+  EXPECT_TRUE(warnings_of(facts, kFirst).front().contains("not supported for Aurora"));
+}
+
+TEST_F(PostgresClusterTest, WarnsOfWhatKeepsItFromSeeingAll) {
+  EXPECT_TRUE(look({said(0, primary_rows()), said(1, standby_rows())}).warnings.empty()) << "a healthy pair";
+  auto blind = primary_rows();
+  blind.role[postgres::RoleColumn::may_read_statistics] = "0";
+  blind.role[postgres::RoleColumn::user] = "\"my-monitor\"";
+  auto texts = warnings_of(look({said(0, blind)}), kFirst);
+  ASSERT_EQ(texts.size(), 1u);
+  EXPECT_TRUE(texts.front().contains("GRANT pg_monitor TO \"my-monitor\"")) << texts.front();
+
+  auto outcome = said(0, primary_rows());
+  outcome.said->pooled = true;
+  outcome.said->other_database = "template1";
+  texts = warnings_of(look({outcome}), kFirst);
+  ASSERT_EQ(texts.size(), 2u);
+  EXPECT_TRUE(texts[0].contains("pooler")) << texts[0];
+  EXPECT_TRUE(texts[1].contains("template1")) << texts[1];
+
+  auto many = primary_rows();
+  for (std::size_t i = 0; i <= postgres::kMostRows; ++i)
+    many.slots.push_back({fmt::format("s{}", i), "1", "0", "1"});
+  const Facts facts = look({said(0, many)});
+  texts = warnings_of(facts, kFirst);
+  ASSERT_EQ(texts.size(), 1u);
+  EXPECT_TRUE(texts.front().contains("64 replication slots")) << texts.front();
+  EXPECT_FALSE(reading_of(facts, "quorumwatch_postgres_slot_active", kFirst, "s64"));
+}
+
+}  // namespace
+}  // namespace qw::probes

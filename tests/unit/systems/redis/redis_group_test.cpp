@@ -1,0 +1,371 @@
+// What the nodes and Sentinels of a target say, and which facts that comes to. No network.
+#include "probes/systems/redis/redis_group.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "tests/unit/systems/redis/redis_fixture.hpp"
+
+namespace qw::probes {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// A data node; `info` is what INFO says of it.
+RedisSaid node(std::string member, std::string_view info) {
+  RedisNodeSaid said;
+  said.member = std::move(member);
+  wire::read_redis_info(info, said.info);
+  said.role = said.info.role;
+  said.loading = said.info.loading;
+  said.tenure = said.info.replid;
+  return said;
+}
+
+/// Its run id and its history are named after `replid`.
+RedisSaid master(std::string member, std::string_view replid, std::string_view more = "") {
+  return node(std::move(member), fmt::format("role:master\nrun_id:run-{0}\nmaster_replid:{0}\n"
+                                             "master_repl_offset:500\n{1}",
+                                             replid, more));
+}
+
+RedisSaid replica(std::string member, std::string_view of_host, std::uint16_t port, std::string_view replid,
+                  std::string_view more = "master_link_status:up\n") {
+  std::string info = fmt::format(
+      "role:slave\nrun_id:run-{}\nmaster_host:{}\nmaster_port:{}\nmaster_replid:{}\n"
+      "slave_repl_offset:480\nmaster_last_io_seconds_ago:1\n{}",
+      member, of_host, port, replid, more);
+  return node(std::move(member), info);
+}
+
+struct Watching {
+  std::string master = "main";
+  std::string host = "10.0.0.1";
+  std::uint64_t epoch = 4;
+  std::uint64_t others = 2;
+  unsigned heard = 3;
+  std::uint64_t uptime = 3600;
+};
+
+RedisSaid sentinel(std::string member, const Watching& watching = {}) {
+  RedisSentinelSaid said;
+  said.run_id = "run-" + member;
+  said.member = std::move(member);
+  said.uptime_seconds = watching.uptime;
+  said.master.emplace();
+  said.master->name = watching.master;
+  said.master->ip = watching.host;
+  said.master->port = 6379;
+  said.master->config_epoch = watching.epoch;
+  said.master->other_sentinels = watching.others;
+  said.master->quorum = 2;
+  said.master->silent = 300ms;
+  said.info.masters.push_back({watching.master, watching.host, 6379});
+  said.quorum = wire::SentinelQuorum{.reachable = watching.heard >= 2, .heard = watching.heard};
+  return said;
+}
+
+RedisSaid forgetful(std::string member) {
+  RedisSaid said = sentinel(std::move(member));
+  auto& its = std::get<RedisSentinelSaid>(said);
+  its.master.reset();
+  its.info.masters.clear();
+  its.quorum.reset();
+  return said;
+}
+
+RedisSaid silent(std::string member) {
+  return Unanswered{std::move(member), {}, Error(ErrorKind::timeout, "no answer")};
+}
+
+const std::string kA = "10.0.0.1:6379", kB = "10.0.0.2:6379", kC = "10.0.0.3:6379";
+const std::string kS1 = "10.0.0.1:26379", kS2 = "10.0.0.2:26379", kS3 = "10.0.0.3:26379";
+
+RedisGroup group(std::vector<std::string> members = {kA, kB, kC, kS1, kS2, kS3}, std::string master = "") {
+  return RedisGroup({.members = std::move(members),
+                     .sentinel_master = std::move(master),
+                     .has_sentinels = true,
+                     .finds_members = false,
+                     .clock_profile = "default"});
+}
+
+std::size_t leaders(const Facts& facts) {
+  return static_cast<std::size_t>(std::ranges::count(facts.claims, Claim::leader, &LeadershipClaim::claim));
+}
+
+std::string warnings(const Facts& facts) {
+  std::string all;
+  for (const auto& warning : facts.warnings) all += fmt::format("{}: {}\n", warning.member, warning.text);
+  return all;
+}
+
+TEST(RedisGroup, HasNothingToWarnOfWhenAllIsWell) {
+  auto redis = group();
+  const Facts facts =
+      redis.read({master(kA, "a", "slave0:ip=10.0.0.2,port=6379,state=online,offset=470,lag=0\n"),
+                  replica(kB, "10.0.0.1", 6379, "a"), sentinel(kS1), sentinel(kS2), sentinel(kS3)});
+  EXPECT_EQ(warnings(facts), "");
+  EXPECT_EQ(claim_of(facts, kB)->follows, kA);
+  EXPECT_TRUE(claim_of(facts, kB)->hears_leader);
+  EXPECT_TRUE(claim_of(facts, kS1)->hears_leader);
+  EXPECT_FALSE(claim_of(facts, kS1)->abstains);
+  EXPECT_EQ(facts.memberships.at(0).heard_from, 3u);
+  EXPECT_FALSE(facts.traits.shared_epochs);
+}
+
+TEST(RedisGroup, CountsAServerWithTwoAddressesOnce) {
+  const std::string v6 = "[fd00::1]:6379", sentinel_v6 = "[fd00::1]:26379";
+  auto second = sentinel(kS1);
+  std::get<RedisSentinelSaid>(second).member = sentinel_v6;
+  const std::vector<RedisSaid> said{master(kA, "a"), master(v6, "a"), replica(kB, "fd00::1", 6379, "a"),
+                                    sentinel(kS1), second};
+  auto redis = group({kA, v6, kB, kS1, sentinel_v6});
+  const Facts facts = redis.read(said);
+  EXPECT_EQ(leaders(facts), 1u);
+  EXPECT_EQ(facts.claims.size(), 3u);
+  EXPECT_EQ(facts.memberships.size(), 1u);
+  EXPECT_EQ(claim_of(facts, kB)->follows, kA);
+  EXPECT_EQ(facts.warnings.size(), 2u) << warnings(facts);
+
+  RedisGroup found({.members = {kA, v6, kB, kS1, sentinel_v6},
+                    .sentinel_master = "",
+                    .has_sentinels = true,
+                    .finds_members = true,
+                    .clock_profile = ""});
+  EXPECT_EQ(warnings(found.read(said)), "") << "DNS lists all addresses of a host";
+}
+
+TEST(RedisGroup, HasNoLeaderOfTheShardsOfACluster) {
+  auto redis = group();
+  const std::string cluster = "redis_mode:cluster\n";
+  const Facts facts = redis.read({master(kA, "a", cluster), master(kB, "b", cluster),
+                                  replica(kC, "10.0.0.2", 6379, "b", "master_link_status:up\n" + cluster)});
+  EXPECT_EQ(leaders(facts), 0u);
+  for (const auto& claim : facts.claims) {
+    EXPECT_EQ(claim.claim, Claim::unknown);
+    EXPECT_FALSE(claim.follows);
+  }
+  EXPECT_EQ(facts.positions.size(), 3u) << "lag and links are right for each shard";
+  EXPECT_EQ(facts.warnings.size(), 1u);
+  EXPECT_TRUE(warnings(facts).contains("name each shard")) << warnings(facts);
+  EXPECT_EQ(leaders(redis.read({master(kA, "a", cluster), silent(kB), silent(kC)})), 0u)
+      << "who is silent is a shard all the same";
+}
+
+TEST(RedisGroup, HasOneLeaderOfOneShardThroughItsFailOver) {
+  auto redis = group({kA, kB});
+  const std::string cluster = "cluster_enabled:1\n", linked = "master_link_status:up\n" + cluster;
+  EXPECT_EQ(leaders(redis.read({master(kA, "a", cluster), replica(kB, "10.0.0.1", 6379, "a", linked)})), 1u);
+  const auto promoted = master(kB, "b", "master_replid2:a\nsecond_repl_offset:490\n" + cluster);
+  EXPECT_EQ(leaders(redis.read({silent(kA), promoted})), 1u);
+  const Facts both = redis.read({master(kA, "fresh", cluster), promoted});
+  EXPECT_EQ(leaders(both), 2u) << "restarted, it leads until the others tell it otherwise: not another shard";
+  EXPECT_EQ(warnings(both), "");
+  EXPECT_EQ(both.traits.settling, 15s);
+}
+
+TEST(RedisGroup, KnowsAReplicaByAnnouncedAddresses) {
+  auto redis = group();
+  const auto listed = [](std::string_view one, std::string_view other) {
+    return master(kA, "a",
+                  fmt::format("slave0:ip={},port=6379,state=online,offset=470,lag=0\n"
+                              "slave1:ip={},port=6379,state=online,offset=470,lag=0\n",
+                              one, other));
+  };
+  const auto b = replica(kB, "10.0.0.1", 6379, "a"), c = replica(kC, "10.0.0.1", 6379, "a");
+  const Facts all = redis.read({listed("redis-1.internal", "redis-2.internal"), b, c});
+  EXPECT_EQ(all.positions.size(), 3u) << "each is there once, by its own word";
+  EXPECT_EQ(redis.read({listed("redis-1.internal", "redis-2.internal"), b, silent(kC)}).positions.size(), 2u)
+      << "and stays so when one is silent";
+  const Facts one = redis.read({listed("10.0.0.2", "172.27.0.9"), b, c});
+  EXPECT_TRUE(position_of(one, kC, kA)) << "whoever is left must be the one that is left";
+  const Facts stranger = redis.read({listed("10.0.0.2", "10.9.9.9"), b, silent(kC)});
+  EXPECT_TRUE(position_of(stranger, "10.9.9.9:6379", kA)) << "more than the members that follow";
+}
+
+TEST(RedisGroup, KnowsAStrangerFromAMemberThatWasNotListedYet) {
+  const auto b = replica(kB, "10.0.0.1", 6379, "a");
+  const std::string stranger = "slave0:ip=10.9.9.9,port=6379,state=online,offset=470,lag=0\n";
+  auto redis = group({kA, kB});
+  redis.read({master(kA, "a", stranger), b});
+  const Facts later = redis.read(
+      {master(kA, "a", stranger + "slave1:ip=10.0.0.2,port=6379,state=online,offset=470,lag=0\n"), b});
+  EXPECT_TRUE(position_of(later, "10.9.9.9:6379", kA));
+  EXPECT_TRUE(position_of(later, kB, kA));
+}
+
+TEST(RedisGroup, TellsReplicasOnOneHostByTheirPorts) {
+  auto redis = group({"127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"});
+  const Facts facts =
+      redis.read({master("127.0.0.1:1", "a",
+                         "slave0:ip=localhost,port=3,state=online,offset=470,lag=0\n"
+                         "slave1:ip=localhost,port=2,state=online,offset=460,lag=0\n"),
+                  replica("127.0.0.1:2", "127.0.0.1", 1, "a"), replica("127.0.0.1:3", "127.0.0.1", 1, "a")});
+  ASSERT_TRUE(position_of(facts, "127.0.0.1:2", "127.0.0.1:1"));
+  EXPECT_EQ(position_of(facts, "127.0.0.1:2", "127.0.0.1:1")->position, 460u);
+  EXPECT_EQ(facts.positions.size(), 5u);
+}
+
+TEST(RedisGroup, KnowsTheLeaderThatReplicasKnowByName) {
+  const std::string down = "master_link_status:down\n";
+  auto redis = group();
+  const Facts facts = redis.read({master(kA, "a"), replica(kB, "redis.internal", 6379, "a"),
+                                  replica(kC, "redis.internal", 6379, "never-linked", down)});
+  EXPECT_EQ(claim_of(facts, kB)->follows, kA);
+  EXPECT_EQ(claim_of(facts, kC)->follows, kA) << "the same address leads another replica to it";
+  EXPECT_FALSE(claim_of(facts, kC)->hears_leader);
+
+  auto alone = group();
+  const Facts unknown = alone.read({master(kA, "a"), replica(kC, "redis.internal", 6379, "other", down)});
+  EXPECT_FALSE(claim_of(unknown, kC)->follows) << "a name that is nobody's is no view";
+  EXPECT_FALSE(claim_of(unknown, kC)->names_leader);
+  const Facts elsewhere = alone.read({master(kA, "a"), replica(kC, "10.9.9.9", 6379, "other", down)});
+  EXPECT_EQ(claim_of(elsewhere, kC)->follows, "10.9.9.9:6379");
+}
+
+TEST(RedisGroup, KnowsTheLeaderOfAReplicaOfAReplica) {
+  auto redis = group();
+  const std::string down = "master_link_status:down\n";
+  const Facts facts =
+      redis.read({master(kA, "a"), replica(kB, "10.0.0.1", 6379, "a"), replica(kC, "10.0.0.2", 6379, "a")});
+  EXPECT_EQ(claim_of(facts, kC)->follows, kA);
+  EXPECT_FALSE(claim_of(facts, kC)->hears_leader) << "it hears a replica";
+  EXPECT_EQ(claim_of(redis.read({master(kA, "a"), replica(kB, "10.0.0.1", 6379, "a"),
+                                 replica(kC, "10.0.0.2", 6379, "a", down)}),
+                     kC)
+                ->follows,
+            kA);
+  const Facts ring =
+      redis.read({replica(kB, "10.0.0.3", 6379, "a", down), replica(kC, "10.0.0.2", 6379, "a", down)});
+  EXPECT_EQ(leaders(ring), 0u) << "two that follow each other";
+}
+
+TEST(RedisGroup, TakesNoVoteFromASentinelThatForgotTheMaster) {
+  auto redis = group();
+  const auto reachable = [](const Facts& facts, const std::string& member) {
+    return reading_of(facts, "quorumwatch_sentinel_quorum_reachable", member);
+  };
+  const Facts one = redis.read({master(kA, "a"), sentinel(kS1), sentinel(kS2), forgetful(kS3)});
+  EXPECT_TRUE(claim_of(one, kS3)->abstains);
+  EXPECT_EQ(claim_of(one, kS3)->claim, Claim::unknown);
+  EXPECT_EQ(reachable(one, kS1), 1);
+  EXPECT_EQ(reachable(one, kS3), 0);
+  EXPECT_EQ(warnings(one),
+            kS3 +
+                ": it does not watch the master and votes for no fail-over: SENTINEL MONITOR main "
+                "10.0.0.1 6379 2\n");
+  const Facts dead = redis.read({master(kA, "a"), sentinel(kS1, {.heard = 2}), silent(kS2), forgetful(kS3)});
+  EXPECT_EQ(reachable(dead, kS1), 0) << "CKQUORUM counts on a vote that nobody gives";
+  const Facts all = redis.read({master(kA, "a"), forgetful(kS1), forgetful(kS2), forgetful(kS3)});
+  EXPECT_EQ(reachable(all, kS1), 0);
+  EXPECT_EQ(all.warnings.size(), 3u);
+}
+
+TEST(RedisGroup, CountsTheSentinelsThatCannotHearEachOther) {
+  auto redis = group();
+  const Facts facts = redis.read({master(kA, "a"), sentinel(kS1, {.heard = 1}), sentinel(kS2, {.heard = 1})});
+  EXPECT_EQ(facts.memberships.at(0).voters, 3u);
+  EXPECT_EQ(facts.memberships.at(0).heard_from, 1u);
+  EXPECT_EQ(reading_of(facts, "quorumwatch_sentinel_quorum_reachable", kS1), 0);
+}
+
+TEST(RedisGroup, TakesTheMasterOfAnotherClusterForNone) {
+  auto redis = group();
+  const Facts facts =
+      redis.read({master(kA, "a"), sentinel(kS1), sentinel(kS2, {.master = "carts", .host = "10.7.7.7"})});
+  EXPECT_TRUE(claim_of(facts, kS2)->abstains);
+  const Facts moved = redis.read({replica(kA, "10.7.7.7", 6379, "x"), sentinel(kS1, {.host = "10.7.7.7"}),
+                                  sentinel(kS2, {.host = "10.7.7.7"})});
+  EXPECT_FALSE(claim_of(moved, kS1)->abstains) << "a master that is no member is a master";
+}
+
+TEST(RedisGroup, FindsTheMasterUnderItsNewName) {
+  auto redis = group({kA, kS1}, "main");
+  redis.read({master(kA, "a"), sentinel(kS1)});
+  auto renamed = sentinel(kS1, {.master = "orders"});
+  EXPECT_EQ(redis.find_renamed(std::get<RedisSentinelSaid>(renamed)), "orders");
+  EXPECT_EQ(warnings(redis.read({master(kA, "a"), renamed})),
+            kS1 + ": it watches the master as 'orders': say so under 'sentinel_master'\n");
+  auto other = sentinel(kS1, {.master = "orders", .host = "10.7.7.7"});
+  EXPECT_FALSE(redis.find_renamed(std::get<RedisSentinelSaid>(other)));
+}
+
+TEST(RedisGroup, DoesNotTakeTheEpochOfAFreshSentinelForOne) {
+  auto redis = group();
+  const auto epoch_of = [&redis](const std::string& member, std::vector<RedisSaid> said) {
+    return claim_of(redis.read(std::move(said)), member)->tenure.epoch;
+  };
+  EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 3}), sentinel(kS2, {.epoch = 3})}), 3u);
+  EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 0}), sentinel(kS2, {.epoch = 3})}), std::nullopt);
+  EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 0}), silent(kS2)}), std::nullopt);
+  EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 0}), sentinel(kS2, {.epoch = 0})}), 0u)
+      << "all are new: their epoch has gone back";
+
+  auto fresh = group();
+  EXPECT_EQ(claim_of(fresh.read({sentinel(kS1, {.epoch = 0, .others = 0, .uptime = 1})}), kS1)->tenure.epoch,
+            std::nullopt)
+      << "nobody has greeted it yet";
+  EXPECT_EQ(claim_of(fresh.read({sentinel(kS1, {.epoch = 0, .others = 0, .uptime = 60})}), kS1)->tenure.epoch,
+            0u);
+}
+
+TEST(RedisGroup, CountsTheSentinelsThatHaveNotMetYet) {
+  auto redis = group();
+  Watching alone;
+  alone.others = 0;
+  const Facts facts =
+      redis.read({master(kA, "a"), sentinel(kS1, alone), sentinel(kS2, alone), sentinel(kS3)});
+  for (const auto& membership : facts.memberships) EXPECT_EQ(membership.voters, 3u) << membership.member;
+}
+
+TEST(RedisGroup, SaysThatEpochsAreSharedWhereASentinelWatchesSeveralMasters) {
+  auto redis = group();
+  auto busy = sentinel(kS1);
+  std::get<RedisSentinelSaid>(busy).info.masters.push_back({"carts", "10.7.7.7", 6379});
+  EXPECT_TRUE(redis.read({master(kA, "a"), busy}).traits.shared_epochs);
+  EXPECT_TRUE(redis.read({master(kA, "a"), sentinel(kS1)}).traits.shared_epochs)
+      << "what was drawn by the others may show later";
+}
+
+TEST(RedisGroup, TellsALinkWithoutAnOffset) {
+  auto redis = group();
+  const Facts facts = redis.read({node(kA, "role:master\nrun_id:x\nmaster_replid:a\n"),
+                                  node(kB,
+                                       "role:slave\nrun_id:y\nmaster_host:10.0.0.1\nmaster_port:6379\n"
+                                       "master_link_status:down\nmaster_replid:a\n")});
+  ASSERT_EQ(facts.positions.size(), 1u);
+  EXPECT_EQ(facts.positions[0].member, kB);
+  EXPECT_EQ(facts.positions[0].lineage, "");
+  EXPECT_EQ(facts.positions[0].link, Link::down);
+}
+
+TEST(RedisGroup, HasNoLeaderOfActiveReplicas) {
+  auto redis = group({kA, kB});
+  const auto active = [](const std::string& member, std::string_view link) {
+    return node(member,
+                fmt::format("role:active-replica\nrun_id:run-{0}\nmaster_replid:{0}\nmaster_repl_offset:9\n"
+                            "slave_repl_offset:9\nmaster_link_status:{1}\n",
+                            member, link));
+  };
+  const Facts facts = redis.read({active(kA, "up"), active(kB, "down")});
+  EXPECT_EQ(leaders(facts), 0u);
+  EXPECT_EQ(position_of(facts, kA, kA)->link, Link::up);
+  EXPECT_EQ(position_of(facts, kB, kB)->link, Link::down);
+  EXPECT_EQ(warnings(facts), "") << "they are run so on purpose";
+}
+
+TEST(RedisGroup, DoesNotJudgeMastersThatHideTheirHistory) {
+  const auto hidden = [](const std::string& member) {
+    auto said = node(member, "role:master\n");
+    std::get<RedisNodeSaid>(said).info_refused = true;
+    return said;
+  };
+  auto redis = group();
+  EXPECT_EQ(leaders(redis.read({hidden(kA), silent(kB)})), 1u);
+  EXPECT_EQ(leaders(redis.read({hidden(kA), hidden(kB)})), 0u) << "they may be shards";
+}
+
+}  // namespace
+}  // namespace qw::probes

@@ -1,0 +1,87 @@
+// What earlier looks add to the words of a leader.
+#include "probes/systems/redis/redis_history.hpp"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace qw::probes {
+namespace {
+
+/// One look at one leader.
+RedisSaid leader(std::string member, std::string replid, std::uint64_t offset, std::uint64_t changes,
+                 std::string run_id = "run") {
+  RedisNodeSaid node;
+  node.member = std::move(member);
+  node.role = wire::RedisRole::master;
+  node.info.role = node.role;
+  node.info.run_id = std::move(run_id);
+  node.info.replid = std::move(replid);
+  node.info.repl_offset = offset;
+  node.info.changes = changes;
+  return node;
+}
+
+RedisSaid promoted(std::string member, std::string replid, std::string from, std::uint64_t second_offset) {
+  RedisSaid said = leader(std::move(member), std::move(replid), second_offset, 0);
+  auto& node = std::get<RedisNodeSaid>(said);
+  node.info.replid2 = std::move(from);
+  node.info.second_offset = second_offset;
+  return said;
+}
+
+RedisNodeSaid amended(RedisHistory& history, std::vector<RedisSaid> said) {
+  history.amend(said);
+  return std::get<RedisNodeSaid>(said.front());
+}
+
+TEST(RedisHistory, TellsTheGreetingsOfSentinelsFromWrites) {
+  RedisHistory history;
+  EXPECT_FALSE(amended(history, {leader("old", "a", 100, 7)}).data_until);
+  EXPECT_EQ(amended(history, {leader("old", "a", 380, 7), promoted("new", "b", "a", 111)}).data_until, 110u);
+  EXPECT_EQ(amended(history, {leader("old", "a", 520, 7)}).data_until, 110u)
+      << "a second look asks one member only";
+  EXPECT_FALSE(amended(history, {leader("old", "a", 560, 8)}).data_until) << "now it has taken a write";
+  EXPECT_FALSE(amended(history, {leader("old", "a", 700, 8)}).data_until) << "and that stays so";
+}
+
+TEST(RedisHistory, ExcusesNothingThatItHasNotSeen) {
+  RedisHistory history;
+  EXPECT_FALSE(amended(history, {leader("old", "a", 380, 7), promoted("new", "b", "a", 111)}).data_until)
+      << "the first look is past the fork already";
+  RedisHistory cut_off;
+  amended(cut_off, {leader("old", "a", 100, 7)});
+  amended(cut_off, {leader("old", "a", 150, 8)});
+  EXPECT_FALSE(amended(cut_off, {leader("old", "a", 380, 8), promoted("new", "b", "a", 111)}).data_until)
+      << "it took a write after the fork, before the other was promoted";
+  RedisHistory restarted;
+  amended(restarted, {leader("old", "a", 100, 0)});
+  EXPECT_FALSE(
+      amended(restarted, {leader("old", "a", 380, 0, "again"), promoted("new", "b", "a", 111)}).data_until)
+      << "another process counts anew";
+}
+
+TEST(RedisHistory, ExcusesNothingWhenASaveHasSetTheCountBack) {
+  RedisHistory history;
+  const auto saved = [](std::uint64_t offset, std::uint64_t at) {
+    RedisSaid said = leader("old", "a", offset, 0);
+    std::get<RedisNodeSaid>(said).info.last_save = at;
+    return said;
+  };
+  amended(history, {saved(100, 1000)});
+  EXPECT_FALSE(amended(history, {saved(380, 4600), promoted("new", "b", "a", 111)}).data_until)
+      << "a write was saved between the two looks";
+}
+
+TEST(RedisHistory, KeepsTheTenureWhenOnlyTheBacklogWasGivenUp) {
+  RedisHistory history;
+  EXPECT_EQ(amended(history, {leader("m", "a", 100, 0)}).tenure, "a");
+  EXPECT_EQ(amended(history, {leader("m", "b", 100, 0)}).tenure, "a");
+  EXPECT_EQ(amended(history, {leader("m", "c", 100, 0)}).tenure, "a");
+  EXPECT_EQ(amended(history, {promoted("m", "d", "c", 101)}).tenure, "d")
+      << "a promotion leaves a second replid";
+  EXPECT_EQ(amended(history, {leader("m", "e", 0, 0, "again")}).tenure, "e");
+}
+
+}  // namespace
+}  // namespace qw::probes
