@@ -90,16 +90,8 @@ std::string_view qw::accounts() {
 target_sources(qw_commands PRIVATE ${PROJECT_BINARY_DIR}/accounts.cpp)
 
 add_executable(quorumwatch daemon/main.cpp)
-# fmt comes first: spdlog has copies of some of its functions, and the loader takes the first that it finds.
-target_link_libraries(quorumwatch PRIVATE $<TARGET_FILE:fmt::fmt> qw_commands)
-# What is not in the program takes no memory.
-target_link_options(quorumwatch PRIVATE -Wl,--gc-sections,--export-dynamic-symbol=_gnutls_global_init_skip)
-if(QW_HARDEN)
-  # Nor does what never runs, if it lies apart from what runs in each round. tests/bench/hot_code writes the list.
-  set(hot_code ${PROJECT_SOURCE_DIR}/cmake/hot_code.txt)
-  target_link_options(quorumwatch PRIVATE -Wl,--icf=safe,--symbol-ordering-file=${hot_code},--no-warn-symbol-ordering)
-  set_target_properties(quorumwatch PROPERTIES LINK_DEPENDS ${hot_code})
-endif()
+target_link_libraries(quorumwatch PRIVATE qw_commands)
+target_link_options(quorumwatch PRIVATE -Wl,--gc-sections)
 set_target_properties(quorumwatch PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 include(cmake/package.cmake)
 

@@ -54,11 +54,8 @@ if(QW_HARDEN)
     -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -D_GLIBCXX_ASSERTIONS -fstack-protector-strong -fstack-clash-protection
     ${QW_HARDEN_JUMPS} -ftrivial-auto-var-init=zero)
   target_link_options(qw_flags INTERFACE -pie -Wl,-z,relro,-z,now,-z,noexecstack)
-  # The linker can drop and place only whole sections.
+  # The linker can drop only whole sections.
   target_compile_options(qw_flags INTERFACE -ffunction-sections -fdata-sections)
-  # An assertion that fails names its file, line and condition, and an error of Asio its cause. The signatures of the templates
-  # that they come from would be half of the program's constants.
-  target_compile_definitions(qw_flags INTERFACE __PRETTY_FUNCTION__="" BOOST_DISABLE_CURRENT_LOCATION)
 endif()
 if(QW_ASSERTIONS)
   target_compile_definitions(qw_flags INTERFACE _GLIBCXX_ASSERTIONS)

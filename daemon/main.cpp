@@ -14,6 +14,7 @@ namespace {
 /// of them to cut the later ones from the heap, where what lies between them keeps it from ever giving any
 /// back (1,000 consumer groups: 44 MB instead of 57 MB, for the same CPU time).
 void give_large_blocks_back() {
+#ifdef __GLIBC__
   constexpr int kLarge = 128 * 1024;
   ::mallopt(M_MMAP_THRESHOLD, kLarge);
   // One heap for the loop and one for all other threads: each keeps what it had at most at one time.
@@ -21,15 +22,10 @@ void give_large_blocks_back() {
   rlimit addresses{};
   ::getrlimit(RLIMIT_AS, &addresses);
   ::mallopt(M_ARENA_MAX, addresses.rlim_cur == RLIM_INFINITY ? 2 : 1);
+#endif
 }
 
 }  // namespace
-
-/// libpq brings GnuTLS along for libldap, which sets it up when it needs it. With this GnuTLS does not do so
-/// as it is loaded, for 150 kB: GNUTLS_SKIP_GLOBAL_INIT of <gnutls/gnutls.h>.
-extern "C" int _gnutls_global_init_skip() {
-  return 1;
-}
 
 int main(int argc, char** argv) {
   give_large_blocks_back();

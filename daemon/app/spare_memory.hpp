@@ -3,10 +3,8 @@
 
 namespace qw {
 
-/// Gives back, soon after the start and then every ten minutes, what is not in use: freed memory that the
-/// heap keeps (of a large answer, of a configuration that was read), and pages of code that only the start or
-/// a rare request needs. Those come back from the page cache when they are needed. Runs until it is
-/// cancelled.
+/// Returns freed heap memory (of a large reply, of a parsed configuration) to the system, soon after the
+/// start and then every ten minutes. Runs until it is cancelled.
 Task<void> give_back_memory(const Clock& clock, async::WorkerPool& pool);
 
 }  // namespace qw

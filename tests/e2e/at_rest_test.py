@@ -1,10 +1,9 @@
 #!/usr/bin/python3
-"""What the daemon takes while all is well: it wakes seldom, and the code of its rounds lies together. tests/bench has the figures."""
+"""What the daemon takes while all is well: it wakes seldom. tests/bench has the figures."""
 import glob
 import json
 import os
 import re
-import subprocess
 import sys
 import tempfile
 import time
@@ -13,7 +12,7 @@ import unittest
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "bench"))
 from labs import until  # noqa: E402
-from measured import BUILD, ROOT, Daemon  # noqa: E402
+from measured import ROOT, Daemon  # noqa: E402
 
 
 def wake_ups(daemon):
@@ -46,22 +45,6 @@ class AtRest(unittest.TestCase):
         self.assertGreaterEqual(daemon.metric("quorumwatch_event_loop_lag_seconds_count") - beats, 9)
         # Ten beats, one scrape, and what workers report.
         self.assertLess(woken, 35)
-
-    def test_the_list_of_hot_code_fits_the_program(self):
-        with open(os.path.join(BUILD, "CMakeCache.txt"), encoding="utf-8") as file:
-            if "QW_HARDEN:BOOL=ON" not in file.read():
-                self.skipTest("only what is shipped is linked by the list")
-        with open(os.path.join(ROOT, "cmake/hot_code.txt"), encoding="utf-8") as file:
-            listed = [line.strip() for line in file if not line.startswith("#")]
-        symbols = subprocess.run(["nm", os.path.join(BUILD, "quorumwatch")], capture_output=True, text=True, check=True).stdout
-        functions = re.findall(r"^(\w+) ([tTW]) (\S+)$", symbols, re.M)
-        places = {name: int(place, 16) for place, _, name in functions}
-        found = sorted(places[name] for name in listed if name in places)
-        self.assertGreater(len(found), 0.9 * len(listed), "the list is outdated: run tests/bench/hot_code")
-        # What is weak may also be a variable.
-        code = [int(place, 16) for place, kind, _ in functions if kind != "W"]
-        start, end = min(code), max(code)
-        self.assertLess(found[len(found) * 95 // 100] - start, (end - start) / 2, "the linker did not follow the list")
 
 
 if __name__ == "__main__":
