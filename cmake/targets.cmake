@@ -85,6 +85,15 @@ target_compile_options(qw_small INTERFACE $<$<CONFIG:RelWithDebInfo>:-Os>)
 add_library(qw_test_flags INTERFACE)
 target_compile_options(qw_test_flags INTERFACE -O0 -U_FORTIFY_SOURCE)
 
+# qw_test_code(PROGRAM): compiles it without optimisation and with the tests' precompiled headers.
+function(qw_test_code name)
+  target_link_libraries(${name} PRIVATE qw_test_flags)
+  if(TARGET qw_test_headers)
+    target_link_libraries(${name} PRIVATE qw_asio spdlog::spdlog GTest::gmock GTest::gtest)
+    target_precompile_headers(${name} REUSE_FROM qw_test_headers)
+  endif()
+endfunction()
+
 # qw_tests(NAME FOLDER LABEL [OPTIMISED] [LINK targets...]): every *_test.cpp of the folder in one program. OPTIMISED is for what measures:
 # of a template that both use, the linker takes the copy of the test.
 function(qw_tests name folder label)
@@ -98,11 +107,7 @@ function(qw_tests name folder label)
   target_link_libraries(${name} PRIVATE ${ARG_LINK} GTest::gmock GTest::gtest GTest::gtest_main)
   target_compile_definitions(${name} PRIVATE QW_SOURCE_DIR="${PROJECT_SOURCE_DIR}" QW_BINARY_DIR="${PROJECT_BINARY_DIR}")
   if(NOT ARG_OPTIMISED)
-    target_link_libraries(${name} PRIVATE qw_test_flags)
-  endif()
-  if(TARGET qw_test_headers AND NOT ARG_OPTIMISED)
-    target_link_libraries(${name} PRIVATE qw_asio)
-    target_precompile_headers(${name} REUSE_FROM qw_test_headers)
+    qw_test_code(${name})
   endif()
   gtest_discover_tests(${name} TEST_PREFIX "${label}." PROPERTIES LABELS ${label} TIMEOUT 300
     DISCOVERY_TIMEOUT 60)

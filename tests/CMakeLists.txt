@@ -38,29 +38,27 @@ qw_tests(unit_app tests/unit/app unit LINK qw_commands qw_signals qw_traces)
 target_sources(unit_app PRIVATE systems/on_call.cpp)
 qw_tests(unit_commands tests/unit/commands unit LINK qw_commands)
 target_sources(unit_commands PRIVATE unit/app/support.cpp)
-qw_tests(unit_cost tests/unit/cost unit OPTIMISED LINK qw_commands)
-target_sources(unit_cost PRIVATE unit/app/support.cpp unit/export/exposition.cpp)
+qw_tests(loop_hold_tests tests/unit/cost timed OPTIMISED LINK qw_commands)
+target_sources(loop_hold_tests PRIVATE unit/app/support.cpp unit/export/exposition.cpp)
 add_subdirectory(fuzz)
 add_subdirectory(bench)
 add_subdirectory(toy)
 add_subdirectory(promql)
 
-# Real servers, started and broken by tests/lab/lab: one ctest entry a test, never two at a time.
+# Real servers, started and broken by tests/lab/lab: one ctest entry a test. Each lab has its own namespaces, so tests run side by side.
 add_library(qw_lab STATIC lab/lab.cpp)
-target_link_libraries(qw_lab PUBLIC qw_base PRIVATE Boost::json)
+target_link_libraries(qw_lab PUBLIC qw_base PRIVATE Boost::json qw_test_flags)
 target_compile_definitions(qw_lab PRIVATE QW_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 function(qw_lab_tests name folder)
   file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/lab/lab\\.cpp$")
   add_executable(${name} ${sources})
-  target_link_libraries(${name} PRIVATE ${ARGN} qw_lab qw_test_flags GTest::gmock GTest::gtest GTest::gtest_main)
+  qw_together(${name} ${sources})
+  target_link_libraries(${name} PRIVATE ${ARGN} qw_lab GTest::gmock GTest::gtest GTest::gtest_main)
   target_compile_definitions(${name} PRIVATE
     QW_SOURCE_DIR="${PROJECT_SOURCE_DIR}" QW_BINARY_DIR="${PROJECT_BINARY_DIR}")
-  if(TARGET qw_test_headers)
-    target_link_libraries(${name} PRIVATE qw_asio)
-    target_precompile_headers(${name} REUSE_FROM qw_test_headers)
-  endif()
-  gtest_discover_tests(${name} TEST_PREFIX "systems." PROPERTIES LABELS systems RESOURCE_LOCK lab TIMEOUT 600
+  qw_test_code(${name})
+  gtest_discover_tests(${name} TEST_PREFIX "systems." PROPERTIES LABELS systems TIMEOUT 600
     DISCOVERY_TIMEOUT 60)
 endfunction()
 qw_lab_tests(lab_tests lab)
@@ -81,7 +79,7 @@ foreach(script ${e2e_scripts})
   get_filename_component(name ${script} NAME_WE)
   string(REGEX REPLACE "_test$" "" name ${name})
   add_test(NAME e2e.${name} COMMAND ${script})
-  set_tests_properties(e2e.${name} PROPERTIES LABELS e2e RESOURCE_LOCK lab TIMEOUT 600 SKIP_RETURN_CODE 77
+  set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT 600 SKIP_RETURN_CODE 77
     ENVIRONMENT "QW_BUILD_DIR=${PROJECT_BINARY_DIR}")
 endforeach()
 
@@ -99,8 +97,7 @@ endforeach()
 get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
 list(FILTER programs INCLUDE REGEX "^unit_")
 add_custom_target(unit_programs DEPENDS ${programs} unit_toy quorumwatch_toy promql_scripts)
-get_property(programs DIRECTORY fuzz PROPERTY BUILDSYSTEM_TARGETS)
-list(FILTER programs INCLUDE REGEX "_fuzz$")
-add_custom_target(fuzz_programs DEPENDS ${programs})
 # Whoever runs the lab under a sanitizer needs these.
-add_custom_target(lab_programs DEPENDS lab_tests systems_tests)
+add_custom_target(lab_programs DEPENDS lab_tests systems_tests delayline)
+# What tests/run needs optimised. The random histories of unit_signals and unit_placement run in full only without a sanitizer.
+add_custom_target(release_programs DEPENDS quorumwatch lab_programs loop_hold_tests unit_signals unit_placement promql_answers)

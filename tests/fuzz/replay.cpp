@@ -6,37 +6,53 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <string>
+#include <string_view>
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+#define QW_FUZZ_TARGET(name) extern "C" int name(const std::uint8_t* data, std::size_t size);
+#include "fuzz_targets.inc"
+#undef QW_FUZZ_TARGET
 
 namespace {
 
-void run(const std::string& input) {
+using Target = int (*)(const std::uint8_t* data, std::size_t size);
+
+const std::map<std::string_view, Target> kTargets{
+#define QW_FUZZ_TARGET(name) {#name, name},
+#include "fuzz_targets.inc"
+#undef QW_FUZZ_TARGET
+};
+
+void run(Target target, const std::string& input) {
   // A copy of exact size, so that the address sanitizer sees a read past the end.
   const std::string exact(input);
-  LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(exact.data()), exact.size());
+  target(reinterpret_cast<const std::uint8_t*>(exact.data()), exact.size());
 }
 
-void run_with_changes(const std::string& input) {
-  run(input);
+void run_with_changes(Target target, const std::string& input) {
+  run(target, input);
   const std::size_t step = input.size() / 256 + 1;
   for (std::size_t i = 0; i < input.size(); i += step) {
-    run(input.substr(0, i));
+    run(target, input.substr(0, i));
     std::string changed = input;
     changed[i] = static_cast<char>(changed[i] ^ static_cast<char>(1 << (i % 8)));
-    run(changed);
+    run(target, changed);
   }
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc < 3 || !kTargets.contains(argv[1])) {
+    std::fprintf(stderr, "usage: fuzz_replay NAME_fuzz CORPUS...\n");
+    return 2;
+  }
   std::size_t files = 0;
-  for (int i = 1; i < argc; ++i) {
+  for (int i = 2; i < argc; ++i) {
     for (const auto& entry : std::filesystem::directory_iterator(argv[i])) {
       std::ifstream in(entry.path(), std::ios::binary);
-      run_with_changes(std::string(std::istreambuf_iterator<char>(in), {}));
+      run_with_changes(kTargets.at(argv[1]), std::string(std::istreambuf_iterator<char>(in), {}));
       ++files;
     }
   }

@@ -3,6 +3,7 @@ add_library(qw_promql_scripts STATIC fix_times.cpp memory_source.cpp script.cpp 
 target_link_libraries(qw_promql_scripts PUBLIC qw_promql)
 add_executable(promql_scripts promql_scripts.cpp)
 target_link_libraries(promql_scripts PRIVATE qw_promql_scripts)
+qw_test_code(promql_scripts)
 set_target_properties(promql_scripts PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 # tests/upstream fetches the scripts; without them the tests are skipped. The floor keeps a count from shrinking unseen.
@@ -13,6 +14,7 @@ set_tests_properties(unit.promql.scripts_3 unit.promql.scripts_2 PROPERTIES LABE
 
 add_executable(promql_answers promql_answers.cpp)
 target_link_libraries(promql_answers PRIVATE qw_promql_scripts)
+qw_test_code(promql_answers)
 # The long runs are stages of tests/run; here a few queries, and the proof that a difference would be found.
 foreach(what "" --other-version)
   set(name e2e.promql_differential${what})
@@ -25,5 +27,4 @@ endforeach()
 
 # What other programs take from here.
 target_link_libraries(unit_promql PRIVATE qw_promql_scripts)
-target_link_libraries(promql_evaluator_fuzz PRIVATE qw_promql_scripts)
 target_link_libraries(promql_bench PRIVATE qw_promql_scripts)

@@ -10,6 +10,8 @@ add_executable(quorumwatch_toy ${PROJECT_SOURCE_DIR}/daemon/main.cpp ${toy}/toy.
 target_link_libraries(quorumwatch_toy PRIVATE qw_commands)
 add_executable(unit_toy ${toy}/toy.cpp ${toy}/toy_test.cpp)
 target_link_libraries(unit_toy PRIVATE qw_probes GTest::gmock GTest::gtest GTest::gtest_main)
+qw_test_code(quorumwatch_toy)
+qw_test_code(unit_toy)
 add_test(NAME unit.toy_system COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/toy_system.py
          $<TARGET_FILE:quorumwatch_toy> $<TARGET_FILE:unit_toy>)
 set_tests_properties(unit.toy_system PROPERTIES LABELS unit TIMEOUT 60)
