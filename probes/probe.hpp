@@ -14,6 +14,7 @@
 #include "daemon/async/task.hpp"
 #include "daemon/async/worker.hpp"
 #include "daemon/base/time.hpp"
+#include "daemon/model/known_program.hpp"
 #include "daemon/model/round.hpp"
 #include "daemon/net/stream.hpp"
 
@@ -96,6 +97,8 @@ struct ProbeContext {
 
 using ProbeMaker = std::function<Result<std::unique_ptr<Probe>>(const ProbeContext&)>;
 
+class RunbookVariables;
+
 /// A kind of target, one line in registry.cpp.
 struct ProbeKind {
   std::string_view system;    ///< the word in the configuration and in the label: "etcd"
@@ -112,6 +115,10 @@ struct ProbeKind {
   bool (*threads_ended)(Nanoseconds patience) = nullptr;
   /// It holds its facts against those of other targets, which `once` therefore asks first.
   bool reads_others = false;
+  /// The processes that `quorumwatch discover` proposes a target of this kind for.
+  std::span<const KnownProgram> programs = {};
+  /// Sets the shell variables that this system's runbook commands use (probes/common/runbook_variables.hpp).
+  void (*runbook_variables)(RunbookVariables&) = nullptr;
 };
 
 /// All kinds, in alphabetical order (registry.cpp).
