@@ -158,11 +158,26 @@ struct Reading {
       {};  ///< what the number leaves out, for pages and the journal: a name, an offset, a reason
 };
 
-/// What a person should know and no number says: a right that is missing, a proxy that answers, a list that
-/// is cut. A sentence with its cure.
+/// Why a part of a target is not monitored: the `reason` label of quorumwatch_target_incomplete.
+enum class GapReason : std::uint8_t {
+  none,         ///< nothing is hidden
+  permission,   ///< the account lacks a privilege
+  timeout,      ///< the reply did not arrive in time
+  limit,        ///< one of the daemon's size limits was reached
+  missing,      ///< something named in the configuration does not exist
+  unreadable,   ///< the data cannot be parsed
+  unavailable,  ///< the request failed: a server error or a lost connection
+  unsupported,  ///< the server's version or settings do not provide the data
+};
+
+/// A problem for the operator to fix, as a sentence that includes the fix.
 struct Warning {
   std::string member;  ///< empty: the whole target
   std::string text;
+  /// What is not monitored because of the problem ("queues", "locks"); empty for a hint that hides nothing.
+  /// A fixed word, never a name: it becomes a label value and is kept in anonymous recordings.
+  std::string part = {};
+  GapReason reason = GapReason::none;
   bool operator==(const Warning&) const = default;
 };
 
