@@ -78,16 +78,7 @@ qw_library(qw_systemd daemon/systemd LINK qw_async)
 qw_library(qw_evaluation daemon/evaluation LINK qw_export qw_config)
 qw_library(qw_app daemon/app LINK qw_replay qw_evaluation qw_systemd qw_schedule qw_notify qw_members)
 qw_library(qw_commands daemon/commands LINK qw_app qw_discover)
-# For `quorumwatch probes SYSTEM`.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS probes/ACCOUNTS.md)
-file(READ probes/ACCOUNTS.md accounts)
-file(CONFIGURE OUTPUT accounts.cpp @ONLY CONTENT [[
-#include "daemon/commands/accounts.hpp"
-std::string_view qw::accounts() {
-  return R"accounts(@accounts@)accounts";
-}
-]])
-target_sources(qw_commands PRIVATE ${PROJECT_BINARY_DIR}/accounts.cpp)
+include(cmake/system_pages.cmake)
 
 add_executable(quorumwatch daemon/main.cpp)
 target_link_libraries(quorumwatch PRIVATE qw_commands)

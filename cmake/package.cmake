@@ -51,6 +51,11 @@ install(FILES ${PROJECT_SOURCE_DIR}/dashboards/alerts/README.md DESTINATION ${do
 foreach(page deploy/RUNNING.md probes/ACCOUNTS.md probes/NUMBERS.md dashboards/MIGRATION.md)
   install(FILES ${PROJECT_SOURCE_DIR}/${page} DESTINATION ${doc})
 endforeach()
+# At the paths that ACCOUNTS.md links to.
+foreach(page IN LISTS QW_SYSTEM_PAGES)
+  cmake_path(GET page PARENT_PATH folder)
+  install(FILES ${PROJECT_SOURCE_DIR}/probes/${page} DESTINATION ${doc}/${folder})
+endforeach()
 install(FILES ${debian}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz DESTINATION ${doc})
 install(FILES ${made}/quorumwatch.example.yml DESTINATION ${doc}/examples)
 file(GLOB drop_ins CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/deploy/systemd/drop-ins/*.conf)

@@ -77,27 +77,20 @@ std::string about(const probes::ProbeKind& kind) {
                      sentence(kind.measures), sentence(kind.asks), sentence(kind.cannot_see));
 }
 
-/// The section of one system in probes/ACCOUNTS.md, without its heading; empty where it has none. Where it
-/// wants a password, how to make one comes first.
+/// The text of `page` between the line `heading` and the line `until`, or its end; empty without `heading`.
+std::string_view text_after(std::string_view page, std::string_view heading, std::string_view until = {}) {
+  const auto at = page.find(heading);
+  if (at == std::string_view::npos) return {};
+  const auto rest = page.substr(at + heading.size());
+  return until.empty() ? rest : rest.substr(0, rest.find(until));
+}
+
+/// The account and the examples from a system's README.md. If they use a password, the instructions for
+/// generating it come first.
 std::string account_of(std::string_view system) {
-  constexpr std::string_view kSection = "\n## ";
-  const auto page = accounts();
-  const auto passwords = page.substr(std::min(page.find("Every account is called"), page.size()));
-  for (auto at = page.find(kSection); at != std::string_view::npos;) {
-    const auto next = page.find(kSection, at + 1);
-    const auto section = page.substr(at + kSection.size(), next - at - kSection.size());
-    const auto title = section.substr(0, section.find('\n'));
-    const bool is_it = std::ranges::equal(system, title.substr(0, system.size()), {}, {}, [](char c) {
-      return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-    });
-    if (is_it) {
-      const auto text = section.substr(title.size());
-      if (!text.contains(".password")) return std::string(text);
-      return fmt::format("\n{}{}", passwords.substr(0, passwords.find(kSection)), text);
-    }
-    at = next;
-  }
-  return "";
+  const auto text = text_after(system_page(system), "\n## Account\n", "\n## Limits\n");
+  if (!text.contains(".password")) return std::string(text);
+  return fmt::format("{}{}", text_after(accounts(), "\n## Passwords\n"), text);
 }
 
 /// A line for each shipped alert that reads a metric of its own. A runbook ends with its rule's expression.

@@ -76,7 +76,7 @@ class Figure:
 
 # Documents whose blocks have a test of their own, which reads them.
 OWN_TEST = [
-    (r"probes/ACCOUNTS\.md", Elsewhere("tests/docs/pasting.py", 'PAGE = "probes/ACCOUNTS.md"')),
+    (r"probes/(ACCOUNTS|(systems/\w+|network/\w+|host)/README)\.md", Elsewhere("tests/docs/pasting.py", '("probes/ACCOUNTS.md", *SYSTEM_PAGES)')),
     (r"dashboards/runbooks/Quorumwatch\w+\.md", Elsewhere("tests/e2e/runbooks_test.py", "runbook_pages.pages()")),
     (r"probes/README\.md", Elsewhere("tests/toy/CMakeLists.txt", "extract.py ${PROJECT_SOURCE_DIR}/probes/README.md")),
 ]

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Pastes every block of probes/ACCOUNTS.md into the real server, asks it through the printed configuration, and again with less.
+"""Pastes every block of the systems' README.md pages into the real server, asks it through the printed configuration, and again with less.
 
     QW_BUILD_DIR=build/release tests/e2e/accounts_test.py [Accounts.test_redis]
 """
@@ -14,7 +14,7 @@ import unittest
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
 sys.path.insert(0, os.path.join(ROOT, "tests/docs"))
 
-from pasting import BLOCKS, PAGE, WITHIN, Pasting, commands  # noqa: E402  (the path has to be set first)
+from pasting import ALL_BLOCKS, BLOCKS, SYSTEM_PAGES, WITHIN, Pasting, commands  # noqa: E402  (the path has to be set first)
 
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
@@ -331,11 +331,17 @@ class Accounts(Pasting):
     def test_every_block_of_the_page_is_used(self):
         text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py"))
         text += "".join(path.read_text(encoding="utf-8") for path in pathlib.Path(ROOT, "tests/setups").glob("*_test.py"))
-        for info in BLOCKS:
-            kind, name, *_ = info.split()
+        self.assertEqual(len(BLOCKS), len(ALL_BLOCKS), "two blocks have the same name")
+        for block in ALL_BLOCKS:
+            kind, name, *_ = block.info.split()
             call = {"sh": rf"(paste\(|BLOCKS\[)\"(sh )?{name}\"", "yaml": rf"(configure|ask|printed)\(\"{name}\"",
                     "conf": rf"(admit\(|BLOCKS\[)\"(conf )?{name}( [a-z.]+)?\""}[kind]
-            self.assertTrue(re.search(call, text), f"{PAGE}: nothing runs the block '{info}'")
+            self.assertTrue(re.search(call, text), f"{block.where()}: nothing runs the block '{block.info}'")
+
+    def test_every_system_page_is_linked(self):
+        for index, prefix in (("README.md", ""), ("probes/ACCOUNTS.md", "probes/")):
+            text = pathlib.Path(ROOT, index).read_text(encoding="utf-8")
+            self.assertEqual([page for page in SYSTEM_PAGES if f"({page.removeprefix(prefix)})" not in text], [], f"not linked from {index}")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The recipes of probes/ACCOUNTS.md for Kubernetes and applications.
+"""The examples in the README.md of probes/systems/kubernetes and probes/systems/application.
 
 Kubernetes and client-go are the real ones. answers/ was recorded from Patroni 4.1.5 and Vault 2.0.1. The answers of Spring Cloud Kubernetes
 and Camunda 8 are written here, with the fields of Spring's LeaderInfoContributor and of published answers of /actuator/partitions.

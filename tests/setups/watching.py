@@ -1,4 +1,4 @@
-"""What the set-ups share: a lab, the accounts of probes/ACCOUNTS.md, and a daemon with the shipped rules."""
+"""What the set-ups share: a lab, the documented accounts, and a daemon with the shipped rules."""
 import html
 import json
 import os

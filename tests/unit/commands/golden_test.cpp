@@ -46,6 +46,7 @@ TEST(SystemPage, HasAccountKeysAndMetricsOfOneSystem) {
          {"\n* Cannot see: ", "\n## Account\n\n", "\n```yaml ", "\n## Keys\n", "| key | type |"})
       EXPECT_NE(page.find(part), std::string::npos) << kind.system << part;
   }
+  EXPECT_FALSE(print_probe("redis").contains("## Limits"));
   EXPECT_NE(print_probe("redis").find("openssl rand"), std::string::npos);
   EXPECT_EQ(print_probe("redis").find("postgres.password\n"), std::string::npos);
   EXPECT_EQ(print_probe("host").find("openssl rand"), std::string::npos);
