@@ -24,7 +24,7 @@ ALIAS = re.compile(r"using (?:(\w+)\s*=|(?:enum )?[\w:]*::(\w+);)")
 ANGLES = re.compile(r"<[^<>]*>|\[[^\]]*\]")
 
 
-def declared(text):
+def declared(text: str) -> list[str]:
     """The name or names that one declaration makes."""
     if found := TYPE.match(text) or ALIAS.match(text):
         return [name for name in found.groups() if name]
@@ -37,30 +37,30 @@ def declared(text):
 
 
 @functools.cache
-def text_of(path):
+def text_of(path: str) -> str:
     with open(path, encoding="utf-8") as file:
         return file.read()
 
 
 @functools.cache
-def words(path):
+def words(path: str) -> set[str]:
     return set(re.findall(r"(?<![.\w>])[A-Za-z_]\w*", DROPPED.sub("", text_of(path))))
 
 
 @functools.cache
-def headers(path):
+def headers(path: str) -> set[str]:
     """Those of ours, with what they include."""
     names = re.findall(r'^#include "([^"]+)"', text_of(path), re.MULTILINE)
     named = {name for one in names for name in (one, os.path.join(os.path.dirname(path), one)) if os.path.exists(name)}
     return named.union(*map(headers, named))
 
 
-def words_of(paths):
+def words_of(paths: set[str]) -> set[str]:
     return set().union(*map(words, paths))
 
 
 @functools.cache
-def private(path):
+def private(path: str) -> set[str]:
     """Names that the file keeps to itself."""
     text = TEMPLATE.sub("", DROPPED.sub("", text_of(path).replace(END, "\0")))
     return {name for block in PRIVATE.findall(text) for part in re.split(r"\n(?=[^\s}#])", "\n" + block) for name in declared(part.strip())}
@@ -69,25 +69,28 @@ def private(path):
 class Group:
     """What is compiled as one, in this order."""
 
-    def __init__(self):
-        self.paths, self.private, self.headers, self.size = [], set(), set(), 0
+    def __init__(self) -> None:
+        self.paths: list[str] = []
+        self.private: set[str] = set()
+        self.headers: set[str] = set()
+        self.size = 0
 
-    def takes(self, path):
+    def takes(self, path: str) -> bool:
         if len(self.paths) == MOST_FILES or self.size + len(text_of(path)) > MOST_BYTES:
             return False
         # What comes after a private name must not mean it, and a private name must not meet what it does not meet alone.
         after = words(path) | words_of(headers(path) - self.headers)
         return not self.private & after and not private(path) & words_of(self.headers - headers(path))
 
-    def add(self, path):
+    def add(self, path: str) -> None:
         self.paths.append(path)
         self.private |= private(path)
         self.headers |= headers(path)
         self.size += len(text_of(path))
 
 
-def main(paths):
-    groups = []
+def main(paths: list[str]) -> None:
+    groups: list[Group] = []
     for path in sorted(os.path.relpath(path) for path in paths):
         # <linux/tcp.h> and <netinet/tcp.h> do not go together.
         if "#include <linux/" in text_of(path):

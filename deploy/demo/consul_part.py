@@ -16,7 +16,7 @@ _JOBS, _JOBS_PORT = ("jobs-1", "jobs-2"), 8080
 _SWITCHES = pathlib.Path(demo.FOLDER, "consul-switches")
 
 
-def start(*options):
+def start(*options: str) -> None:
     # With the lab's shorter time-outs, servers that are far apart or short of a processor lose each other.
     up = ("up", "consul", "--multiplier", "5", *options)
     try:
@@ -33,7 +33,7 @@ def start(*options):
     demo.until(lambda: _holder(shown) and all(demo.fetch(url) for url in _instances(shown)), 30, "the job service to elect")
 
 
-def targets(shown):
+def targets(shown: stage.Shown) -> str:
     """Its lines in the daemon's configuration."""
     servers = ", ".join(_url(shown, name) for name in demo.nodes_of(shown, "consul"))
     return f"""\
@@ -52,7 +52,7 @@ def targets(shown):
 """ if servers else ""
 
 
-def leader(shown):
+def leader(shown: stage.Shown) -> str:
     if not demo.nodes_of(shown, "consul"):
         raise demo.Trouble("this demo runs without Consul: start it with deploy/demo/run --consul")
     for name in demo.nodes_of(shown, "consul"):
@@ -62,23 +62,23 @@ def leader(shown):
     raise demo.Trouble("Consul has no leader at the moment: deploy/demo/heal, then try again")
 
 
-def kill(shown):
+def kill(shown: stage.Shown) -> str:
     name = leader(shown)
     demo.lab("kill", name)
     return f"{name}, the leader of Consul, was killed; the other two elect a new one within 10 s."
 
 
-def lock_flap(shown):
+def lock_flap(shown: stage.Shown) -> str:
     leader(shown)
     (_SWITCHES / "consul-lock-flap").touch()
     return f"The instances of the job service give {LOCK} up as soon as they have it: it changes hands 47 times a minute."
 
 
-def lost_watch(shown):
+def lost_watch(shown: stage.Shown) -> str:
     server = _url(shown, leader(shown))
     (_SWITCHES / "consul-lost-watch").touch()
 
-    def two_lead():
+    def two_lead() -> bool:
         leaders = [said for url in _instances(shown) if (said := json.loads(demo.fetch(url) or "{}")).get("leader", {}).get("isLeader")]
         if len(leaders) == 1 and leaders[0]["session"] == _holder(shown):
             urllib.request.urlopen(urllib.request.Request(f"{server}/v1/session/destroy/{leaders[0]['session']}", method="PUT"), timeout=10).close()
@@ -96,21 +96,21 @@ BREAKS = {
 }
 
 
-def heal():
+def heal() -> list[str]:
     switches = sorted(_SWITCHES.glob("*"))
     for switch in switches:
         switch.unlink()
     return [f"{switch.name} is undone" for switch in switches]
 
 
-def _holder(shown):
+def _holder(shown: stage.Shown) -> str | None:
     said = demo.fetch(f"{_url(shown, leader(shown))}/v1/kv/{LOCK}")
     return said and json.loads(said)[0].get("Session")
 
 
-def _instances(shown):
+def _instances(shown: stage.Shown) -> list[str]:
     return [f"http://{shown['nodes'][name]['address']}:{_JOBS_PORT}" for name in _JOBS]
 
 
-def _url(shown, name):
+def _url(shown: stage.Shown, name: str) -> str:
     return f"http://{shown['nodes'][name]['address']}:{shown['nodes'][name]['port']}"

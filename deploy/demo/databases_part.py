@@ -16,13 +16,13 @@ cassandra-1 cassandra-2 cassandra-3     with --cassandra: a ring"""
 _LOGIN = ", username: lab, password_file: mysql.password"
 
 
-def start():
+def start() -> None:
     demo.lab("up", "mysql", "--members", "2")
     demo.lab("up", "mysql", "--galera")
     stage.write(os.path.join(demo.FOLDER, "mysql.password"), "lab")
 
 
-def targets(shown):
+def targets(shown: stage.Shown) -> str:
     """Its lines in the daemon's configuration."""
     lines = ""
     for part, system, name, more in (("mysql", "mysql", "shop", _LOGIN), ("galera", "mysql", "galera", _LOGIN), ("cassandra", "cassandra", "ring", "")):
@@ -31,20 +31,20 @@ def targets(shown):
     return lines
 
 
-def split(shown):
+def split(shown: stage.Shown) -> str:
     replica = demo.address_of(shown, "mysql-2", "--databases")
     demo.lab("cut", "mysql-2")
     mysql.sql(replica, "SET GLOBAL read_only = 0;" + "INSERT INTO lab.t VALUES ();" * 3)
     return "mysql-2 lost its source, was made writable and took three transactions, while mysql-1 leads on."
 
 
-def cut_galera(shown):
+def cut_galera(shown: stage.Shown) -> str:
     demo.address_of(shown, "galera-3", "--databases")
     demo.lab("cut", "galera-3")
     return "galera-3 lost its peers. It still answers, and refuses clients as a minority must."
 
 
-def change_schema(shown):
+def change_schema(shown: stage.Shown) -> str:
     first = demo.address_of(shown, "cassandra-1", "--cassandra")
     demo.lab("cut", "cassandra-3")
     cassandra.cql(first, f"CREATE KEYSPACE made_{int(time.time())} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}")
@@ -59,7 +59,7 @@ BREAKS = {
 }
 
 
-def heal(shown):
+def heal(shown: stage.Shown) -> list[str]:
     if "mysql-2" not in shown["nodes"]:
         return []
     source, replica = (shown["nodes"][name]["address"] for name in ("mysql-1", "mysql-2"))

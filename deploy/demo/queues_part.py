@@ -15,7 +15,7 @@ _SETTINGS = {"rabbitmq": "username: guest, password_file: rabbitmq.password, ", 
 _POISONED = pathlib.Path(demo.FOLDER, "rabbitmq-poison")
 
 
-def start():
+def start() -> None:
     stream = demo.lab("run", "stream-1", "--", "redis-server", "--protected-mode", "no", "--save", "", "--dir", demo.FOLDER)
     demo.until(lambda: demo.redis({**stream, "port": 6379}, "ping") == "PONG", 30, "the Redis of the stream")
     for system in ("rabbitmq", "nats"):
@@ -29,25 +29,25 @@ def start():
         demo.lab("run", f"{kind}-producer", "--", *_client(shown, kind, "send", "0"))
 
 
-def targets(shown):
+def targets(shown: stage.Shown) -> str:
     """Its lines in the daemon's configuration."""
     return "".join(f"  - {{system: {_SYSTEMS[kind]}, name: jobs, members: [{_address(shown, kind)}], {_SETTINGS[kind]}"
                    "consumer_window: 15s, interval: 3s, timeout: 3s}\n" for kind in _running(shown))
 
 
-def kill_worker(kind, shown):
+def kill_worker(kind: str, shown: stage.Shown) -> str:
     _address(shown, kind)
     demo.lab("kill", f"{kind}-worker")
     return f"{kind}-worker was killed; its producer goes on."
 
 
-def poison(shown):
+def poison(shown: stage.Shown) -> str:
     stage.must(_client(shown, "rabbitmq", "send", "1", "poison"))
     _POISONED.touch()
     return "The worker of RabbitMQ rejects one message and gets it again at once; all others wait behind it."
 
 
-def _status(system):
+def _status(system: str) -> str:
     return f'quorumwatch_consumer_status{{.*system="{system}".* 1$'
 
 
@@ -59,7 +59,7 @@ BREAKS = {
 }
 
 
-def heal(shown):
+def heal(shown: stage.Shown) -> list[str]:
     if not _POISONED.exists():
         return []
     # A message that a worker holds is not purged.
@@ -70,13 +70,13 @@ def heal(shown):
     return ["the queue of RabbitMQ was purged"]
 
 
-def _running(shown):
+def _running(shown: stage.Shown) -> list[str]:
     return [kind for kind in _SYSTEMS if f"{kind}-1" in shown["nodes"]]
 
 
-def _address(shown, kind):
+def _address(shown: stage.Shown, kind: str) -> str:
     return demo.address_of(shown, f"{kind}-1", "--queues")
 
 
-def _client(shown, kind, *words):
+def _client(shown: stage.Shown, kind: str, *words: str) -> list[str]:
     return [_CLIENT, _SYSTEMS[kind], _address(shown, kind), "jobs", *words]

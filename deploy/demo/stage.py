@@ -7,8 +7,13 @@ import shutil
 import signal
 import subprocess
 import time
+from collections.abc import Iterator
+from typing import Any, NoReturn
 
 import demo
+
+# What `lab show` prints.
+Shown = dict[str, Any]
 
 
 class _Stop(Exception):
@@ -16,7 +21,7 @@ class _Stop(Exception):
 
 
 @contextlib.contextmanager
-def own_lab(with_build, packages="demo"):
+def own_lab(with_build: bool, packages: str = "demo") -> Iterator[None]:
     """What is started within is removed at its end, or by Ctrl-C."""
     if os.geteuid() != 0:
         raise demo.Trouble("needs root, to install packages and to make network namespaces")
@@ -37,11 +42,11 @@ def own_lab(with_build, packages="demo"):
         demo.lab("down", "--remove")
 
 
-def _stop(*_):
+def _stop(*_: object) -> NoReturn:
     raise _Stop()
 
 
-def take_folder():
+def take_folder() -> None:
     """Another terminal's demo is not ended under its user's hands, and no folder is emptied that a demo did not make."""
     try:
         demo.lab("show")
@@ -55,10 +60,10 @@ def take_folder():
         shutil.rmtree(demo.FOLDER)
 
 
-def build(packages):
+def build(packages: str) -> None:
     """Servers are fetched while the compiler works. Where Kafka's jars cannot be had, its part says so."""
     step("packages")
-    must(["tests/packages", "build"])
+    must(["tests/packages", "build", packages])
     step("building the daemon (3 to 5 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
     with subprocess.Popen(["sh", "-c", 'tests/packages "$0" && { tests/lab/kafka-jars >/dev/null 2>&1 || true; }', packages], cwd=demo.ROOT) as servers:
@@ -67,18 +72,18 @@ def build(packages):
         raise demo.Trouble(f"tests/packages {packages} failed")
 
 
-def must(command):
+def must(command: list[str]) -> None:
     if subprocess.run(command, cwd=demo.ROOT, check=False).returncode != 0:
         raise demo.Trouble(f"{' '.join(command)} failed")
 
 
-def compile_all(command):
+def compile_all(command: list[str]) -> None:
     """Says each 10 s how far it is and how long it will take; what the compiler says is shown if it fails."""
     started = told = time.monotonic()
-    said = collections.deque(maxlen=60)
+    said: collections.deque[str] = collections.deque(maxlen=60)
     ninja = subprocess.Popen(command, cwd=demo.ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     try:
-        for line in ninja.stdout:
+        for line in ninja.stdout or ():
             said.append(line)
             at = re.match(r"\[(\d+)/(\d+)\]", line)
             if at and time.monotonic() - told >= 10:
@@ -95,7 +100,7 @@ def compile_all(command):
         raise demo.Trouble(f"{' '.join(command)} failed:\n{''.join(said)}")
 
 
-def start_if_there(system):
+def start_if_there(system: str) -> None:
     """The demo goes on without a server that cannot be fetched, and says so."""
     try:
         demo.lab("up", system)
@@ -103,7 +108,7 @@ def start_if_there(system):
         step(f"NO {system.upper()} in this demo: {trouble}")
 
 
-def start_daemon(configuration):
+def start_daemon(configuration: str) -> None:
     path = os.path.join(demo.FOLDER, "quorumwatch.yml")
     write(path, configuration)
     demo.lab("run", "quorumwatch", "--", os.path.join(demo.BUILD, "quorumwatch"), "run", f"--config.file={path}",
@@ -111,8 +116,8 @@ def start_daemon(configuration):
     wait_for("quorumwatch")
 
 
-def wait_for(part):
-    def ready():
+def wait_for(part: str) -> None:
+    def ready() -> bool:
         shown = demo.lab("show")
         if shown["nodes"][part]["state"] != "running":
             raise demo.Trouble(f"{part} has ended:\n{last_words(shown['nodes'][part])}")
@@ -121,7 +126,7 @@ def wait_for(part):
     demo.until(ready, 30, f"{part} to be ready")
 
 
-def watch(pages):
+def watch(pages: Any) -> NoReturn:
     """Until Ctrl-C. Servers may die, that is what the demo is for; the daemon and Alertmanager may not."""
     while True:
         time.sleep(1)
@@ -133,15 +138,15 @@ def watch(pages):
                 raise demo.Trouble(f"{part} has ended:\n{last_words(shown['nodes'][part])}")
 
 
-def last_words(node):
+def last_words(node: dict[str, Any]) -> str:
     with open(node["log"], encoding="utf-8", errors="replace") as file:
         return file.read()[-2000:]
 
 
-def step(what):
+def step(what: str) -> None:
     print(f"demo: {what}", flush=True)
 
 
-def write(path, text):
+def write(path: str, text: str) -> None:
     with open(path, "w", encoding="utf-8") as file:
         file.write(text)

@@ -2,12 +2,13 @@
 import subprocess
 
 import demo
+import stage
 
 PARTS = """\
 zookeeper-1 zookeeper-2 zookeeper-3     a ZooKeeper ensemble"""
 
 
-def start():
+def start() -> None:
     """Without its jars, which are among Kafka's, the demo goes on."""
     try:
         # With the lab's shorter tick, JVMs that share two processors with all of this lose each other.
@@ -16,7 +17,7 @@ def start():
         print(f"demo: NO ZOOKEEPER in this demo: {trouble}", flush=True)
 
 
-def target(shown):
+def target(shown: stage.Shown) -> str:
     """Its lines in the daemon's configuration."""
     members = ", ".join(addresses(shown))
     return f"""\
@@ -26,11 +27,11 @@ def target(shown):
 """ if members else ""
 
 
-def addresses(shown):
+def addresses(shown: stage.Shown) -> list[str]:
     return [f"{node['address']}:{node['port']}" for node in demo.nodes_of(shown, "zookeeper").values()]
 
 
-def kill(shown):
+def kill(shown: stage.Shown) -> str:
     for name, node in demo.nodes_of(shown, "zookeeper").items():
         said = subprocess.run(["curl", "-sS", "-m", "2", f"telnet://{node['address']}:{node['port']}"], input="srvr", capture_output=True,
                               text=True, check=False)
