@@ -1,39 +1,39 @@
-"""The kinds of Prometheus' operator that the chart and the overlays may make, as tests/upstream fetches their definitions."""
-import functools
+"""The kinds of the Prometheus operator that the chart and the overlays create. Their strict JSON schemas are in QW_OPERATOR_SCHEMAS."""
 import json
 import os
 
-import rendering as r
-import yaml
-
-# Kind: its name in addresses.
+# Kind: its name in URLs.
 KINDS = {"PodMonitor": "podmonitors", "PrometheusRule": "prometheusrules"}
+SCHEMAS = os.environ.get("QW_OPERATOR_SCHEMAS")
+MISSING = "QW_OPERATOR_SCHEMAS is not set: see tests/README.md"
 
 
-@functools.cache
+def schema(kind):
+    assert SCHEMAS, MISSING
+    with open(os.path.join(SCHEMAS, f"{kind.lower()}-monitoring-v1.json"), encoding="utf-8") as file:
+        return json.load(file)
+
+
+def structural(part):
+    """A JSON schema in the form that the API server accepts, which refuses unknown fields by itself."""
+    if isinstance(part, list):
+        return [structural(one) for one in part]
+    if not isinstance(part, dict):
+        return part
+    part = {name: {key: structural(one) for key, one in value.items()} if name == "properties" else structural(value)
+            for name, value in part.items() if (name, value) != ("additionalProperties", False)}
+    if part.get("type") == ["integer", "string"]:
+        del part["type"]
+        part["x-kubernetes-int-or-string"] = True
+    return part
+
+
 def definition(kind):
     """Its CustomResourceDefinition."""
-    with open(os.path.join(r.ROOT, f".cache/upstream/operator/monitoring.coreos.com_{KINDS[kind]}.yaml"), encoding="utf-8") as file:
-        return yaml.safe_load(file)
-
-
-def strict(schema):
-    """As JSON schema, in which no field is allowed that is not named."""
-    if isinstance(schema, list):
-        return [strict(one) for one in schema]
-    if not isinstance(schema, dict):
-        return schema
-    if schema.get("x-kubernetes-int-or-string"):
-        return {"type": ["integer", "string"]}
-    out = {key: {name: strict(one) for name, one in value.items()} if key == "properties" else strict(value) for key, value in schema.items()}
-    if "properties" in out:
-        out.setdefault("additionalProperties", False)
-    return out
-
-
-def write_schemas(folder):
-    """For kubeconform, under the names that it looks for."""
-    for kind in KINDS:
-        (version,) = definition(kind)["spec"]["versions"]
-        with open(os.path.join(folder, f"{kind.lower()}-monitoring-{version['name']}.json"), "w", encoding="utf-8") as file:
-            json.dump(strict(version["schema"]["openAPIV3Schema"]), file)
+    body = structural(schema(kind))
+    body["properties"]["metadata"] = {"type": "object"}
+    return {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+            "metadata": {"name": f"{KINDS[kind]}.monitoring.coreos.com"},
+            "spec": {"group": "monitoring.coreos.com", "scope": "Namespaced",
+                     "names": {"kind": kind, "listKind": kind + "List", "plural": KINDS[kind], "singular": kind.lower()},
+                     "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": body}}]}}

@@ -17,13 +17,13 @@ RELEASE, NAMESPACE = "quorumwatch", "watch"
 SHIPPED_RULES = os.path.join(ROOT, "dashboards/alerts")
 SHIPPED_DASHBOARDS = os.path.join(ROOT, "dashboards/grafana")
 RUNBOOKS = "http://quorumwatch:10979/runbooks"
-# The newest whose schemas tests/deploy/schemas brings; a helm from `go install` believes in 1.20.
+# The newest whose schemas tests/deploy/schemas brings.
 KUBERNETES = "1.37.0"
 
 
 @functools.cache
 def tool(name):
-    """The path of helm, kustomize or kubeconform; tests/deploy/tool has built it."""
+    """The path of helm or kustomize."""
     return subprocess.run([os.path.join(ROOT, "tests/deploy/tool"), name], check=True, capture_output=True, text=True).stdout.strip()
 
 
