@@ -225,11 +225,11 @@ BENCHMARK(control)->Unit(benchmark::kMillisecond);
 
 /// The largest rule file of promtool's tests: 1.2 MB, 10,002 rules.
 void read_large_file(benchmark::State& state) {
-  std::ifstream in(std::filesystem::path(".cache/upstream/promtool/rules_large.yml"));
+  const char* data = std::getenv("QW_PROMETHEUS_DATA");
+  std::ifstream in(std::filesystem::path(data ? data : "") / "cmd/promtool/testdata/rules_large.yml");
   std::stringstream text;
   text << in.rdbuf();
-  if (text.str().empty())
-    return state.SkipWithError("run tests/upstream, then this from the top of the checkout");
+  if (text.str().empty()) return state.SkipWithError("set QW_PROMETHEUS_DATA: see tests/README.md");
   for (auto _ : state)
     benchmark::DoNotOptimize(rules::read_rule_file(text.str(), "rules_large.yml").groups.size());
   state.SetBytesProcessed(static_cast<std::int64_t>(text.str().size()) * state.iterations());

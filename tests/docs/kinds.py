@@ -119,7 +119,6 @@ COMMANDS = [
     (r"tests/fresh$", ByHand("45 minutes, in a tree that it makes; it runs tests/run itself")),
     (r"cmake --preset release$", Elsewhere("tests/fresh", "cmake --preset release")),
     (r"tests/packages$", Elsewhere("tests/run", 'check "packages" tests/packages')),
-    (r"tests/upstream$", Elsewhere("tests/run", "tests/upstream")),
     (r"tests/lint/tidy build/dev", Elsewhere("tests/run", "tests/lint/tidy build/dev")),
     (r"ctest .*", Instead("ctest", [(r"^ctest", "ctest -N")])),
     (r"lab=tests/lab/lab$", Run()),

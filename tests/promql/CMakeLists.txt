@@ -6,10 +6,9 @@ target_link_libraries(promql_scripts PRIVATE qw_promql_scripts)
 qw_test_code(promql_scripts)
 set_target_properties(promql_scripts PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
-# tests/upstream fetches the scripts; without them the tests are skipped. The floor keeps a count from shrinking unseen.
-set(scripts ${PROJECT_SOURCE_DIR}/.cache/upstream)
-add_test(NAME unit.promql.scripts_3 COMMAND promql_scripts --at-least=752 ${scripts}/promql-3)
-add_test(NAME unit.promql.scripts_2 COMMAND promql_scripts --closed --at-least=566 ${scripts}/promql-2)
+# Without QW_PROMETHEUS_DATA the tests are skipped. The floor keeps a count from shrinking unseen.
+add_test(NAME unit.promql.scripts_3 COMMAND sh -c [["$0" --at-least=752 "$QW_PROMETHEUS_DATA/v3.5.5"]] $<TARGET_FILE:promql_scripts>)
+add_test(NAME unit.promql.scripts_2 COMMAND sh -c [["$0" --closed --at-least=566 "$QW_PROMETHEUS_DATA/v2.42.0"]] $<TARGET_FILE:promql_scripts>)
 set_tests_properties(unit.promql.scripts_3 unit.promql.scripts_2 PROPERTIES LABELS unit SKIP_RETURN_CODE 77)
 
 add_executable(promql_answers promql_answers.cpp)

@@ -68,7 +68,7 @@ int main(int argc, char** argv) {
     }
   }
   if (files.empty()) {
-    fmt::print("promql_scripts: no scripts: tests/upstream fetches them\n");
+    fmt::print("promql_scripts: no scripts found: set QW_PROMETHEUS_DATA, see tests/README.md\n");
     return std::getenv("CI") ? 1 : 77;
   }
   return run(closed, at_least, files);

@@ -7,17 +7,17 @@
 
 namespace qw {
 
-/// Where tests/upstream puts what Prometheus publishes.
+/// A path in the test data from Prometheus' repository (tests/README.md). Needs QW_NEEDS_UPSTREAM().
 inline std::filesystem::path upstream(std::string_view name) {
-  return std::filesystem::path(QW_SOURCE_DIR) / ".cache/upstream" / name;
+  return std::filesystem::path(std::getenv("QW_PROMETHEUS_DATA")) / name;
 }
 
 }  // namespace qw
 
-/// Skips the test where tests/upstream has not been run, which a CI machine does.
-#define QW_NEEDS_UPSTREAM()                                                          \
-  if (!std::filesystem::exists(qw::upstream("wanted"))) {                            \
-    if (std::getenv("CI")) FAIL() << "tests/upstream has not fetched the test data"; \
-    GTEST_SKIP() << "needs the test data that tests/upstream fetches";               \
-  }                                                                                  \
+/// Skips the test without that data, or fails it in CI.
+#define QW_NEEDS_UPSTREAM()                                               \
+  if (!std::getenv("QW_PROMETHEUS_DATA")) {                               \
+    if (std::getenv("CI")) FAIL() << "QW_PROMETHEUS_DATA is not set";     \
+    GTEST_SKIP() << "QW_PROMETHEUS_DATA is not set: see tests/README.md"; \
+  }                                                                       \
   static_assert(true)

@@ -17,7 +17,7 @@ namespace {
 TEST(PromqlCorpus, WhatIsReadPrintsBack) {
   QW_NEEDS_UPSTREAM();
   int read = 0, refused = 0;
-  for (const auto* folder : {"promql-2", "promql-3"}) {
+  for (const auto* folder : {"v2.42.0", "v3.5.5"}) {
     for (const auto& entry : std::filesystem::directory_iterator(upstream(folder))) {
       std::ifstream file(entry.path());
       const auto script = read_script(std::string(std::istreambuf_iterator<char>(file), {}));

@@ -125,7 +125,8 @@ TEST(RuleFile, FindsDuplicates) {
 TEST(RuleFile, AgreesWithPromtoolOnItsOwnFiles) {
   QW_NEEDS_UPSTREAM();
   const auto verdict = [&](const std::string& name) {
-    std::ifstream in(upstream(name));
+    std::ifstream in(upstream(name.starts_with("rules/") ? "rules/fixtures" : "cmd/promtool/testdata") /
+                     std::filesystem::path(name).filename());
     std::stringstream text;
     text << in.rdbuf();
     EXPECT_FALSE(text.str().empty()) << name;

@@ -44,7 +44,7 @@ std::string all_of(const RuleTestOutcome& outcome) {
 
 TEST(RuleTest, AgreesWithPromtoolOnItsOwnFiles) {
   QW_NEEDS_UPSTREAM();
-  const auto root = upstream("promtool");
+  const auto root = upstream("cmd/promtool/testdata");
   for (const auto* name : {"long-period.yml", "start-time-test.yml", "no-test-group-interval.yml",
                            "at-modifier-test.yml", "negative-offset-test.yml"}) {
     const auto outcome = run(slurp(root / name), root / name);
