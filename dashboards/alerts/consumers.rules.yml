@@ -1,6 +1,5 @@
-# How far consumers are behind, and why. The status is judged over a window of time, so none of
-# these fires while consumers are merely idle.
-# `instance`, `node` and `pod` are taken away: whichever daemon asks the target (placement: one_node), the alert is the same.
+# Consumer lag and its causes. The status is evaluated over a time window, so none of these alerts fires for consumers that are only idle.
+# `instance`, `node` and `pod` are dropped so that the alert is the same whichever daemon probes the target (placement: one_node).
 groups:
   - name: quorumwatch-consumers
     rules:
@@ -9,53 +8,54 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: A consumer group has messages to read and no living member.
+          summary: Consumer group has a backlog and no active members.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: nobody{{ with $labels.consumer_group }} of {{ . }}{{ end }} reads {{ $labels.topic }}, which has
-            messages {{ if $labels.consumer_group }}for it{{ else }}and no consumer{{ end }}.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no active
+            consumer{{ with $labels.consumer_group }} in group {{ . }}{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
-      # A group that was deleted on purpose looks the same: a warning, and for an hour only.
+      # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
       - alert: QuorumwatchConsumerForgotten
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="forgotten"}) == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: The place of a consumer group was forgotten while messages waited.
+          summary: Consumer group lost its committed offsets while it had a backlog.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: how far {{ $labels.consumer_group }} had read {{ $labels.topic }} is not known any more,
-            and messages waited for it.
+            {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
+            are gone, and the group had unconsumed messages.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
       - alert: QuorumwatchConsumerStalled
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"}) == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: A consumer group lives and does not move.
+          summary: Consumer group is connected but not making progress.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}{{ . }} has living members and has committed{{ else }}consumers
-            are there and have acknowledged{{ end }} nothing on {{ $labels.topic }} for minutes while messages wait.
+            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has active members but has
+            committed{{ else }}consumers are connected but have acknowledged{{ end }} nothing on {{ $labels.topic }} for several minutes,
+            despite a backlog.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       - alert: QuorumwatchConsumerBlocked
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: An open transaction holds back what consumers may read.
+          summary: Consumer group is blocked by an open transaction.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} has read all of {{ $labels.topic }} that is committed; an
-            open transaction holds back the rest.
+            {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} has consumed all committed messages of
+            {{ $labels.topic }}. An open transaction blocks the rest.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
       - alert: QuorumwatchConsumerSlow
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="slow"}) == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A consumer group falls further and further behind.
+          summary: Consumer lag keeps growing.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} reads {{ $labels.topic }} more slowly than it is
-            written, for 10 minutes now.
+            {{ $labels.system }} {{ $labels.target }}: for 10 minutes, {{ or $labels.consumer_group "the consumer" }} has been consuming
+            {{ $labels.topic }} more slowly than messages are produced.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
-      # A job that is no member commits with its checkpoints: while it keeps their pace, the lag of its commits is none.
+      # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
       - alert: QuorumwatchConsumerLagging
         expr: >-
           max without (instance, node, pod) (quorumwatch_consumer_lag_seconds) > 600
@@ -64,48 +64,48 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The oldest unread message is more than 10 minutes old.
+          summary: Consumer lag exceeds 10 minutes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }} behind on
-            {{ $labels.topic }}.
+            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
+            behind on {{ $labels.topic }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
-      # Not for groups that lag on purpose and that retention never reaches: the series is absent then.
+      # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
       - alert: QuorumwatchRetentionOvertakes
         expr: min without (instance, node, pod) (quorumwatch_consumer_retention_seconds) < 3600 and on (system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Retention will delete messages that were not read.
+          summary: Retention is about to delete unconsumed messages.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in {{ $value | humanizeDuration }} messages of {{ $labels.topic }} may be deleted that
-            {{ $labels.consumer_group }} has not read.
+            {{ $labels.system }} {{ $labels.target }}: in {{ $value | humanizeDuration }}, retention may delete messages of
+            {{ $labels.topic }} that group {{ $labels.consumer_group }} has not consumed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
       - alert: QuorumwatchMessagesLost
         expr: max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: Messages were deleted before they were read.
+          summary: Messages were deleted before they were consumed.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: about {{ $value | humanize }} messages of {{ $labels.topic }} were deleted in the last
-            15 minutes before {{ $labels.consumer_group }} read them.
+            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, about {{ $value | humanize }} messages of {{ $labels.topic }}
+            were deleted before group {{ $labels.consumer_group }} consumed them.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
       - alert: QuorumwatchTopicTruncated
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="truncated"}) == 1
         labels: {severity: critical}
         annotations:
-          summary: A group has committed beyond the end of the log.
+          summary: Consumer group's committed offset is beyond the log end offset.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} has committed more of {{ $labels.topic }} than there is:
-            the topic was {{ $labels.status }}.
+            {{ $labels.system }} {{ $labels.target }}: the committed offset of group {{ $labels.consumer_group }} is beyond the end of
+            {{ $labels.topic }}, because the topic was {{ $labels.status }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTopicTruncated
       - alert: QuorumwatchRebalanceStorm
         expr: max without (instance, node, pod) (increase(quorumwatch_consumer_rebalances_total[15m])) > 10
         labels: {severity: warning}
         annotations:
-          summary: A consumer group rebalances all the time.
+          summary: Consumer group is rebalancing too often.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} rebalances of {{ $labels.consumer_group }} in 15
-            minutes; unless its members read on meanwhile, nobody reads while one lasts.
+            {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} rebalanced about {{ $value | printf "%.0f" }}
+            times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
 
   - name: quorumwatch-kafka
@@ -115,41 +115,46 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Partitions can be neither written nor read.
-          description: "kafka {{ $labels.target }}: {{ $value }} partitions have no living leader."
+          summary: Kafka partitions are offline (no leader).
+          description: >-
+            kafka {{ $labels.target }}: {{ $value }} partition(s) have no live leader and cannot be read or written.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
       - alert: QuorumwatchPartitionsUnderMinIsr
         expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_min_isr) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Kafka refuses writes that must be safe.
-          description: "kafka {{ $labels.target }}: {{ $value }} partitions have fewer in-sync replicas than min.insync.replicas; writes with acks=all fail."
+          summary: Kafka partitions are below min ISR and reject acks=all writes.
+          description: >-
+            kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than min.insync.replicas. Writes with acks=all
+            fail.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
       - alert: QuorumwatchPartitionsUnderReplicated
         expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_replicated) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Partitions have too few replicas in sync.
-          description: "kafka {{ $labels.target }}: {{ $value }} partitions have fewer in-sync replicas than they should have."
+          summary: Kafka partitions are under-replicated.
+          description: >-
+            kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than assigned replicas.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
       - alert: QuorumwatchCanaryLost
         expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: Acknowledged messages did not come back.
-          description: "kafka {{ $labels.target }}: about {{ $value | humanize }} messages of the canary were acknowledged and never consumed."
+          summary: Kafka lost acknowledged canary messages.
+          description: >-
+            kafka {{ $labels.target }}: about {{ $value | humanize }} canary message(s) were acknowledged but never consumed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCanaryLost
 
-      # Five minutes are more than an election of partitions or a broker's restart takes.
+      # 5 minutes is longer than a partition leader election or a broker restart.
       - alert: QuorumwatchCanaryFails
         expr: max without (instance, node, pod) (quorumwatch_kafka_canary_up) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The canary can no longer produce or consume.
+          summary: Kafka canary cannot produce or consume.
           description: >-
-            kafka {{ $labels.target }}: for more than 5 minutes the daemon's own messages have been refused, or not come back. Other clients may
-            fare the same.
+            kafka {{ $labels.target }}: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients
+            may be affected too.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails

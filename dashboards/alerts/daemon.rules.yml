@@ -1,21 +1,21 @@
-# The daemon itself: a monitor that fails in silence is worse than none.
+# Alerts about quorumwatch itself. A monitor that fails silently is worse than no monitor.
 groups:
   - name: quorumwatch-daemon
     rules:
-      # Whichever daemon asks the target, the alert is the same (placement: one_node).
+      # The alert is the same whichever daemon probes the target (placement: one_node).
       - alert: QuorumwatchTargetDown
         expr: min without (instance, node, pod) (quorumwatch_probe_success) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Nobody of a target answers.
+          summary: All members of the target are unreachable.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: no member could be asked for more than a minute. Its other alerts say nothing until
-            one answers.
+            {{ $labels.system }} {{ $labels.target }}: every probe has failed for more than 1 minute. Other alerts for this target cannot be
+            evaluated until a member responds.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
-      # A quarter of the rounds, whatever the interval: one member that fails in half of them is told as well. A target of which
-      # nobody answers is QuorumwatchTargetDown's, but not one whose rounds fail now and then. An outage that is over stays in the
-      # window for 5 minutes, and must not fire then.
+      # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
+      # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
+      # outage stays in the window for 5 minutes and must not fire the alert.
       - alert: QuorumwatchMemberUnanswered
         expr: >-
           max without (instance, node, pod) (
@@ -26,103 +26,116 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A member of a target does not answer.
+          summary: A member of the target is unreachable.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value | printf "%.1f" }} members a round could not be asked, for more than 5 minutes;
-            /api/v1/targets says why.
+            {{ $labels.system }} {{ $labels.target }}: on average, {{ $value | printf "%.1f" }} member(s) per probe round have not responded
+            for more than 5 minutes. /api/v1/targets shows the errors.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
-      # The loop's own promise is 5 ms; 100 ms make round trips and time-outs untrue.
+      # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
       - alert: QuorumwatchLoopLag
         expr: histogram_quantile(0.99, rate(quorumwatch_event_loop_lag_seconds_bucket[5m])) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The daemon is short of CPU.
-          description: "{{ $value | humanizeDuration }} pass until the daemon's loop gets its turn (99th percentile): its measurements are late."
+          summary: The quorumwatch event loop is lagging (CPU starvation).
+          description: >-
+            The 99th percentile scheduling delay of the event loop is {{ $value | humanizeDuration }}, so measurements are delayed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
       - alert: QuorumwatchRoundsMissed
         expr: sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m])) > 3
         labels: {severity: warning}
         annotations:
-          summary: Rounds of a target were left out.
+          summary: quorumwatch skipped probe rounds of a target.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} rounds were left out in 15 minutes, because the one
-            before had not ended or the daemon was late.
+            {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} probe rounds were skipped in the last 15 minutes,
+            because the previous round was still running or the daemon was delayed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed
       - alert: QuorumwatchConfigNotLoaded
         expr: quorumwatch_config_last_reload_successful == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: The configuration on disk is not the one that runs.
-          description: The last reload failed; the old configuration runs on, and a restart will fail. The log says why.
+          summary: quorumwatch configuration reload failed.
+          description: >-
+            The configuration on disk could not be loaded. The previous configuration is still active, and a restart will fail. The log
+            shows the error.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConfigNotLoaded
-      # Two looks at a file, or a few at a name, may meet somebody who is just replacing it.
+      # Two reads of a file, or a few DNS lookups, can fail while the file or record is being replaced.
       - alert: QuorumwatchMembersNotFound
         expr: quorumwatch_members_discovery_failed == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The list of a target's members cannot be brought up to date.
+          summary: Service discovery for a target's members is failing.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: a file or a name that its members are found by gives nothing new. Those that are known are
-            asked; one that is new is not. The log says why.
+            {{ $labels.system }} {{ $labels.target }}: a file or DNS name used to discover members cannot be read. Known members are still
+            probed, but new members are not discovered. The log shows the error.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersNotFound
-      # It stops after the failure of a task, so that mostly the next one tells it, for an hour.
+      # The daemon exits when a task fails, so the next process usually reports the failure, for 1 hour.
       - alert: QuorumwatchTaskFailed
         expr: >-
           increase(quorumwatch_coroutine_failures_total[15m]) > 0
           or quorumwatch_started_after_failure == 1 and time() - process_start_time_seconds < 3600
         labels: {severity: warning}
         annotations:
-          summary: The daemon failed, and was started again.
-          description: It ended by a fault of its own, or was killed. While it was down nobody watched; the end of its log before that says why.
+          summary: quorumwatch crashed or was killed, and has restarted.
+          description: >-
+            The daemon stopped after an internal error or was killed. Nothing was monitored while it was down. The last log lines before the
+            restart show the cause.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed
       - alert: QuorumwatchSeriesDropped
         expr: increase(quorumwatch_series_dropped_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: The daemon left series out because there were too many.
-          description: "About {{ $value | humanize }} samples were left out in 15 minutes."
+          summary: quorumwatch dropped series because the series limit was reached.
+          description: >-
+            About {{ $value | humanize }} samples were dropped in the last 15 minutes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSeriesDropped
       - alert: QuorumwatchWallClockJumped
         expr: increase(quorumwatch_wall_clock_jumps_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: The wall clock of the daemon's own machine was set.
-          description: Times in logs and alerts changed; durations, lags and round trips did not, as they are measured by another clock.
+          summary: The wall clock of the quorumwatch host was stepped (time jump).
+          description: >-
+            Timestamps in logs and alerts have shifted. Durations, lag and round-trip times are not affected, because they use a monotonic
+            clock.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWallClockJumped
       - alert: QuorumwatchNotificationsFail
         expr: rate(quorumwatch_notifications_errors_total[5m]) > 0 and on (alertmanager) quorumwatch_notifications_queue_length > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: An Alertmanager does not take alerts.
-          description: "{{ $labels.alertmanager }} has not acknowledged what it was sent for more than a minute. Others are told as ever."
+          summary: quorumwatch cannot deliver alerts to an Alertmanager.
+          description: >-
+            {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute. Delivery to other Alertmanagers is not
+            affected.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail
       - alert: QuorumwatchRuleFails
         expr: increase(quorumwatch_rule_evaluation_failures_total[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A rule cannot be evaluated.
-          description: "Rules of {{ $labels.rule_group }} fail, so that their alerts neither begin nor end; /api/v1/rules says why."
+          summary: quorumwatch rule evaluation is failing.
+          description: >-
+            Rules in group {{ $labels.rule_group }} fail to evaluate, so their alerts can neither fire nor resolve. /api/v1/rules shows the
+            error.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRuleFails
       - alert: QuorumwatchAlertStateNotSaved
         expr: increase(quorumwatch_alert_state_save_errors_total[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The state of alerts cannot be saved.
-          description: Alerts go out all the same, but a restart would forget how long they have been pending. Look at the disk under --storage.path.
+          summary: quorumwatch cannot save alert state to disk.
+          description: >-
+            Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved
       - alert: QuorumwatchPeersSilent
         expr: quorumwatch_placement_silent_peers > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Daemons do not answer each other.
+          summary: Peer quorumwatch daemons are unreachable.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} of the daemons that come first for it do not answer this one. They are gone,
-            or cut off and ask it, too; the status page names them.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} daemon(s) that take precedence for this target do not respond to this
+            daemon. They are either down, or partitioned and probing the target too. The status page lists them.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent

@@ -1,20 +1,20 @@
-# Clusters in which no leader speaks for all, and what only MySQL, Cassandra and CockroachDB have.
+# Clusters without a single leader, and alerts specific to MySQL, Cassandra and CockroachDB.
 groups:
   - name: quorumwatch-databases
     rules:
-      # A node that starts is in step within seconds; a split of Mnesia never heals by itself.
+      # A starting node syncs within seconds. A Mnesia partition never heals by itself.
       - alert: QuorumwatchMetadataSplit
         expr: max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Nodes of RabbitMQ run apart.
+          summary: RabbitMQ cluster is partitioned (split brain).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            nodes run apart, each side with classic queues and bindings of its own.
+            {{ $labels.system }} {{ $labels.target }}: the nodes are running as separate partitions, each with its own classic queues and
+            bindings.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
-      # One alert for a cut, which both sides see.
+      # One alert per network partition, although both sides see it.
       - alert: QuorumwatchViewsDiffer
         expr: >-
           max without (instance, node, pod, member) (quorumwatch_members_unseen) > 0
@@ -22,13 +22,13 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Nodes that live take each other for dead.
+          summary: Running nodes report each other as down (possible network partition).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            a member is cut off from {{ $value }} nodes that live.
+            {{ $labels.system }} {{ $labels.target }}: a member cannot reach {{ $value }} running node(s).
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
 
-      # In the eyes of all, and for longer than a restart takes. One that we ask in vain is QuorumwatchMemberUnanswered.
+      # All members must report the node as down, for longer than a restart takes. QuorumwatchMemberUnanswered covers a member whose probes
+      # fail.
       - alert: QuorumwatchMemberDown
         expr: >-
           min without (instance, node, pod, member) (quorumwatch_members_down) > 0
@@ -36,61 +36,58 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The cluster misses a node.
+          summary: A cluster node is down.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $value }} nodes belong to the cluster and are dead.
+            {{ $labels.system }} {{ $labels.target }}: the cluster reports {{ $value }} of its nodes as down.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
 
-      # Draining and joining take less. A donor of Galera serves.
+      # Draining and joining take less than 5 minutes. A Galera donor counts as serving.
       - alert: QuorumwatchMemberNotServing
         expr: min without (instance, node, pod) (quorumwatch_member_serving) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A member answers and does not serve.
+          summary: A member is reachable but not serving clients.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.member }} is not serving; the target's page says why.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is not serving clients. The target's status page shows the
+            reason.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
-      # Galera takes 5 s to notice a cut, and some more to form a new view.
+      # Galera takes 5 s to detect a network partition, and a few more to form a new view.
       - alert: QuorumwatchNoMajority
         expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: No part of the cluster has a majority.
+          summary: MySQL cluster has lost quorum (no primary component).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            no part of the cluster has a majority, and nothing can be written.
+            {{ $labels.system }} {{ $labels.target }}: no partition of the cluster has a majority, so all writes fail.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
-      # Members tell different views for a moment at each change.
+      # Members briefly report different views at every membership change.
       - alert: QuorumwatchGroupSplit
         expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Two parts of a cluster take writes.
+          summary: MySQL cluster has several primary components (split brain).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $value }} parts of the cluster say that they have a majority. What one of them accepts will be lost.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} partitions of the cluster each claim a majority. Writes accepted by one
+            of them will be lost.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
-      # A quarter of the time, for longer than a large transaction explains.
+      # Paused 25% of the time, for longer than a large transaction can explain.
       - alert: QuorumwatchFlowControl
         expr: max without (instance, node, pod, member) (rate(quorumwatch_galera_flow_control_paused_seconds_total[2m])) > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A slow node holds Galera back.
+          summary: Galera flow control is throttling writes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            writes wait for a slow node {{ $value | humanizePercentage }} of the time.
+            {{ $labels.system }} {{ $labels.target }}: writes are paused for a slow node {{ $value | humanizePercentage }} of the time.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFlowControl
 
-      # Between two leaders QuorumwatchSplitBrain tells it.
+      # QuorumwatchSplitBrain covers divergence between two primaries.
       - alert: QuorumwatchErrantTransactions
         expr: >-
           max without (instance, node, pod) (quorumwatch_split_brain_diverged_transactions) > 0
@@ -98,68 +95,67 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A replica has transactions that its leader has not.
+          summary: MySQL replica has errant transactions.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.member }} has {{ $value }} transactions of its own. A fail-over to it spreads them, or stops replication.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value }} transaction(s) that its primary does not have.
+            A failover to this replica would spread them or break replication.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions
 
-      # A change spreads within seconds, and drivers wait ten.
+      # A schema change propagates within seconds, and drivers wait 10 s for it.
       - alert: QuorumwatchSchemaDisagreement
         expr: max without (instance, node, pod) (quorumwatch_cassandra_schema_odd) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A node of Cassandra has another schema.
+          summary: Cassandra nodes disagree on the schema version.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            the schema of {{ $labels.member }} is not that of most others.
+            {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
 
-      # One that still streams has a heartbeat.
+      # A replacement node that is still streaming has a heartbeat and is not counted.
       - alert: QuorumwatchReplacementFailed
         expr: max without (instance, node, pod, member) (quorumwatch_cassandra_failed_replacements) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The replacement of a node has failed.
+          summary: Cassandra node replacement has failed.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            a node began to replace another and fell silent; one copy of its data is missing.
+            {{ $labels.system }} {{ $labels.target }}: a node started to replace another node and then stopped responding. One replica of
+            its data is missing.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplacementFailed
 
-      # Each round writes, so a healthy node is never behind for two.
+      # Every probe round writes, so a healthy node is never two rounds behind.
       - alert: QuorumwatchStaleReads
         expr: max without (instance, node, pod) (quorumwatch_cassandra_stale_seconds) > 10
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Reads at ONE give old data.
+          summary: Cassandra reads at consistency level ONE return stale data.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            reads at ONE through {{ $labels.member }} miss what was written {{ $value | humanizeDuration }} ago.
+            {{ $labels.system }} {{ $labels.target }}: reads at ONE through {{ $labels.member }} do not return data written
+            {{ $value | humanizeDuration }} ago.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
-      # A lease moves within ten seconds.
+      # A lease moves within 10 s.
       - alert: QuorumwatchRangesUnavailable
         expr: max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Ranges of CockroachDB are not served.
+          summary: CockroachDB ranges are unavailable.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            at least {{ $value }} ranges have no quorum or no leaseholder.
+            {{ $labels.system }} {{ $labels.target }}: at least {{ $value }} range(s) have no quorum or no leaseholder.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
-      # The warning limit of its clock profile, by the node's own finer measurement. A live migration passes sooner.
+      # The warning threshold of the clock profile, applied to the node's own, more precise measurement. A live migration takes less than 2
+      # minutes.
       - alert: QuorumwatchClockNearMaxOffset
         expr: max without (instance, node, pod) (quorumwatch_cockroachdb_clock_offset_ratio) > 0.4
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: A node of CockroachDB is close to stopping itself.
+          summary: CockroachDB node's clock offset is approaching max-offset.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            the clock of {{ $labels.member }} is off by {{ $value | humanizePercentage }} of the maximum; at 80% it stops itself.
+            {{ $labels.system }} {{ $labels.target }}: the clock offset of {{ $labels.member }} is {{ $value | humanizePercentage }} of the
+            maximum. The node shuts down at 80%.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset

@@ -1,69 +1,67 @@
-# What clusters stand on: Pacemaker, proxies, names, certificates, storage paths. Those about one host keep `instance`.
+# Infrastructure that clusters depend on: Pacemaker, proxies, DNS, certificates and storage paths. Alerts about one host keep `instance`.
 groups:
   - name: quorumwatch-infrastructure
     rules:
-      # The daemons may be cut off from each other like the nodes. Where they are not, QuorumwatchSplitBrain proves it.
+      # The daemons may be partitioned just like the nodes. When they are not, QuorumwatchSplitBrain proves the fault.
       - alert: QuorumwatchUnfencedTakeover
         expr: >-
           quorumwatch_pacemaker_unfenced_takeover == 1
           unless on (system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
         labels: {severity: critical}
         annotations:
-          summary: A resource may run on two nodes.
+          summary: Pacemaker resource may be running on two nodes (takeover without fencing).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.member }} has started {{ $labels.scope }}, which a lost node may still run: fencing is off.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has started {{ $labels.scope }}, which may still be running on a
+            lost node because fencing is disabled.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
 
-      # Fencing has a minute by default. A part without quorum fences nobody.
+      # The default fencing timeout is 1 minute. A partition without quorum does not fence.
       - alert: QuorumwatchNodeUnclean
         expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_unclean_nodes and quorumwatch_pacemaker_quorate == 1) > 0
         for: 90s
         labels: {severity: critical}
         annotations:
-          summary: A lost node is not fenced.
+          summary: Pacemaker node is unclean (lost and not fenced).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $value }} nodes are lost and not fenced; their resources are not started elsewhere.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are lost and have not been fenced. Their resources will not be
+            started elsewhere.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
-      # Nodes that start one after the other have none for a while. A part that has it goes on: a warning.
+      # Nodes that start one at a time briefly have no quorum. Only a warning, because a partition with quorum keeps running.
       - alert: QuorumwatchPartitionWithoutQuorum
         expr: min without (instance, node, pod) (quorumwatch_pacemaker_quorate) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A node of Pacemaker has no quorum.
+          summary: Pacemaker node is in a partition without quorum.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.member }} is in a part without quorum, and starts nothing.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is in a partition without quorum and will not start resources.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
 
-      # Nobody notices it before the first failure.
+      # Without this alert, the problem goes unnoticed until the first node failure.
       - alert: QuorumwatchFencingUnavailable
         expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_fencing_ready) == 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Pacemaker cannot fence.
+          summary: Pacemaker fencing (STONITH) is unavailable.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            fencing is off, has failed, or none of its devices runs.
+            {{ $labels.system }} {{ $labels.target }}: fencing is disabled, has failed, or has no running device.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFencingUnavailable
 
-      # Longer than planned work takes.
+      # 4 hours is longer than planned maintenance takes.
       - alert: QuorumwatchMaintenanceForgotten
         expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_maintenance_nodes) > 0
         for: 4h
         labels: {severity: warning}
         annotations:
-          summary: Pacemaker has been in maintenance for hours.
+          summary: Pacemaker has been in maintenance mode for more than 4 hours.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $value }} nodes have been in maintenance for 4 hours; nothing on them is monitored or failed over.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) have been in maintenance mode for 4 hours. Their resources are
+            neither monitored nor failed over.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
-      # Not where all servers are disabled or nobody ever came. For one_up, QuorumwatchNoLeader tells it.
+      # Does not fire if all servers are disabled or the backend has never been used. QuorumwatchNoLeader covers one_up.
       - alert: QuorumwatchBackendDown
         expr: >-
           max without (instance, node, pod) (quorumwatch_backend_usable_servers) == 0
@@ -71,13 +69,12 @@ groups:
         for: 45s
         labels: {severity: critical}
         annotations:
-          summary: A backend has no usable server.
+          summary: Load balancer backend has no usable server.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.backend }} of {{ $labels.member }} has no usable server.
+            {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }} has no usable server.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
-      # Fewer than half, or with all_up fewer than all; a deployment passes sooner.
+      # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
       - alert: QuorumwatchBackendDegraded
         expr: >-
           max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0) < max without (instance, node, pod, expect) (
@@ -85,10 +82,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A backend has too few usable servers.
+          summary: Load balancer backend has too few usable servers.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.backend }} of {{ $labels.member }} has only {{ $value }} usable servers.
+            {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }} has only {{ $value }} usable
+            server(s).
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded
 
       # Sessions even out within minutes after a restart.
@@ -97,50 +94,50 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: One server of a backend gets far more than its share.
+          summary: Load balancer backend is unevenly loaded.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            a server of {{ $labels.backend }} at {{ $labels.member }} has {{ $value | printf "%.0f" }} times the load of the others, by weight.
+            {{ $labels.system }} {{ $labels.target }}: a server in backend {{ $labels.backend }} on {{ $labels.member }} has
+            {{ $value | printf "%.0f" }} times the load of the other servers, adjusted for weight.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven
 
-      # The proxy goes on sending to it, so nothing else ends it.
+      # The proxy keeps sending requests to the server, so the fault does not clear by itself.
       - alert: QuorumwatchBackendFailing
         expr: max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: A server passes its checks and fails its requests.
+          summary: Backend server passes health checks but fails requests.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            a server of {{ $labels.backend }} at {{ $labels.member }} is up and fails {{ $value | humanizePercentage }} of its requests.
+            {{ $labels.system }} {{ $labels.target }}: a server in backend {{ $labels.backend }} on {{ $labels.member }} is marked up but
+            fails {{ $value | humanizePercentage }} of its requests.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
-      # The value is what is proved, so no `for`.
+      # No `for`, because the value is already a proven duration.
       - alert: QuorumwatchDnsBehind
         expr: >-
           max without (instance, node, pod) (quorumwatch_dns_behind_seconds)
           > on (system, target, name) group_left () max by (system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
         labels: {severity: critical}
         annotations:
-          summary: A name still leads to the old address.
+          summary: DNS name still resolves to the old address.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.member }} has given an old address for {{ $labels.name }} for {{ $value | humanizeDuration }}.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been returning a stale address for {{ $labels.name }} for
+            {{ $value | humanizeDuration }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
 
-      # It is told before it matters.
+      # Warns before a failover is affected.
       - alert: QuorumwatchDnsTtlTooLong
         expr: max without (instance, node, pod) (quorumwatch_dns_ttl_seconds > quorumwatch_dns_failover_budget_seconds)
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: A name may be cached for longer than a fail-over may take.
+          summary: DNS TTL exceeds the failover budget.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            an old address of {{ $labels.name }} may be cached for {{ $value | humanizeDuration }}.
+            {{ $labels.system }} {{ $labels.target }}: after a failover, the old address of {{ $labels.name }} may stay cached for
+            {{ $value | humanizeDuration }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong
 
-      # A tenth of its life, and two days at most: certificates that live for an hour are well.
+      # 10% of the certificate's lifetime and at most 2 days, so that healthy 1-hour certificates do not fire.
       - alert: QuorumwatchCertificateExpires
         expr: >-
           min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800))
@@ -148,13 +145,13 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: A certificate is about to end, or has.
+          summary: TLS certificate has expired or expires soon.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            the certificate of {{ $labels.member }} ({{ $labels.part }}) has {{ $value | humanizeDuration }} left.
+            {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) has
+            {{ $value | humanizeDuration }} of validity left.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 
-      # By the certificate's own habit, and until the alert above takes over.
+      # Based on when this certificate is usually renewed. Fires until QuorumwatchCertificateExpires takes over.
       - alert: QuorumwatchCertificateOverdue
         expr: >-
           min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < quorumwatch_certificate_renewal_seconds
@@ -162,68 +159,65 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: A certificate should have been renewed by now.
+          summary: TLS certificate renewal is overdue.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            the certificate of {{ $labels.member }} ({{ $labels.part }}) has {{ $value | humanizeDuration }} left, and is overdue.
+            {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) should have been renewed
+            by now and expires in {{ $value | humanizeDuration }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
 
-      # A clock that is behind ends its refusal by itself: only where that is more than 15 minutes away.
+      # A member whose clock is behind accepts the certificate eventually, so that case fires only if the wait exceeds 15 minutes.
       - alert: QuorumwatchCertificateRefused
         expr: max without (instance, node, pod) (quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or quorumwatch_certificate_refused_seconds > 900)
         labels: {severity: critical}
         annotations:
-          summary: A member's clock makes it refuse a good certificate.
+          summary: Clock skew makes a member reject a valid TLS certificate.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            by the clock of {{ $labels.member }} a certificate that is good by ours is {{ $labels.reason }}. Its next handshake fails.
+            {{ $labels.system }} {{ $labels.target }}: a certificate that is valid by the quorumwatch host's clock is {{ $labels.reason }}
+            by the clock of {{ $labels.member }}. The member's next TLS handshake will fail.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
 
-      # Members are reloaded one after the other.
+      # Allows time to reload the members one at a time.
       - alert: QuorumwatchCertificateNotLoaded
         expr: max without (instance, node, pod) (quorumwatch_certificate_file_newer) == 1
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: A renewed certificate is not served.
+          summary: Renewed TLS certificate has not been loaded.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.member }} serves an older certificate than its file has: reload or restart it.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} serves an older certificate than the one in its certificate
+            file. Reload or restart the member.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
 
-      # Controllers switch within 30 s; until then only standby paths are left.
+      # Controllers fail over within 30 s. Until then, only standby paths remain.
       - alert: QuorumwatchPathsLost
         expr: quorumwatch_multipath_usable_paths == quorumwatch_multipath_standby_paths
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: A storage device has no path that carries I/O.
+          summary: Multipath device has no active path.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.map }} has no active path; its I/O hangs or fails.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.map }} has no active path, so its I/O hangs or fails.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsLost
 
-      # A controller's restart passes sooner.
+      # A controller restart takes less than 5 minutes.
       - alert: QuorumwatchPathsDegraded
         expr: quorumwatch_multipath_usable_paths > 0 < quorumwatch_multipath_expected_paths
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A storage device has lost paths.
+          summary: Multipath device has lost paths.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.map }} has only {{ $value }} usable paths.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.map }} has only {{ $value }} usable path(s).
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsDegraded
 
-      # Three times, and not three paths of one portal at once.
+      # Requires 3 separate failures. Three paths of one portal that fail together do not count.
       - alert: QuorumwatchPathsFlap
         expr: >-
           changes(quorumwatch_multipath_path_faults_total[10m]) > 2
           and increase(quorumwatch_multipath_path_faults_total[10m]) > quorumwatch_multipath_expected_paths
         labels: {severity: warning}
         annotations:
-          summary: Paths of a storage device fail again and again.
+          summary: Multipath device has flapping paths.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            paths of {{ $labels.map }} have failed {{ $value }} times in 10 minutes.
+            {{ $labels.system }} {{ $labels.target }}: paths of {{ $labels.map }} have failed {{ $value }} times in the last 10 minutes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap

@@ -1,99 +1,101 @@
-# Who leads. Every rule uses what is proven (quorumwatch_split_brain, counted epochs), never sum(is_leader) > 1, which
-# fired in 50 to 64 % of clean fail-overs when it was measured at a poll of 5 s.
+# Leadership. Every rule uses proven facts (quorumwatch_split_brain, counted epochs). None uses sum(is_leader) > 1, which fired in 50 to 64%
+# of clean failovers when measured with a 5 s poll interval.
 groups:
   - name: quorumwatch-leadership
     rules:
-      # Two leaders that both take writes lose data from the first moment on: no `for`.
+      # No `for`, because two leaders that both accept writes lose data immediately.
       - alert: QuorumwatchSplitBrain
         expr: quorumwatch_split_brain{kind="unfenced"} == 1
         labels: {severity: critical}
         annotations:
-          summary: Two leaders take writes at the same time.
+          summary: Two leaders are accepting writes at the same time (split brain).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to lead at the same instant, and nothing keeps the older
-            one from taking writes. What one of them accepts will be lost.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to be leader at the
+            same instant, and the older leader is not fenced. Writes accepted by one of them will be lost.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
-      # A wiped disk, a restored backup: members of one name, two clusters that may each elect.
+      # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
       - alert: QuorumwatchClusterIdentitySplit
         expr: quorumwatch_split_brain{kind="identity"} == 1
         labels: {severity: critical}
         annotations:
-          summary: Members of one target belong to different clusters.
+          summary: Members of one target report different cluster IDs.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: members name different cluster identities, so that each side may elect its own
-            leader and go its own way.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members belong to different clusters.
+            Each cluster can elect its own leader, and their data will diverge.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
-      # A standby can neither elect nor be written to. One that is kept from before an upgrade stays for days, on purpose:
-      # a warning, and only when a copy would long have been made anew.
+      # A standby can neither elect a leader nor accept writes, and one from before an upgrade may be kept for days deliberately. So this is
+      # a warning, and fires only after a rebuild would have finished.
       - alert: QuorumwatchMembersOfAnotherCluster
         expr: quorumwatch_members_of_another_cluster > 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: A standby belongs to another cluster than its leader.
+          summary: A standby belongs to a different cluster than its leader.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} of its members belong to another cluster, perhaps the one from before an
-            upgrade, and get nothing that the leader writes.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} member(s) belong to a different
+            cluster, possibly the one from before an upgrade, and receive none of the leader's writes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster
 
-      # A deposed raft leader cannot commit, so this harms nobody but the clients that hang on it. 30 s are 15 times
-      # etcd's longest grace (two election time-outs of 1 s).
+      # A stale Raft leader cannot commit, so only the clients connected to it are affected. 30 s is 15 times etcd's longest grace period
+      # (two election timeouts of 1 s).
       - alert: QuorumwatchStaleLeader
         expr: quorumwatch_split_brain{kind="fenced"} == 1
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: A deposed leader does not know that it is deposed.
+          summary: A former leader still claims leadership (stale leader).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an older leader has claimed to lead beside the newer one for more than 30 s. It
-            cannot commit, but clients that stay with it get no answer or an old one.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a former leader has claimed leadership
+            alongside the new leader for more than 30 seconds. The stale leader cannot commit, but its clients get stale responses or none.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
-      # The limit is what a fail-over of this cluster, shard or lock takes by design, and 15 s. Older daemons tell none: 45 s
-      # suit the slowest of the defaults, Redis Sentinel's 30 s.
+      # The threshold is the expected failover time of this cluster, shard or lock, plus 15 s. Older daemons do not export it; for them, 45
+      # s covers the slowest default, Redis Sentinel's 30 s.
       - alert: QuorumwatchNoLeader
         expr: >-
           quorumwatch_leader_absent_seconds > quorumwatch_leader_absent_limit_seconds
           or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds)
         labels: {severity: critical}
         annotations:
-          summary: Nobody leads.
+          summary: Cluster has no leader.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: nobody has been known to lead for {{ $value | humanizeDuration }}; {{ if $labels.scope }}its work is not done{{ else }}writes fail{{ end }}.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: there has been no known leader for
+            {{ $value | humanizeDuration }}, so {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
-      # More than 10 a minute: leadership changes faster than clients can follow.
+      # Above 10 per minute, leadership changes faster than clients can follow.
       - alert: QuorumwatchElectionStorm
         expr: quorumwatch_leader_elections_recent{window="1m"} > 10
         labels: {severity: critical}
         annotations:
-          summary: Leadership changes more than ten times a minute.
+          summary: Cluster has more than 10 leader elections per minute.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} elections in the last minute. Look at the round trips and the disks of
-            its members before anything else.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} leader elections in the last
+            minute. Check the members' network and disk latency first.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
-      # Planned ones (a transfer, a switch-over) do not count; three within a quarter of an hour are no single crash.
+      # Planned elections (leadership transfer, switchover) do not count. A single crash does not cause 3 elections in 15 minutes.
       - alert: QuorumwatchUnplannedElections
         expr: sum without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unplanned|failed"}[15m])) > 2.5
         labels: {severity: warning}
         annotations:
-          summary: Leaders are lost again and again.
+          summary: Cluster has repeated unplanned leader elections.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} elections in 15 minutes that nobody asked for.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} unplanned
+            leader elections in the last 15 minutes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
-      # An epoch never goes backwards but by a restored backup, a wiped disk or another cluster under the same name.
+      # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
       - alert: QuorumwatchEpochRegression
         expr: increase(quorumwatch_leader_epoch_regressions_total[30m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: A member's epoch went backwards.
+          summary: A member's leader epoch (term) went backwards.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch went backwards within the last 30 minutes: a restored backup, a wiped disk
-            or another cluster.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch decreased in the last 30 minutes.
+            The cause is a restored backup, a wiped disk or a different cluster.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
 
       - alert: QuorumwatchQuorumLost
@@ -101,20 +103,22 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Too few voters can act together.
+          summary: Cluster has lost quorum.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer voters are alive and reach each other than a majority needs. Nothing can be
-            committed, and no Sentinel can fail over.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer than a majority of the voters are up
+            and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
-      # A single voter tolerates nothing by design, and so do two; the alert is for clusters that could tolerate more.
+      # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one.
       - alert: QuorumwatchQuorumAtRisk
         expr: quorumwatch_quorum_failures_tolerated == 0 and quorumwatch_quorum_members > 2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The next failure stops the cluster.
-          description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: no further voter may fail, for more than 5 minutes now."
+          summary: Cluster will lose quorum if one more voter fails.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: for more than 5 minutes, the cluster has
+            been unable to tolerate another voter failure.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
       - alert: QuorumwatchLeaderViewsDisagree
@@ -122,12 +126,14 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Members do not agree on who leads.
-          description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: members name {{ $value }} different leaders in the newest epoch."
+          summary: Members disagree about which member is the leader.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different
+            leaders for the latest epoch.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree
 
-      # CKQUORUM of every Sentinel that answers, or all of them in tilt, which ends by itself after 30 s. Where too few can
-      # act together QuorumwatchQuorumLost tells it: one fault is one page.
+      # Fires if CKQUORUM fails on every reachable Sentinel, or if all are in TILT mode, which ends by itself after 30 s.
+      # QuorumwatchQuorumLost covers a lost majority, so that one fault causes one page.
       - alert: QuorumwatchNoFailOver
         expr: >-
           (max without (member) (quorumwatch_sentinel_quorum_reachable) == 0
@@ -136,77 +142,78 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No Sentinel can fail over.
+          summary: Redis Sentinel cannot perform a failover.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: no Sentinel reaches enough others, or all are in tilt. The primary may be well, but
-            nobody will replace it when it fails.
+            {{ $labels.system }} {{ $labels.target }}: no Sentinel can reach enough other Sentinels, or all are in TILT mode. The primary
+            may be healthy, but it will not be replaced if it fails.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
-      # etcd raises it itself and takes no writes until somebody acts: no `for`.
+      # No `for`, because etcd raises the alarm itself and rejects writes until an operator acts.
       - alert: QuorumwatchAlarmActive
         expr: max without (member) (quorumwatch_alarm_active) == 1
         labels: {severity: critical}
         annotations:
-          summary: The cluster has raised an alarm and refuses writes.
+          summary: etcd has an active alarm and rejects writes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the alarm {{ $labels.alarm }} is active. NOSPACE: the database has reached its quota;
-            CORRUPT: members hold different data. Nothing can be written until it is disarmed.
+            {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active. NOSPACE means that the database has reached
+            its quota, and CORRUPT that members hold different data. Writes fail until the alarm is disarmed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
-      # Slots count from when their master is suspected. A replica takes over within seconds of that, and tries again after a minute.
+      # Slots count as unserved once their master is suspected (PFAIL). A replica takes over within seconds, and retries after 1 minute.
       - alert: QuorumwatchSlotsUnserved
         expr: quorumwatch_slots_unserved > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Slots of a Redis Cluster have no master.
+          summary: Redis Cluster hash slots have no master.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} of 16384 slots have no living master; their keys can be neither read nor written.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} of 16384 hash slots have no live master. Their keys cannot be read or
+            written.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
-      # Gossip spreads news within seconds, and Consul's agents exchange all they know every 30 s: this is four times that.
+      # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
       - alert: QuorumwatchGossipViewsDiffer
         expr: max without (member) (quorumwatch_gossip_disputed_members) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Servers do not agree on which nodes live.
+          summary: Consul servers disagree about which nodes are alive.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} nodes are alive for one server and not for another. Their services
-            may not be found, and their locks are lost.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are alive according to one server but not another. Their
+            services may not be discoverable, and their locks are lost.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
-      # The signal has waited for the lock's time-to-live already, unless two lead: no `for`.
+      # No `for`, because the signal has already waited for the lock's TTL, unless there are two leaders.
       - alert: QuorumwatchLeaderWithoutLock
         expr: quorumwatch_leader_without_lock == 1
         labels: {severity: critical}
         annotations:
-          summary: An instance leads without its lock.
+          summary: An instance is acting as leader without holding its lock.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} says that it leads and does not hold {{ $labels.scope }}.
-            Stop it: its work may be done twice.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader but does not hold the lock
+            {{ $labels.scope }}. Stop this instance, because its work may be done twice.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
-      # Only where a target names `progress`, whose reference asks for a value that moves within 5 minutes.
+      # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
       - alert: QuorumwatchLeaderStalled
         expr: quorumwatch_leader_stalled_seconds > 300
         labels: {severity: critical}
         annotations:
-          summary: A leader does no work.
+          summary: Leader is not making progress.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} says that it leads, and
-            its progress has stood still for {{ $value | humanizeDuration }}.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} reports that it is the
+            leader, but its progress value has not changed for {{ $value | humanizeDuration }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled
 
-      # More than 5 %, and three at least: of 30 attempts, an election of the store may cost one or two.
+      # More than 5% and at least 3 failures, because an election in the lock store can fail 1 or 2 of 30 attempts.
       - alert: QuorumwatchLockCanaryFails
         expr: >-
           increase(quorumwatch_lock_canary_failures_total[15m]) / increase(quorumwatch_lock_canary_attempts_total[15m]) > 0.05
           and increase(quorumwatch_lock_canary_failures_total[15m]) > 2.5
         labels: {severity: warning}
         annotations:
-          summary: Locks cannot be taken in time.
+          summary: Lock canary cannot acquire locks in time.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to take and give back a lock failed
-            in the last 15 minutes.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
+            failed in the last 15 minutes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails

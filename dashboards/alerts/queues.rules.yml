@@ -1,72 +1,72 @@
-# What only queues have, and events in their order. The alerts of consumers.rules.yml hold for queues too.
+# Alerts specific to queues and to event ordering. The alerts in consumers.rules.yml also apply to queues.
 groups:
   - name: quorumwatch-queues
     rules:
-      # The signal has seen five deliveries already.
+      # The signal has already seen 5 deliveries.
       - alert: QuorumwatchConsumerPoisoned
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="poison"}) == 1
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: A message is handed out again and again.
+          summary: A message is being redelivered repeatedly (poison message).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            a message of {{ $labels.topic }} is handed out{{ with $labels.consumer_group }} to {{ . }}{{ end }} again and again, and never done.
+            {{ $labels.system }} {{ $labels.target }}: a message in {{ $labels.topic }} keeps being
+            redelivered{{ with $labels.consumer_group }} to {{ . }}{{ end }} and is never acknowledged.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
 
-      # One bad message is what the queue is for; new ones in each quarter of an hour are a fault.
+      # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
       - alert: QuorumwatchDeadLettersPileUp
         expr: max without (instance, node, pod, state) (delta(quorumwatch_consumer_dead_letters{state="parked"}[15m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Dead letters keep coming.
+          summary: Dead-letter queue keeps growing.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $labels.topic }} has grown for half an hour, by about {{ $value | printf "%.0f" }} messages in the last 15 minutes.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has been growing for 30 minutes, by about
+            {{ $value | printf "%.0f" }} messages in the last 15 minutes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp
 
-      # They are on their way for a moment, and tried again every three minutes.
+      # Dead letters are briefly in transit, and delivery is retried every 3 minutes.
       - alert: QuorumwatchDeadLettersStuck
         expr: max without (instance, node, pod, state) (quorumwatch_consumer_dead_letters{state="undeliverable"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Dead letters cannot be delivered.
+          summary: Dead-lettered messages cannot be delivered.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ $value }} dead letters stay in {{ $labels.topic }}, since no queue takes them.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no
+            queue accepts them.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck
 
-      # Duplicates are no alert: delivery at least once makes them by design.
+      # Duplicates raise no alert, because at-least-once delivery produces them by design.
       - alert: QuorumwatchEventsMissing
         expr: max without (instance, node, pod) (increase(quorumwatch_events_missing_total[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: Events are missing from their stream.
+          summary: Events are missing from a stream (sequence gap).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            in the last 15 minutes events of {{ $labels.topic }} never came. The target's page has the first offset.
+            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, expected events in {{ $labels.topic }} never arrived. The
+            target's status page shows the first affected offset.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing
 
-      # Only where a target names a `sequence`, and so says that the order matters.
+      # Applies only to targets that set `sequence`, which declares that order matters.
       - alert: QuorumwatchEventsOutOfOrder
         expr: max without (instance, node, pod) (increase(quorumwatch_events_out_of_order_total[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: Events arrive out of their order.
+          summary: Events in a stream are out of order.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            in the last 15 minutes events of {{ $labels.topic }} came after a later one of their stream. The target's page has the first offset.
+            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} arrived after a later event of
+            the same stream. The target's status page shows the first affected offset.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder
 
-      # Nobody else tells: to a consumer it looks like a duplicate.
+      # Nothing else detects this, because a consumer treats the second event as a duplicate.
       - alert: QuorumwatchEventIdCollisions
         expr: max without (instance, node, pod) (increase(quorumwatch_events_id_collisions_total[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: Different events have the same id.
+          summary: Different events have the same event ID.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            in the last 15 minutes events of {{ $labels.topic }} had the id of another. The target's page has the first offset.
+            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} reused the ID of a different
+            event. The target's status page shows the first affected offset.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions

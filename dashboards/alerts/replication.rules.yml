@@ -1,6 +1,6 @@
-# How far replicas are behind. Lag in seconds comes from our own history of the leader's positions, so that it needs no
-# foreign clock, is 0 while nothing is written and grows while a replica is cut off.
-# `instance`, `node` and `pod` are taken away: whichever daemon asks the target (placement: one_node), the alert is the same.
+# Replication lag. Lag in seconds comes from the daemon's own history of the leader's positions. It therefore needs no remote clock, is 0
+# while nothing is written, and grows while a replica is disconnected. `instance`, `node` and `pod` are dropped so that the alert is the
+# same whichever daemon probes the target (placement: one_node).
 groups:
   - name: quorumwatch-replication
     rules:
@@ -9,80 +9,84 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A replica has lost its leader.
+          summary: Replication link from a replica to its leader is down.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} receives nothing from its leader for more than a minute. A
-            fail-over to it would lose what was written since.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} has received nothing
+            from its leader for more than 1 minute. A failover to this replica would lose all writes since then.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
-      # 30 s of writes are what most teams accept to lose at most; the second step is where catching up takes long.
+      # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
       - alert: QuorumwatchReplicationLag
         expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 30
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A replica is more than 30 s behind.
-          description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader."
+          summary: Replication lag exceeds 30 seconds.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
+            {{ $value | humanizeDuration }} behind its leader.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       - alert: QuorumwatchReplicationLagLong
         expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 600
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: A replica is more than 10 minutes behind.
+          summary: Replication lag exceeds 10 minutes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader; it may
-            need to be built anew.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
+            {{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
       - alert: QuorumwatchDivergedWrites
         expr: max without (instance, node, pod) (quorumwatch_split_brain_diverged_bytes) > 0
         labels: {severity: critical}
         annotations:
-          summary: A deposed leader holds writes that its successor has not.
+          summary: A former leader has writes that the new leader does not have.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written by the older of two leaders only. They are
-            lost once it follows the newer one: save them first.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written
+            only to the older of two leaders. Save these writes now, because they are lost when that member starts to follow the new leader.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
-      # PostgreSQL only. Commits that nobody waits for (synchronous_commit=local) do not hang, however few standbys are there.
+      # PostgreSQL only. Commits with synchronous_commit=local never wait, however few standbys there are.
       - alert: QuorumwatchCommitsHang
         expr: max without (instance, node, pod) (quorumwatch_postgres_commits_hanging) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Commits wait for synchronous standbys in vain.
+          summary: PostgreSQL commits are blocked waiting for synchronous standbys.
           description: >-
-            postgres {{ $labels.target }}: {{ $value }} commits of {{ $labels.member }} wait for synchronous standbys that are not there or
-            do not answer.
+            postgres {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for synchronous standbys that are
+            missing or not responding.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
       - alert: QuorumwatchSlotLost
         expr: max without (instance, node, pod) (quorumwatch_postgres_slot_lost) == 1
         labels: {severity: critical}
         annotations:
-          summary: Log that a replication slot needs is gone.
+          summary: WAL required by a PostgreSQL replication slot has been removed.
           description: >-
-            postgres {{ $labels.target }}: slot {{ $labels.slot }} of {{ $labels.member }} has lost log that it needs; its receiver must be
-            built anew.
+            postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} has lost WAL that it requires. The standby or
+            subscriber that uses the slot must be rebuilt.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
-      # Only what pg_monitor cures: some hosted services grant the other parts to nobody. 15 minutes are enough to set a role up.
+      # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
+      # role.
       - alert: QuorumwatchReplicationHidden
         expr: max without (instance, node, pod, member, part) (quorumwatch_postgres_hidden{part=~"receiver|senders"}) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The monitor's role may not see replication.
+          summary: PostgreSQL monitoring role lacks permission to see replication status.
           description: >-
-            postgres {{ $labels.target }}: the monitor's role lacks pg_monitor, so broken links and commits that hang may go unnoticed.
+            postgres {{ $labels.target }}: the monitoring role lacks pg_monitor, so broken replication links and blocked commits may go
+            undetected.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
-      # An unused slot keeps log until the disk is full; 10 GiB is past any restart.
+      # An inactive slot retains WAL until the disk is full. 10 GiB is more than accumulates during a restart.
       - alert: QuorumwatchSlotHoldsLog
         expr: max without (instance, node, pod) (quorumwatch_postgres_slot_retained_bytes) > 10737418240 and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A replication slot that nobody uses keeps log.
+          summary: Inactive PostgreSQL replication slot is retaining WAL.
           description: >-
-            postgres {{ $labels.target }}: slot {{ $labels.slot }} of {{ $labels.member }} keeps {{ $value | humanize1024 }}B of log, and
-            nobody receives from it.
+            postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is inactive and retains
+            {{ $value | humanize1024 }}B of WAL.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog

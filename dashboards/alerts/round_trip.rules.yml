@@ -1,5 +1,5 @@
-# How far apart the members are, and what is lost on the way. Loss is called only when it is certain (a sequential test
-# over counted packets), and by whom a round trip is slow: the wire, the peer or we ourselves.
+# Network latency and packet loss. Loss is reported only when a sequential test over counted packets confirms it. A slow round trip is
+# attributed to the network, the peer or the quorumwatch host.
 groups:
   - name: quorumwatch-round-trip
     rules:
@@ -7,65 +7,65 @@ groups:
         expr: quorumwatch_rtt_loss_confirmed{direction="any"} == 1
         labels: {severity: warning}
         annotations:
-          summary: Packets to a member are lost.
+          summary: Packet loss on the network path to a member.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: it is certain that about one packet in a hundred or more is lost on the way to
-            {{ $labels.member }} or back ({{ $labels.method }}); quorumwatch_rtt_loss_direction_ratio says which way.
+            {{ $labels.system }} {{ $labels.target }}: packet loss of about 1% or more is confirmed to or from {{ $labels.member }}
+            ({{ $labels.method }}). quorumwatch_rtt_loss_direction_ratio shows the direction.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
-      # A member that no longer answers at all is a matter of its own target; this is for a path that swallows most.
+      # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
       - alert: QuorumwatchHeavyPacketLoss
         expr: quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: More than a fifth of the packets to a member are lost.
+          summary: Packet loss to a member exceeds 20%.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the packets to {{ $labels.member }} are lost
-            ({{ $labels.method }}, of 100 and more in the last minute).
+            ({{ $labels.method }}, at least 100 packets in the last minute).
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
-      # etcd's own rule: the election time-out is at least ten round trips. 1.5 leaves time
-      # to act before the first flap.
+      # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
+      # election.
       - alert: QuorumwatchElectionMarginLow
         expr: quorumwatch_election_timeout_margin_ratio < 1.5
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Round trips come close to the election time-out.
+          summary: Network latency is too high for the election timeout.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the election time-out is only {{ $value | printf "%.1f" }} times ten round trips to
-            {{ $labels.member }}. Below 1 elections are to be expected without any failure.
+            {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.1f" }} times the recommended
+            minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
       - alert: QuorumwatchHeartbeatMarginLow
         expr: quorumwatch_heartbeat_margin_ratio < 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: A round trip takes longer than a heartbeat.
+          summary: Network latency exceeds the heartbeat interval.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: one round trip in a hundred to {{ $labels.member }} takes longer than the heartbeat
-            interval.
+            {{ $labels.system }} {{ $labels.target }}: the 99th percentile round-trip time to {{ $labels.member }} is longer than the
+            heartbeat interval.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
       - alert: QuorumwatchRoundTripSlow
         expr: quorumwatch_rtt_slow{part!="self"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The way to a member takes longer than it did.
+          summary: Round-trip latency to a member has increased.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: for 5 minutes {{ $labels.member }} has been slower than at its best within the hour,
-            and what is slow is the {{ $labels.part }} ({{ $labels.method }}).
+            {{ $labels.system }} {{ $labels.target }}: for 5 minutes, the round-trip time to {{ $labels.member }} has been higher than its
+            best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
       - alert: QuorumwatchMethodDegraded
         expr: quorumwatch_rtt_method_degraded == 1
         for: 15m
         labels: {severity: info}
         annotations:
-          summary: Round trips are measured by a poorer method than was asked for.
+          summary: Round-trip time is measured with a less accurate method than configured.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is measured by {{ $labels.method }}, as nothing better can be had;
-            the log says which setting would allow more.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is measured with {{ $labels.method }} because no better method
+            is available. The log shows which setting would enable a better one.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
-      # 1 % of segments sent again is where throughput of a TCP connection breaks down; 100 segments are no chance.
+      # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
       - alert: QuorumwatchTcpRetransmits
         expr: >-
           rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
@@ -73,8 +73,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: TCP sends much again to a peer.
+          summary: High TCP retransmission rate to a peer.
           description: >-
-            {{ $value | humanizePercentage }} of the segments to {{ $labels.peer }} ({{ $labels.port_class }}) are sent again, for 5 minutes
-            now.
+            {{ $value | humanizePercentage }} of the TCP segments to {{ $labels.peer }} ({{ $labels.port_class }}) have been retransmitted
+            for 5 minutes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits

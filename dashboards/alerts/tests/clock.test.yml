@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, not for what is fine, and not for what is unknown (a series that ended).
+# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
 rule_files: [../clock.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -14,9 +14,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 is proved to be further from ours than the limit of its profile; quorumwatch_clock_offset_seconds says by how much, give or take its bound."
+              description: "postgres broken: the clock of db2:5432 is confirmed to differ from the quorumwatch host's clock by more than the clock profile allows. quorumwatch_clock_offset_seconds shows the offset, which is accurate to within its error bound."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed"
-              summary: "A clock is proved to be wrong by more than its system bears."
+              summary: "Clock offset exceeds the system's tolerance."
   - name: QuorumwatchClocksApart
     interval: 1m
     input_series:
@@ -29,9 +29,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", state: "proved_skewed", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: some two members' clocks are proved to be further apart than the limit."
+              description: "postgres broken: the clocks of two members are confirmed to differ by more than the clock profile allows."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClocksApart"
-              summary: "Two members' clocks are proved to be too far apart."
+              summary: "Clock skew between two members exceeds the system's tolerance."
   - name: QuorumwatchClockOutlier
     interval: 1m
     input_series:
@@ -44,9 +44,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 is proved to be out of step with every majority of the members."
+              description: "postgres broken: the clock of db2:5432 is confirmed to be out of sync with every majority of the members."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier"
-              summary: "One member's clock contradicts the majority."
+              summary: "A member's clock disagrees with the majority of members."
   - name: QuorumwatchOwnClockOutlier
     interval: 1m
     input_series:
@@ -59,9 +59,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: our own clock is proved to be out of step with every majority of the members."
+              description: "postgres broken: the clock of the quorumwatch host is confirmed to be out of sync with every majority of the members."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier"
-              summary: "It is the daemon's own clock that is wrong."
+              summary: "The quorumwatch host's clock disagrees with the majority of members."
   - name: QuorumwatchClockUnproved
     interval: 1m
     input_series:
@@ -74,9 +74,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", state: "cannot_prove", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: what is known of the clock of db2:5432 neither proves it wrong nor right: its bound is wider than the limit."
+              description: "postgres broken: the clock of db2:5432 cannot be shown to be in sync or skewed, because the error bound of the measurement is wider than the tolerance."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved"
-              summary: "A clock could not be proved to be right for a quarter of an hour."
+              summary: "Clock offset has been too uncertain to verify for 15 minutes."
   - name: QuorumwatchClockStepped
     interval: 1m
     input_series:
@@ -89,9 +89,9 @@ tests:
         exp_alerts:
           - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 was set forward within 10 minutes."
+              description: "postgres broken: the clock of db2:5432 was stepped forward in the last 10 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
-              summary: "A member's clock was set."
+              summary: "A member's clock was stepped (time jump)."
   - name: QuorumwatchClockUnsynchronised
     interval: 1m
     input_series:
@@ -107,6 +107,6 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", source: "ntp", system: "clocks", target: "broken"}
             exp_annotations:
-              description: "clocks broken: db2:5432 says by its ntp that nothing has kept its clock right for a quarter of an hour."
+              description: "clocks broken: db2:5432 has reported for 15 minutes that its clock is not synchronised (source: ntp)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
-              summary: "A clock says itself that it is not synchronised."
+              summary: "A member reports that its clock is not synchronised."

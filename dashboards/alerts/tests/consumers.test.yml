@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, not for what is fine, and not for what is unknown (a series that ended).
+# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
 rule_files: [../consumers.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -14,9 +14,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", status: "stopped", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: nobody of shop reads orders, which has messages for it."
+              description: "kafka broken: orders has a backlog and no active consumer in group shop."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
-              summary: "A consumer group has messages to read and no living member."
+              summary: "Consumer group has a backlog and no active members."
   - name: QuorumwatchConsumerForgotten
     interval: 1m
     input_series:
@@ -29,9 +29,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "forgotten", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: how far shop had read orders is not known any more, and messages waited for it."
+              description: "kafka broken: the committed offsets of group shop on orders are gone, and the group had unconsumed messages."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten"
-              summary: "The place of a consumer group was forgotten while messages waited."
+              summary: "Consumer group lost its committed offsets while it had a backlog."
   - name: QuorumwatchConsumerStalled
     interval: 1m
     input_series:
@@ -44,9 +44,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: shop has living members and has committed nothing on orders for minutes while messages wait."
+              description: "kafka broken: group shop has active members but has committed nothing on orders for several minutes, despite a backlog."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
-              summary: "A consumer group lives and does not move."
+              summary: "Consumer group is connected but not making progress."
   - name: QuorumwatchConsumerBlocked
     interval: 1m
     input_series:
@@ -59,9 +59,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "blocked", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: shop has read all of orders that is committed; an open transaction holds back the rest."
+              description: "kafka broken: group shop has consumed all committed messages of orders. An open transaction blocks the rest."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked"
-              summary: "An open transaction holds back what consumers may read."
+              summary: "Consumer group is blocked by an open transaction."
   - name: QuorumwatchConsumerSlow
     interval: 1m
     input_series:
@@ -74,9 +74,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "slow", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: shop reads orders more slowly than it is written, for 10 minutes now."
+              description: "kafka broken: for 10 minutes, shop has been consuming orders more slowly than messages are produced."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow"
-              summary: "A consumer group falls further and further behind."
+              summary: "Consumer lag keeps growing."
   - name: QuorumwatchTopicTruncated
     interval: 1m
     input_series:
@@ -90,9 +90,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", status: "truncated", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: shop has committed more of orders than there is: the topic was truncated."
+              description: "kafka broken: the committed offset of group shop is beyond the end of orders, because the topic was truncated."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTopicTruncated"
-              summary: "A group has committed beyond the end of the log."
+              summary: "Consumer group's committed offset is beyond the log end offset."
   - name: QuorumwatchConsumerLagging
     interval: 1m
     input_series:
@@ -107,7 +107,7 @@ tests:
             exp_annotations:
               description: "kafka broken: shop is 11m 40s behind on orders."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              summary: "The oldest unread message is more than 10 minutes old."
+              summary: "Consumer lag exceeds 10 minutes."
   - name: QuorumwatchRetentionOvertakes
     interval: 1m
     input_series:
@@ -123,9 +123,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: in 30m 0s messages of orders may be deleted that shop has not read."
+              description: "kafka broken: in 30m 0s, retention may delete messages of orders that group shop has not consumed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes"
-              summary: "Retention will delete messages that were not read."
+              summary: "Retention is about to delete unconsumed messages."
   - name: QuorumwatchMessagesLost
     interval: 1m
     input_series:
@@ -138,9 +138,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: about 10 messages of orders were deleted in the last 15 minutes before shop read them."
+              description: "kafka broken: in the last 15 minutes, about 10 messages of orders were deleted before group shop consumed them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
-              summary: "Messages were deleted before they were read."
+              summary: "Messages were deleted before they were consumed."
   - name: QuorumwatchRebalanceStorm
     interval: 1m
     input_series:
@@ -153,9 +153,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: about 15 rebalances of shop in 15 minutes; unless its members read on meanwhile, nobody reads while one lasts."
+              description: "kafka broken: group shop rebalanced about 15 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
-              summary: "A consumer group rebalances all the time."
+              summary: "Consumer group is rebalancing too often."
   - name: QuorumwatchPartitionsLeaderless
     interval: 1m
     input_series:
@@ -168,9 +168,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: 2 partitions have no living leader."
+              description: "kafka broken: 2 partition(s) have no live leader and cannot be read or written."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless"
-              summary: "Partitions can be neither written nor read."
+              summary: "Kafka partitions are offline (no leader)."
   - name: QuorumwatchPartitionsUnderMinIsr
     interval: 15s
     input_series:
@@ -183,9 +183,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: 2 partitions have fewer in-sync replicas than min.insync.replicas; writes with acks=all fail."
+              description: "kafka broken: 2 partition(s) have fewer in-sync replicas than min.insync.replicas. Writes with acks=all fail."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr"
-              summary: "Kafka refuses writes that must be safe."
+              summary: "Kafka partitions are below min ISR and reject acks=all writes."
   - name: QuorumwatchPartitionsUnderReplicated
     interval: 1m
     input_series:
@@ -198,9 +198,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: 2 partitions have fewer in-sync replicas than they should have."
+              description: "kafka broken: 2 partition(s) have fewer in-sync replicas than assigned replicas."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated"
-              summary: "Partitions have too few replicas in sync."
+              summary: "Kafka partitions are under-replicated."
   - name: QuorumwatchCanaryLost
     interval: 1m
     input_series:
@@ -213,9 +213,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: about 2 messages of the canary were acknowledged and never consumed."
+              description: "kafka broken: about 2 canary message(s) were acknowledged but never consumed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryLost"
-              summary: "Acknowledged messages did not come back."
+              summary: "Kafka lost acknowledged canary messages."
   # The target moves from one daemon to another after 5 minutes: one alert, the same all the time.
   - name: QuorumwatchConsumerLagging over a move
     interval: 1m
@@ -230,7 +230,7 @@ tests:
             exp_annotations:
               description: "kafka moves: shop is 11m 40s behind on orders."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              summary: "The oldest unread message is more than 10 minutes old."
+              summary: "Consumer lag exceeds 10 minutes."
       - {alertname: QuorumwatchConsumerLagging, eval_time: 8m, exp_alerts: *moves}
   - name: QuorumwatchCanaryFails
     interval: 1m
@@ -245,9 +245,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: for more than 5 minutes the daemon's own messages have been refused, or not come back. Other clients may fare the same."
+              description: "kafka broken: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients may be affected too."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails"
-              summary: "The canary can no longer produce or consume."
+              summary: "Kafka canary cannot produce or consume."
   - name: QuorumwatchConsumerLagging is quiet between the checkpoints of a job
     interval: 1m
     input_series:

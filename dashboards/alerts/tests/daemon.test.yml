@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, not for what is fine, and not for what is unknown (a series that ended).
+# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
 rule_files: [../daemon.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -14,9 +14,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: no member could be asked for more than a minute. Its other alerts say nothing until one answers."
+              description: "etcd broken: every probe has failed for more than 1 minute. Other alerts for this target cannot be evaluated until a member responds."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
-              summary: "Nobody of a target answers."
+              summary: "All members of the target are unreachable."
   - name: QuorumwatchMemberUnanswered
     interval: 1m
     input_series:
@@ -45,19 +45,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: 1.0 members a round could not be asked, for more than 5 minutes; /api/v1/targets says why."
+              description: "etcd broken: on average, 1.0 member(s) per probe round have not responded for more than 5 minutes. /api/v1/targets shows the errors."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
-              summary: "A member of a target does not answer."
+              summary: "A member of the target is unreachable."
           - exp_labels: {severity: "warning", system: "etcd", target: "half of the time"}
             exp_annotations:
-              description: "etcd half of the time: 0.5 members a round could not be asked, for more than 5 minutes; /api/v1/targets says why."
+              description: "etcd half of the time: on average, 0.5 member(s) per probe round have not responded for more than 5 minutes. /api/v1/targets shows the errors."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
-              summary: "A member of a target does not answer."
+              summary: "A member of the target is unreachable."
           - exp_labels: {severity: "warning", system: "etcd", target: "once a minute"}
             exp_annotations:
-              description: "etcd once a minute: 1.0 members a round could not be asked, for more than 5 minutes; /api/v1/targets says why."
+              description: "etcd once a minute: on average, 1.0 member(s) per probe round have not responded for more than 5 minutes. /api/v1/targets shows the errors."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
-              summary: "A member of a target does not answer."
+              summary: "A member of the target is unreachable."
   - name: QuorumwatchLoopLag
     interval: 1m
     input_series:
@@ -72,9 +72,9 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "989.2ms pass until the daemon's loop gets its turn (99th percentile): its measurements are late."
+              description: "The 99th percentile scheduling delay of the event loop is 989.2ms, so measurements are delayed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLoopLag"
-              summary: "The daemon is short of CPU."
+              summary: "The quorumwatch event loop is lagging (CPU starvation)."
   - name: QuorumwatchRoundsMissed
     interval: 1m
     input_series:
@@ -87,9 +87,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: about 15 rounds were left out in 15 minutes, because the one before had not ended or the daemon was late."
+              description: "etcd broken: about 15 probe rounds were skipped in the last 15 minutes, because the previous round was still running or the daemon was delayed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
-              summary: "Rounds of a target were left out."
+              summary: "quorumwatch skipped probe rounds of a target."
   - name: QuorumwatchConfigNotLoaded
     interval: 1m
     input_series:
@@ -102,9 +102,9 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "The last reload failed; the old configuration runs on, and a restart will fail. The log says why."
+              description: "The configuration on disk could not be loaded. The previous configuration is still active, and a restart will fail. The log shows the error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConfigNotLoaded"
-              summary: "The configuration on disk is not the one that runs."
+              summary: "quorumwatch configuration reload failed."
   - name: QuorumwatchMembersNotFound
     interval: 1m
     input_series:
@@ -118,9 +118,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: a file or a name that its members are found by gives nothing new. Those that are known are asked; one that is new is not. The log says why."
+              description: "etcd broken: a file or DNS name used to discover members cannot be read. Known members are still probed, but new members are not discovered. The log shows the error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMembersNotFound"
-              summary: "The list of a target's members cannot be brought up to date."
+              summary: "Service discovery for a target's members is failing."
   - name: QuorumwatchTaskFailed
     interval: 1m
     input_series:
@@ -139,9 +139,9 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations: &failed
-              description: "It ended by a fault of its own, or was killed. While it was down nobody watched; the end of its log before that says why."
+              description: "The daemon stopped after an internal error or was killed. Nothing was monitored while it was down. The last log lines before the restart show the cause."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed"
-              summary: "The daemon failed, and was started again."
+              summary: "quorumwatch crashed or was killed, and has restarted."
           - {exp_labels: {instance: "restarted", severity: "warning"}, exp_annotations: *failed}
       - {alertname: QuorumwatchTaskFailed, eval_time: 62m, exp_alerts: []}
   - name: QuorumwatchSeriesDropped
@@ -156,9 +156,9 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "About 7 samples were left out in 15 minutes."
+              description: "About 7 samples were dropped in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSeriesDropped"
-              summary: "The daemon left series out because there were too many."
+              summary: "quorumwatch dropped series because the series limit was reached."
   - name: QuorumwatchWallClockJumped
     interval: 1m
     input_series:
@@ -171,9 +171,9 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "Times in logs and alerts changed; durations, lags and round trips did not, as they are measured by another clock."
+              description: "Timestamps in logs and alerts have shifted. Durations, lag and round-trip times are not affected, because they use a monotonic clock."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWallClockJumped"
-              summary: "The wall clock of the daemon's own machine was set."
+              summary: "The wall clock of the quorumwatch host was stepped (time jump)."
   - name: QuorumwatchNotificationsFail
     interval: 1m
     input_series:
@@ -187,9 +187,9 @@ tests:
         exp_alerts:
           - exp_labels: {alertmanager: "http://broken", severity: "critical"}
             exp_annotations:
-              description: "http://broken has not acknowledged what it was sent for more than a minute. Others are told as ever."
+              description: "http://broken has not acknowledged notifications for more than 1 minute. Delivery to other Alertmanagers is not affected."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
-              summary: "An Alertmanager does not take alerts."
+              summary: "quorumwatch cannot deliver alerts to an Alertmanager."
   - name: QuorumwatchRuleFails
     interval: 1m
     input_series:
@@ -202,9 +202,9 @@ tests:
         exp_alerts:
           - exp_labels: {rule_group: "broken", severity: "warning"}
             exp_annotations:
-              description: "Rules of broken fail, so that their alerts neither begin nor end; /api/v1/rules says why."
+              description: "Rules in group broken fail to evaluate, so their alerts can neither fire nor resolve. /api/v1/rules shows the error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRuleFails"
-              summary: "A rule cannot be evaluated."
+              summary: "quorumwatch rule evaluation is failing."
   - name: QuorumwatchAlertStateNotSaved
     interval: 1m
     input_series:
@@ -217,9 +217,9 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "Alerts go out all the same, but a restart would forget how long they have been pending. Look at the disk under --storage.path."
+              description: "Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved"
-              summary: "The state of alerts cannot be saved."
+              summary: "quorumwatch cannot save alert state to disk."
   - name: QuorumwatchPeersSilent
     interval: 1m
     input_series:
@@ -233,9 +233,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: 2 of the daemons that come first for it do not answer this one. They are gone, or cut off and ask it, too; the status page names them."
+              description: "kafka broken: 2 daemon(s) that take precedence for this target do not respond to this daemon. They are either down, or partitioned and probing the target too. The status page lists them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent"
-              summary: "Daemons do not answer each other."
+              summary: "Peer quorumwatch daemons are unreachable."
   - name: QuorumwatchMemberUnanswered does not fire after all are back
     interval: 10s
     input_series:

@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, and not for what is fine.
+# Each alert fires on the fault, and stays inactive when the system is healthy.
 rule_files: [../databases.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -13,9 +13,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "rabbitmq"}
             exp_annotations:
-              description: "rabbitmq broken: nodes run apart, each side with classic queues and bindings of its own."
+              description: "rabbitmq broken: the nodes are running as separate partitions, each with its own classic queues and bindings."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit"
-              summary: "Nodes of RabbitMQ run apart."
+              summary: "RabbitMQ cluster is partitioned (split brain)."
   - name: QuorumwatchViewsDiffer
     interval: 1m
     input_series:
@@ -27,9 +27,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
             exp_annotations:
-              description: "cassandra broken: a member is cut off from 2 nodes that live."
+              description: "cassandra broken: a member cannot reach 2 running node(s)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer"
-              summary: "Nodes that live take each other for dead."
+              summary: "Running nodes report each other as down (possible network partition)."
   - name: QuorumwatchMemberDown
     interval: 1m
     input_series:
@@ -41,9 +41,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
             exp_annotations:
-              description: "cassandra broken: 1 nodes belong to the cluster and are dead."
+              description: "cassandra broken: the cluster reports 1 of its nodes as down."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberDown"
-              summary: "The cluster misses a node."
+              summary: "A cluster node is down."
   - name: QuorumwatchMemberNotServing
     interval: 1m
     input_series:
@@ -55,9 +55,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "mysql", member: "n1"}
             exp_annotations:
-              description: "mysql broken: n1 is not serving; the target's page says why."
+              description: "mysql broken: n1 is not serving clients. The target's status page shows the reason."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing"
-              summary: "A member answers and does not serve."
+              summary: "A member is reachable but not serving clients."
   - name: QuorumwatchNoMajority
     interval: 1m
     input_series:
@@ -69,9 +69,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "mysql"}
             exp_annotations:
-              description: "mysql broken: no part of the cluster has a majority, and nothing can be written."
+              description: "mysql broken: no partition of the cluster has a majority, so all writes fail."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoMajority"
-              summary: "No part of the cluster has a majority."
+              summary: "MySQL cluster has lost quorum (no primary component)."
   - name: QuorumwatchGroupSplit
     interval: 1m
     input_series:
@@ -83,9 +83,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "mysql"}
             exp_annotations:
-              description: "mysql broken: 2 parts of the cluster say that they have a majority. What one of them accepts will be lost."
+              description: "mysql broken: 2 partitions of the cluster each claim a majority. Writes accepted by one of them will be lost."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit"
-              summary: "Two parts of a cluster take writes."
+              summary: "MySQL cluster has several primary components (split brain)."
   - name: QuorumwatchFlowControl
     interval: 1m
     input_series:
@@ -97,9 +97,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "mysql"}
             exp_annotations:
-              description: "mysql broken: writes wait for a slow node 50% of the time."
+              description: "mysql broken: writes are paused for a slow node 50% of the time."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchFlowControl"
-              summary: "A slow node holds Galera back."
+              summary: "Galera flow control is throttling writes."
   - name: QuorumwatchErrantTransactions
     interval: 1m
     input_series:
@@ -111,9 +111,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "mysql", member: "n1"}
             exp_annotations:
-              description: "mysql broken: n1 has 3 transactions of its own. A fail-over to it spreads them, or stops replication."
+              description: "mysql broken: n1 has 3 transaction(s) that its primary does not have. A failover to this replica would spread them or break replication."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions"
-              summary: "A replica has transactions that its leader has not."
+              summary: "MySQL replica has errant transactions."
   - name: QuorumwatchSchemaDisagreement
     interval: 1m
     input_series:
@@ -125,9 +125,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1"}
             exp_annotations:
-              description: "cassandra broken: the schema of n1 is not that of most others."
+              description: "cassandra broken: the schema version of n1 differs from that of most other nodes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement"
-              summary: "A node of Cassandra has another schema."
+              summary: "Cassandra nodes disagree on the schema version."
   - name: QuorumwatchReplacementFailed
     interval: 1m
     input_series:
@@ -139,9 +139,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
             exp_annotations:
-              description: "cassandra broken: a node began to replace another and fell silent; one copy of its data is missing."
+              description: "cassandra broken: a node started to replace another node and then stopped responding. One replica of its data is missing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplacementFailed"
-              summary: "The replacement of a node has failed."
+              summary: "Cassandra node replacement has failed."
   - name: QuorumwatchStaleReads
     interval: 1m
     input_series:
@@ -153,9 +153,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1"}
             exp_annotations:
-              description: "cassandra broken: reads at ONE through n1 miss what was written 30s ago."
+              description: "cassandra broken: reads at ONE through n1 do not return data written 30s ago."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
-              summary: "Reads at ONE give old data."
+              summary: "Cassandra reads at consistency level ONE return stale data."
   - name: QuorumwatchRangesUnavailable
     interval: 1m
     input_series:
@@ -167,9 +167,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "cockroachdb"}
             exp_annotations:
-              description: "cockroachdb broken: at least 4 ranges have no quorum or no leaseholder."
+              description: "cockroachdb broken: at least 4 range(s) have no quorum or no leaseholder."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable"
-              summary: "Ranges of CockroachDB are not served."
+              summary: "CockroachDB ranges are unavailable."
   - name: QuorumwatchClockNearMaxOffset
     interval: 1m
     input_series:
@@ -181,6 +181,6 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cockroachdb", member: "n1"}
             exp_annotations:
-              description: "cockroachdb broken: the clock of n1 is off by 50% of the maximum; at 80% it stops itself."
+              description: "cockroachdb broken: the clock offset of n1 is 50% of the maximum. The node shuts down at 80%."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset"
-              summary: "A node of CockroachDB is close to stopping itself."
+              summary: "CockroachDB node's clock offset is approaching max-offset."

@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, and not for what is fine.
+# Each alert fires on the fault, and stays inactive when the system is healthy.
 rule_files: [../infrastructure.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -13,9 +13,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "pacemaker", member: "n1", scope: "vip"}
             exp_annotations:
-              description: "pacemaker broken: n1 has started vip, which a lost node may still run: fencing is off."
+              description: "pacemaker broken: n1 has started vip, which may still be running on a lost node because fencing is disabled."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover"
-              summary: "A resource may run on two nodes."
+              summary: "Pacemaker resource may be running on two nodes (takeover without fencing)."
   - name: QuorumwatchNodeUnclean
     interval: 1m
     input_series:
@@ -29,9 +29,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "pacemaker"}
             exp_annotations:
-              description: "pacemaker broken: 1 nodes are lost and not fenced; their resources are not started elsewhere."
+              description: "pacemaker broken: 1 node(s) are lost and have not been fenced. Their resources will not be started elsewhere."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean"
-              summary: "A lost node is not fenced."
+              summary: "Pacemaker node is unclean (lost and not fenced)."
   - name: QuorumwatchPartitionWithoutQuorum
     interval: 1m
     input_series:
@@ -43,9 +43,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "pacemaker", member: "n1"}
             exp_annotations:
-              description: "pacemaker broken: n1 is in a part without quorum, and starts nothing."
+              description: "pacemaker broken: n1 is in a partition without quorum and will not start resources."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum"
-              summary: "A node of Pacemaker has no quorum."
+              summary: "Pacemaker node is in a partition without quorum."
   - name: QuorumwatchFencingUnavailable
     interval: 1m
     input_series:
@@ -57,9 +57,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "pacemaker"}
             exp_annotations:
-              description: "pacemaker broken: fencing is off, has failed, or none of its devices runs."
+              description: "pacemaker broken: fencing is disabled, has failed, or has no running device."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchFencingUnavailable"
-              summary: "Pacemaker cannot fence."
+              summary: "Pacemaker fencing (STONITH) is unavailable."
   - name: QuorumwatchMaintenanceForgotten
     interval: 1m
     input_series:
@@ -71,9 +71,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "pacemaker"}
             exp_annotations:
-              description: "pacemaker broken: 2 nodes have been in maintenance for 4 hours; nothing on them is monitored or failed over."
+              description: "pacemaker broken: 2 node(s) have been in maintenance mode for 4 hours. Their resources are neither monitored nor failed over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten"
-              summary: "Pacemaker has been in maintenance for hours."
+              summary: "Pacemaker has been in maintenance mode for more than 4 hours."
   - name: QuorumwatchBackendDown
     interval: 1m
     input_series:
@@ -87,9 +87,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
-              description: "haproxy broken: web of n1 has no usable server."
+              description: "haproxy broken: backend web on n1 has no usable server."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDown"
-              summary: "A backend has no usable server."
+              summary: "Load balancer backend has no usable server."
   - name: QuorumwatchBackendDegraded
     interval: 1m
     input_series:
@@ -103,9 +103,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
-              description: "haproxy broken: web of n1 has only 1 usable servers."
+              description: "haproxy broken: backend web on n1 has only 1 usable server(s)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded"
-              summary: "A backend has too few usable servers."
+              summary: "Load balancer backend has too few usable servers."
   - name: QuorumwatchBackendUneven
     interval: 1m
     input_series:
@@ -117,9 +117,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
-              description: "haproxy broken: a server of web at n1 has 3 times the load of the others, by weight."
+              description: "haproxy broken: a server in backend web on n1 has 3 times the load of the other servers, adjusted for weight."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven"
-              summary: "One server of a backend gets far more than its share."
+              summary: "Load balancer backend is unevenly loaded."
   - name: QuorumwatchBackendFailing
     interval: 1m
     input_series:
@@ -131,9 +131,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
-              description: "haproxy broken: a server of web at n1 is up and fails 100% of its requests."
+              description: "haproxy broken: a server in backend web on n1 is marked up but fails 100% of its requests."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing"
-              summary: "A server passes its checks and fails its requests."
+              summary: "Backend server passes health checks but fails requests."
   - name: QuorumwatchDnsBehind
     interval: 1m
     input_series:
@@ -147,9 +147,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "dns", member: "n1", name: "db.example"}
             exp_annotations:
-              description: "dns broken: n1 has given an old address for db.example for 1m 30s."
+              description: "dns broken: n1 has been returning a stale address for db.example for 1m 30s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
-              summary: "A name still leads to the old address."
+              summary: "DNS name still resolves to the old address."
   - name: QuorumwatchDnsTtlTooLong
     interval: 1m
     input_series:
@@ -163,9 +163,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "dns", name: "db.example"}
             exp_annotations:
-              description: "dns broken: an old address of db.example may be cached for 5m 0s."
+              description: "dns broken: after a failover, the old address of db.example may stay cached for 5m 0s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong"
-              summary: "A name may be cached for longer than a fail-over may take."
+              summary: "DNS TTL exceeds the failover budget."
   - name: QuorumwatchCertificateExpires
     interval: 1m
     input_series:
@@ -179,9 +179,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", part: "leaf"}
             exp_annotations:
-              description: "etcd broken: the certificate of n1 (leaf) has 1d 0h 0m 0s left."
+              description: "etcd broken: the certificate of n1 (leaf) has 1d 0h 0m 0s of validity left."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
-              summary: "A certificate is about to end, or has."
+              summary: "TLS certificate has expired or expires soon."
   - name: QuorumwatchCertificateOverdue
     interval: 1m
     input_series:
@@ -197,9 +197,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "etcd", member: "n1", part: "leaf"}
             exp_annotations:
-              description: "etcd broken: the certificate of n1 (leaf) has 12d 0h 0m 0s left, and is overdue."
+              description: "etcd broken: the certificate of n1 (leaf) should have been renewed by now and expires in 12d 0h 0m 0s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue"
-              summary: "A certificate should have been renewed by now."
+              summary: "TLS certificate renewal is overdue."
   - name: QuorumwatchCertificateRefused
     interval: 1m
     input_series:
@@ -211,9 +211,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", reason: "expired"}
             exp_annotations:
-              description: "etcd broken: by the clock of n1 a certificate that is good by ours is expired. Its next handshake fails."
+              description: "etcd broken: a certificate that is valid by the quorumwatch host's clock is expired by the clock of n1. The member's next TLS handshake will fail."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
-              summary: "A member's clock makes it refuse a good certificate."
+              summary: "Clock skew makes a member reject a valid TLS certificate."
   - name: QuorumwatchCertificateNotLoaded
     interval: 1m
     input_series:
@@ -225,9 +225,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "certificates", member: "n1"}
             exp_annotations:
-              description: "certificates broken: n1 serves an older certificate than its file has: reload or restart it."
+              description: "certificates broken: n1 serves an older certificate than the one in its certificate file. Reload or restart the member."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded"
-              summary: "A renewed certificate is not served."
+              summary: "Renewed TLS certificate has not been loaded."
   - name: QuorumwatchPathsLost
     interval: 1m
     input_series:
@@ -241,9 +241,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "multipath", map: "mpatha"}
             exp_annotations:
-              description: "multipath broken: mpatha has no active path; its I/O hangs or fails."
+              description: "multipath broken: mpatha has no active path, so its I/O hangs or fails."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPathsLost"
-              summary: "A storage device has no path that carries I/O."
+              summary: "Multipath device has no active path."
   - name: QuorumwatchPathsDegraded
     interval: 1m
     input_series:
@@ -257,9 +257,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "multipath", map: "mpatha"}
             exp_annotations:
-              description: "multipath broken: mpatha has only 1 usable paths."
+              description: "multipath broken: mpatha has only 1 usable path(s)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPathsDegraded"
-              summary: "A storage device has lost paths."
+              summary: "Multipath device has lost paths."
   - name: QuorumwatchPathsFlap
     interval: 1m
     input_series:
@@ -273,6 +273,6 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "multipath", map: "mpatha"}
             exp_annotations:
-              description: "multipath broken: paths of mpatha have failed 3 times in 10 minutes."
+              description: "multipath broken: paths of mpatha have failed 3 times in the last 10 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap"
-              summary: "Paths of a storage device fail again and again."
+              summary: "Multipath device has flapping paths."

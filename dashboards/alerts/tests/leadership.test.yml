@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, not for what is fine, and not for what is unknown (a series that ended).
+# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
 rule_files: [../leadership.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -14,9 +14,9 @@ tests:
         exp_alerts:
           - exp_labels: {kind: "unfenced", severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: two members are proven to lead at the same instant, and nothing keeps the older one from taking writes. What one of them accepts will be lost."
+              description: "etcd broken: two members are proven to be leader at the same instant, and the older leader is not fenced. Writes accepted by one of them will be lost."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
-              summary: "Two leaders take writes at the same time."
+              summary: "Two leaders are accepting writes at the same time (split brain)."
   - name: QuorumwatchClusterIdentitySplit
     interval: 1m
     input_series:
@@ -29,9 +29,9 @@ tests:
         exp_alerts:
           - exp_labels: {kind: "identity", severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: members name different cluster identities, so that each side may elect its own leader and go its own way."
+              description: "etcd broken: the members belong to different clusters. Each cluster can elect its own leader, and their data will diverge."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit"
-              summary: "Members of one target belong to different clusters."
+              summary: "Members of one target report different cluster IDs."
   - name: QuorumwatchStaleLeader
     interval: 1m
     input_series:
@@ -44,9 +44,9 @@ tests:
         exp_alerts:
           - exp_labels: {kind: "fenced", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: an older leader has claimed to lead beside the newer one for more than 30 s. It cannot commit, but clients that stay with it get no answer or an old one."
+              description: "etcd broken: a former leader has claimed leadership alongside the new leader for more than 30 seconds. The stale leader cannot commit, but its clients get stale responses or none."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader"
-              summary: "A deposed leader does not know that it is deposed."
+              summary: "A former leader still claims leadership (stale leader)."
   - name: QuorumwatchNoLeader
     interval: 1m
     input_series:
@@ -59,9 +59,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: nobody has been known to lead for 1m 0s; writes fail."
+              description: "etcd broken: there has been no known leader for 1m 0s, so writes fail."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
-              summary: "Nobody leads."
+              summary: "Cluster has no leader."
   - name: QuorumwatchElectionStorm
     interval: 1m
     input_series:
@@ -74,9 +74,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken", window: "1m"}
             exp_annotations:
-              description: "etcd broken: 12 elections in the last minute. Look at the round trips and the disks of its members before anything else."
+              description: "etcd broken: 12 leader elections in the last minute. Check the members' network and disk latency first."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
-              summary: "Leadership changes more than ten times a minute."
+              summary: "Cluster has more than 10 leader elections per minute."
   - name: QuorumwatchUnplannedElections
     interval: 1m
     input_series:
@@ -90,9 +90,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: about 4 elections in 15 minutes that nobody asked for."
+              description: "etcd broken: about 4 unplanned leader elections in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
-              summary: "Leaders are lost again and again."
+              summary: "Cluster has repeated unplanned leader elections."
   - name: QuorumwatchEpochRegression
     interval: 1m
     input_series:
@@ -105,9 +105,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: an epoch went backwards within the last 30 minutes: a restored backup, a wiped disk or another cluster."
+              description: "etcd broken: an epoch decreased in the last 30 minutes. The cause is a restored backup, a wiped disk or a different cluster."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression"
-              summary: "A member's epoch went backwards."
+              summary: "A member's leader epoch (term) went backwards."
   - name: QuorumwatchQuorumLost
     interval: 1m
     input_series:
@@ -120,9 +120,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: fewer voters are alive and reach each other than a majority needs. Nothing can be committed, and no Sentinel can fail over."
+              description: "etcd broken: fewer than a majority of the voters are up and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost"
-              summary: "Too few voters can act together."
+              summary: "Cluster has lost quorum."
   - name: QuorumwatchQuorumAtRisk
     interval: 1m
     input_series:
@@ -140,9 +140,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: no further voter may fail, for more than 5 minutes now."
+              description: "etcd broken: for more than 5 minutes, the cluster has been unable to tolerate another voter failure."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk"
-              summary: "The next failure stops the cluster."
+              summary: "Cluster will lose quorum if one more voter fails."
   - name: QuorumwatchLeaderViewsDisagree
     interval: 1m
     input_series:
@@ -155,9 +155,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: members name 2 different leaders in the newest epoch."
+              description: "etcd broken: the members report 2 different leaders for the latest epoch."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree"
-              summary: "Members do not agree on who leads."
+              summary: "Members disagree about which member is the leader."
   - name: QuorumwatchMembersOfAnotherCluster
     interval: 1m
     input_series:
@@ -170,9 +170,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "postgres", target: "upgraded"}
             exp_annotations:
-              description: "postgres upgraded: 1 of its members belong to another cluster, perhaps the one from before an upgrade, and get nothing that the leader writes."
+              description: "postgres upgraded: 1 member(s) belong to a different cluster, possibly the one from before an upgrade, and receive none of the leader's writes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster"
-              summary: "A standby belongs to another cluster than its leader."
+              summary: "A standby belongs to a different cluster than its leader."
   - name: QuorumwatchNoFailOver
     interval: 1m
     input_series:
@@ -195,14 +195,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "redis", target: "alone"}
             exp_annotations:
-              description: "redis alone: no Sentinel reaches enough others, or all are in tilt. The primary may be well, but nobody will replace it when it fails."
+              description: "redis alone: no Sentinel can reach enough other Sentinels, or all are in TILT mode. The primary may be healthy, but it will not be replaced if it fails."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver"
-              summary: "No Sentinel can fail over."
+              summary: "Redis Sentinel cannot perform a failover."
           - exp_labels: {severity: "critical", system: "redis", target: "tilt"}
             exp_annotations:
-              description: "redis tilt: no Sentinel reaches enough others, or all are in tilt. The primary may be well, but nobody will replace it when it fails."
+              description: "redis tilt: no Sentinel can reach enough other Sentinels, or all are in TILT mode. The primary may be healthy, but it will not be replaced if it fails."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver"
-              summary: "No Sentinel can fail over."
+              summary: "Redis Sentinel cannot perform a failover."
   - name: QuorumwatchAlarmActive
     interval: 1m
     input_series:
@@ -218,14 +218,14 @@ tests:
         exp_alerts:
           - exp_labels: {alarm: "NOSPACE", severity: "critical", system: "etcd", target: "full"}
             exp_annotations:
-              description: "etcd full: the alarm NOSPACE is active. NOSPACE: the database has reached its quota; CORRUPT: members hold different data. Nothing can be written until it is disarmed."
+              description: "etcd full: the NOSPACE alarm is active. NOSPACE means that the database has reached its quota, and CORRUPT that members hold different data. Writes fail until the alarm is disarmed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "The cluster has raised an alarm and refuses writes."
+              summary: "etcd has an active alarm and rejects writes."
           - exp_labels: {alarm: "CORRUPT", severity: "critical", system: "etcd", target: "corrupt"}
             exp_annotations:
-              description: "etcd corrupt: the alarm CORRUPT is active. NOSPACE: the database has reached its quota; CORRUPT: members hold different data. Nothing can be written until it is disarmed."
+              description: "etcd corrupt: the CORRUPT alarm is active. NOSPACE means that the database has reached its quota, and CORRUPT that members hold different data. Writes fail until the alarm is disarmed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "The cluster has raised an alarm and refuses writes."
+              summary: "etcd has an active alarm and rejects writes."
   - name: QuorumwatchSlotsUnserved
     interval: 1m
     input_series:
@@ -238,9 +238,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "redis"}
             exp_annotations:
-              description: "redis broken: 5461 of 16384 slots have no living master; their keys can be neither read nor written."
+              description: "redis broken: 5461 of 16384 hash slots have no live master. Their keys cannot be read or written."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved"
-              summary: "Slots of a Redis Cluster have no master."
+              summary: "Redis Cluster hash slots have no master."
   - name: QuorumwatchGossipViewsDiffer
     interval: 1m
     input_series:
@@ -253,9 +253,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "consul"}
             exp_annotations:
-              description: "consul broken: 2 nodes are alive for one server and not for another. Their services may not be found, and their locks are lost."
+              description: "consul broken: 2 node(s) are alive according to one server but not another. Their services may not be discoverable, and their locks are lost."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer"
-              summary: "Servers do not agree on which nodes live."
+              summary: "Consul servers disagree about which nodes are alive."
   - name: QuorumwatchLeaderWithoutLock
     interval: 1m
     input_series:
@@ -268,9 +268,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a", scope: "jobs"}
             exp_annotations:
-              description: "application broken: a says that it leads and does not hold jobs. Stop it: its work may be done twice."
+              description: "application broken: a reports that it is the leader but does not hold the lock jobs. Stop this instance, because its work may be done twice."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
-              summary: "An instance leads without its lock."
+              summary: "An instance is acting as leader without holding its lock."
   - name: QuorumwatchLeaderStalled
     interval: 1m
     input_series:
@@ -283,9 +283,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a"}
             exp_annotations:
-              description: "application broken: a says that it leads, and its progress has stood still for 6m 0s."
+              description: "application broken: a reports that it is the leader, but its progress value has not changed for 6m 0s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled"
-              summary: "A leader does no work."
+              summary: "Leader is not making progress."
   - name: QuorumwatchLockCanaryFails
     interval: 1m
     input_series:
@@ -301,9 +301,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "consul"}
             exp_annotations:
-              description: "consul broken: 50% of the attempts to take and give back a lock failed in the last 15 minutes."
+              description: "consul broken: 50% of the attempts to acquire and release a lock failed in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
-              summary: "Locks cannot be taken in time."
+              summary: "Lock canary cannot acquire locks in time."
   - name: QuorumwatchNoLeader goes by the limit of each scope
     interval: 1m
     input_series:
@@ -317,6 +317,6 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "consul", target: "t", scope: "quick"}
             exp_annotations:
-              description: "consul t quick: nobody has been known to lead for 30s; its work is not done."
+              description: "consul t quick: there has been no known leader for 30s, so the leader's work is not being done."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
-              summary: "Nobody leads."
+              summary: "Cluster has no leader."

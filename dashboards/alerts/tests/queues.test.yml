@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, and not for what is fine.
+# Each alert fires on the fault, and stays inactive when the system is healthy.
 rule_files: [../queues.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -13,9 +13,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "poison"}
             exp_annotations:
-              description: "rabbitmq broken: a message of jobs is handed out again and again, and never done."
+              description: "rabbitmq broken: a message in jobs keeps being redelivered and is never acknowledged."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned"
-              summary: "A message is handed out again and again."
+              summary: "A message is being redelivered repeatedly (poison message)."
   - name: QuorumwatchDeadLettersPileUp
     interval: 1m
     input_series:
@@ -27,9 +27,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "failed"}
             exp_annotations:
-              description: "rabbitmq broken: failed has grown for half an hour, by about 150 messages in the last 15 minutes."
+              description: "rabbitmq broken: failed has been growing for 30 minutes, by about 150 messages in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp"
-              summary: "Dead letters keep coming."
+              summary: "Dead-letter queue keeps growing."
   - name: QuorumwatchDeadLettersStuck
     interval: 1m
     input_series:
@@ -41,9 +41,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs"}
             exp_annotations:
-              description: "rabbitmq broken: 900 dead letters stay in jobs, since no queue takes them."
+              description: "rabbitmq broken: 900 dead-lettered message(s) are stuck in jobs because no queue accepts them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
-              summary: "Dead letters cannot be delivered."
+              summary: "Dead-lettered messages cannot be delivered."
   - name: QuorumwatchEventsMissing
     interval: 1m
     input_series:
@@ -55,9 +55,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
             exp_annotations:
-              description: "kafka broken: in the last 15 minutes events of video.events never came. The target's page has the first offset."
+              description: "kafka broken: in the last 15 minutes, expected events in video.events never arrived. The target's status page shows the first affected offset."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing"
-              summary: "Events are missing from their stream."
+              summary: "Events are missing from a stream (sequence gap)."
   - name: QuorumwatchEventsOutOfOrder
     interval: 1m
     input_series:
@@ -69,9 +69,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
             exp_annotations:
-              description: "kafka broken: in the last 15 minutes events of video.events came after a later one of their stream. The target's page has the first offset."
+              description: "kafka broken: in the last 15 minutes, events in video.events arrived after a later event of the same stream. The target's status page shows the first affected offset."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder"
-              summary: "Events arrive out of their order."
+              summary: "Events in a stream are out of order."
   - name: QuorumwatchEventIdCollisions
     interval: 1m
     input_series:
@@ -83,6 +83,6 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
             exp_annotations:
-              description: "kafka broken: in the last 15 minutes events of video.events had the id of another. The target's page has the first offset."
+              description: "kafka broken: in the last 15 minutes, events in video.events reused the ID of a different event. The target's status page shows the first affected offset."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions"
-              summary: "Different events have the same id."
+              summary: "Different events have the same event ID."

@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, not for what is fine, and not for what is unknown (a series that ended).
+# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
 rule_files: [../replication.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -14,9 +14,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: db2:5432 receives nothing from its leader for more than a minute. A fail-over to it would lose what was written since."
+              description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute. A failover to this replica would lose all writes since then."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
-              summary: "A replica has lost its leader."
+              summary: "Replication link from a replica to its leader is down."
   - name: QuorumwatchReplicationLag
     interval: 1m
     input_series:
@@ -31,7 +31,7 @@ tests:
             exp_annotations:
               description: "postgres broken: db2:5432 is 1m 30s behind its leader."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
-              summary: "A replica is more than 30 s behind."
+              summary: "Replication lag exceeds 30 seconds."
   - name: QuorumwatchReplicationLagLong
     interval: 1m
     input_series:
@@ -44,9 +44,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "critical", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: db2:5432 is 1h 0m 0s behind its leader; it may need to be built anew."
+              description: "postgres broken: db2:5432 is 1h 0m 0s behind its leader and may have to be rebuilt."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
-              summary: "A replica is more than 10 minutes behind."
+              summary: "Replication lag exceeds 10 minutes."
   - name: QuorumwatchDivergedWrites
     interval: 1m
     input_series:
@@ -59,9 +59,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "redis", target: "broken"}
             exp_annotations:
-              description: "redis broken: 4kiB were written by the older of two leaders only. They are lost once it follows the newer one: save them first."
+              description: "redis broken: 4kiB were written only to the older of two leaders. Save these writes now, because they are lost when that member starts to follow the new leader."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
-              summary: "A deposed leader holds writes that its successor has not."
+              summary: "A former leader has writes that the new leader does not have."
   - name: QuorumwatchCommitsHang
     interval: 1m
     input_series:
@@ -74,9 +74,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:5432", severity: "critical", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: 3 commits of db1:5432 wait for synchronous standbys that are not there or do not answer."
+              description: "postgres broken: 3 commit(s) on db1:5432 are waiting for synchronous standbys that are missing or not responding."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
-              summary: "Commits wait for synchronous standbys in vain."
+              summary: "PostgreSQL commits are blocked waiting for synchronous standbys."
   - name: QuorumwatchReplicationHidden
     interval: 1m
     input_series:
@@ -90,9 +90,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: the monitor's role lacks pg_monitor, so broken links and commits that hang may go unnoticed."
+              description: "postgres broken: the monitoring role lacks pg_monitor, so broken replication links and blocked commits may go undetected."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden"
-              summary: "The monitor's role may not see replication."
+              summary: "PostgreSQL monitoring role lacks permission to see replication status."
   - name: QuorumwatchSlotLost
     interval: 1m
     input_series:
@@ -105,9 +105,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:5432", severity: "critical", slot: "s", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: slot s of db1:5432 has lost log that it needs; its receiver must be built anew."
+              description: "postgres broken: slot s on db1:5432 has lost WAL that it requires. The standby or subscriber that uses the slot must be rebuilt."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotLost"
-              summary: "Log that a replication slot needs is gone."
+              summary: "WAL required by a PostgreSQL replication slot has been removed."
   - name: QuorumwatchSlotHoldsLog
     interval: 1m
     input_series:
@@ -125,6 +125,6 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:5432", severity: "warning", slot: "s", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: slot s of db1:5432 keeps 20GiB of log, and nobody receives from it."
+              description: "postgres broken: slot s on db1:5432 is inactive and retains 20GiB of WAL."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
-              summary: "A replication slot that nobody uses keeps log."
+              summary: "Inactive PostgreSQL replication slot is retaining WAL."

@@ -1,4 +1,4 @@
-# Each alert: it fires for what is broken, not for what is fine, and not for what is unknown (a series that ended).
+# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
 rule_files: [../round_trip.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -14,9 +14,9 @@ tests:
         exp_alerts:
           - exp_labels: {direction: "any", member: "n2", method: "stamp", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: it is certain that about one packet in a hundred or more is lost on the way to n2 or back (stamp); quorumwatch_rtt_loss_direction_ratio says which way."
+              description: "nodes broken: packet loss of about 1% or more is confirmed to or from n2 (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
-              summary: "Packets to a member are lost."
+              summary: "Packet loss on the network path to a member."
   - name: QuorumwatchHeavyPacketLoss
     interval: 1m
     input_series:
@@ -34,9 +34,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "stamp", severity: "critical", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: 50% of the packets to n2 are lost (stamp, of 100 and more in the last minute)."
+              description: "nodes broken: 50% of the packets to n2 are lost (stamp, at least 100 packets in the last minute)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
-              summary: "More than a fifth of the packets to a member are lost."
+              summary: "Packet loss to a member exceeds 20%."
   - name: QuorumwatchElectionMarginLow
     interval: 1m
     input_series:
@@ -49,9 +49,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "http", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: the election time-out is only 1.2 times ten round trips to n2. Below 1 elections are to be expected without any failure."
+              description: "etcd broken: the election timeout is only 1.2 times the recommended minimum of 10 round trips to n2. Below 1, expect elections even when nothing has failed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow"
-              summary: "Round trips come close to the election time-out."
+              summary: "Network latency is too high for the election timeout."
   - name: QuorumwatchHeartbeatMarginLow
     interval: 1m
     input_series:
@@ -64,9 +64,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "http", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: one round trip in a hundred to n2 takes longer than the heartbeat interval."
+              description: "etcd broken: the 99th percentile round-trip time to n2 is longer than the heartbeat interval."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow"
-              summary: "A round trip takes longer than a heartbeat."
+              summary: "Network latency exceeds the heartbeat interval."
   - name: QuorumwatchRoundTripSlow
     interval: 1m
     input_series:
@@ -80,9 +80,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "stamp", part: "wire", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: for 5 minutes n2 has been slower than at its best within the hour, and what is slow is the wire (stamp)."
+              description: "nodes broken: for 5 minutes, the round-trip time to n2 has been higher than its best value of the last hour. The slow part is the wire (stamp)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
-              summary: "The way to a member takes longer than it did."
+              summary: "Round-trip latency to a member has increased."
   - name: QuorumwatchMethodDegraded
     interval: 1m
     input_series:
@@ -95,9 +95,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "tcp_info", severity: "info", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: n2 is measured by tcp_info, as nothing better can be had; the log says which setting would allow more."
+              description: "nodes broken: n2 is measured with tcp_info because no better method is available. The log shows which setting would enable a better one."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded"
-              summary: "Round trips are measured by a poorer method than was asked for."
+              summary: "Round-trip time is measured with a less accurate method than configured."
   - name: QuorumwatchTcpRetransmits
     interval: 1m
     input_series:
@@ -115,6 +115,6 @@ tests:
         exp_alerts:
           - exp_labels: {peer: "10.0.0.2", port_class: "etcd", severity: "warning", system: "host", target: "broken"}
             exp_annotations:
-              description: "6% of the segments to 10.0.0.2 (etcd) are sent again, for 5 minutes now."
+              description: "6% of the TCP segments to 10.0.0.2 (etcd) have been retransmitted for 5 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits"
-              summary: "TCP sends much again to a peer."
+              summary: "High TCP retransmission rate to a peer."

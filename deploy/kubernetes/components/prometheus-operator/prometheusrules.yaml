@@ -7,8 +7,8 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # Whose clock is wrong. An offset is always an interval that holds the truth; "proved skewed" and "cannot prove in sync" are
-  # different things, and only the first is urgent. The limits are those of the target's profile.
+  # Clock skew. An offset is always an interval that contains the true value. "Proven skewed" and "cannot be proven in sync" are different
+  # states, and only the first is urgent. The tolerances come from the target's clock profile.
   groups:
     - name: quorumwatch-clock
       rules:
@@ -17,28 +17,29 @@ spec:
           for: 10s
           labels: {severity: critical}
           annotations:
-            summary: A clock is proved to be wrong by more than its system bears.
+            summary: Clock offset exceeds the system's tolerance.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} is proved to be further from ours than the limit of
-              its profile; quorumwatch_clock_offset_seconds says by how much, give or take its bound.
+              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} is confirmed to differ from the quorumwatch host's
+              clock by more than the clock profile allows. quorumwatch_clock_offset_seconds shows the offset, which is accurate to within its
+              error bound.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
         - alert: QuorumwatchClocksApart
           expr: quorumwatch_clock_skew_state{state="proved_skewed"} == 1
           for: 10s
           labels: {severity: critical}
           annotations:
-            summary: Two members' clocks are proved to be too far apart.
+            summary: Clock skew between two members exceeds the system's tolerance.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: some two members' clocks are proved to be further apart than the limit.
+              {{ $labels.system }} {{ $labels.target }}: the clocks of two members are confirmed to differ by more than the clock profile allows.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
         - alert: QuorumwatchClockOutlier
           expr: quorumwatch_clock_outlier == 1
           for: 30s
           labels: {severity: warning}
           annotations:
-            summary: One member's clock contradicts the majority.
+            summary: A member's clock disagrees with the majority of members.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} is proved to be out of step with every majority of
+              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} is confirmed to be out of sync with every majority of
               the members.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
         - alert: QuorumwatchOwnClockOutlier
@@ -46,37 +47,42 @@ spec:
           for: 30s
           labels: {severity: warning}
           annotations:
-            summary: It is the daemon's own clock that is wrong.
-            description: "{{ $labels.system }} {{ $labels.target }}: our own clock is proved to be out of step with every majority of the members."
+            summary: The quorumwatch host's clock disagrees with the majority of members.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: the clock of the quorumwatch host is confirmed to be out of sync with every majority of
+              the members.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
-        # Long, and no more than a warning: nothing is known to be wrong.
+        # A long `for` and only a warning, because nothing is known to be wrong.
         - alert: QuorumwatchClockUnproved
           expr: quorumwatch_clock_state{state="cannot_prove"} == 1
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: A clock could not be proved to be right for a quarter of an hour.
+            summary: Clock offset has been too uncertain to verify for 15 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: what is known of the clock of {{ $labels.member }} neither proves it wrong nor right:
-              its bound is wider than the limit.
+              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} cannot be shown to be in sync or skewed, because
+              the error bound of the measurement is wider than the tolerance.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved
         - alert: QuorumwatchClockStepped
           expr: increase(quorumwatch_clock_steps_total[10m]) > 0
           labels: {severity: warning}
           annotations:
-            summary: A member's clock was set.
-            description: "{{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} was set {{ $labels.direction }} within 10 minutes."
+            summary: A member's clock was stepped (time jump).
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} was stepped {{ $labels.direction }} in the last 10
+              minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockStepped
-        # Not what only the kernel denies: chronyd without rtcsync never tells it. Nor STAMP, where 0 also means that nobody knows.
+        # The kernel's flag alone is not enough, because chronyd without rtcsync never sets it. STAMP is excluded because its 0 can also mean
+        # unknown.
         - alert: QuorumwatchClockUnsynchronised
           expr: quorumwatch_clock_synchronised{source!="stamp"} == 0 unless ignoring (source) quorumwatch_clock_synchronised == 1
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: A clock says itself that it is not synchronised.
+            summary: A member reports that its clock is not synchronised.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} says by its {{ $labels.source }} that nothing has kept its clock
-              right for a quarter of an hour.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has reported for 15 minutes that its clock is not synchronised
+              (source: {{ $labels.source }}).
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -86,9 +92,8 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # How far consumers are behind, and why. The status is judged over a window of time, so none of
-  # these fires while consumers are merely idle.
-  # `instance`, `node` and `pod` are taken away: whichever daemon asks the target (placement: one_node), the alert is the same.
+  # Consumer lag and its causes. The status is evaluated over a time window, so none of these alerts fires for consumers that are only idle.
+  # `instance`, `node` and `pod` are dropped so that the alert is the same whichever daemon probes the target (placement: one_node).
   groups:
     - name: quorumwatch-consumers
       rules:
@@ -97,53 +102,54 @@ spec:
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: A consumer group has messages to read and no living member.
+            summary: Consumer group has a backlog and no active members.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: nobody{{ with $labels.consumer_group }} of {{ . }}{{ end }} reads {{ $labels.topic }}, which has
-              messages {{ if $labels.consumer_group }}for it{{ else }}and no consumer{{ end }}.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no active
+              consumer{{ with $labels.consumer_group }} in group {{ . }}{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
-        # A group that was deleted on purpose looks the same: a warning, and for an hour only.
+        # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
         - alert: QuorumwatchConsumerForgotten
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="forgotten"}) == 1
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: The place of a consumer group was forgotten while messages waited.
+            summary: Consumer group lost its committed offsets while it had a backlog.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: how far {{ $labels.consumer_group }} had read {{ $labels.topic }} is not known any more,
-              and messages waited for it.
+              {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
+              are gone, and the group had unconsumed messages.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
         - alert: QuorumwatchConsumerStalled
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"}) == 1
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: A consumer group lives and does not move.
+            summary: Consumer group is connected but not making progress.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}{{ . }} has living members and has committed{{ else }}consumers
-              are there and have acknowledged{{ end }} nothing on {{ $labels.topic }} for minutes while messages wait.
+              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has active members but has
+              committed{{ else }}consumers are connected but have acknowledged{{ end }} nothing on {{ $labels.topic }} for several minutes,
+              despite a backlog.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
         - alert: QuorumwatchConsumerBlocked
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: An open transaction holds back what consumers may read.
+            summary: Consumer group is blocked by an open transaction.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} has read all of {{ $labels.topic }} that is committed; an
-              open transaction holds back the rest.
+              {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} has consumed all committed messages of
+              {{ $labels.topic }}. An open transaction blocks the rest.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
         - alert: QuorumwatchConsumerSlow
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="slow"}) == 1
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: A consumer group falls further and further behind.
+            summary: Consumer lag keeps growing.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} reads {{ $labels.topic }} more slowly than it is
-              written, for 10 minutes now.
+              {{ $labels.system }} {{ $labels.target }}: for 10 minutes, {{ or $labels.consumer_group "the consumer" }} has been consuming
+              {{ $labels.topic }} more slowly than messages are produced.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
-        # A job that is no member commits with its checkpoints: while it keeps their pace, the lag of its commits is none.
+        # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
         - alert: QuorumwatchConsumerLagging
           expr: >-
             max without (instance, node, pod) (quorumwatch_consumer_lag_seconds) > 600
@@ -152,48 +158,48 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The oldest unread message is more than 10 minutes old.
+            summary: Consumer lag exceeds 10 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }} behind on
-              {{ $labels.topic }}.
+              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
+              behind on {{ $labels.topic }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
-        # Not for groups that lag on purpose and that retention never reaches: the series is absent then.
+        # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
         - alert: QuorumwatchRetentionOvertakes
           expr: min without (instance, node, pod) (quorumwatch_consumer_retention_seconds) < 3600 and on (system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: Retention will delete messages that were not read.
+            summary: Retention is about to delete unconsumed messages.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: in {{ $value | humanizeDuration }} messages of {{ $labels.topic }} may be deleted that
-              {{ $labels.consumer_group }} has not read.
+              {{ $labels.system }} {{ $labels.target }}: in {{ $value | humanizeDuration }}, retention may delete messages of
+              {{ $labels.topic }} that group {{ $labels.consumer_group }} has not consumed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
         - alert: QuorumwatchMessagesLost
           expr: max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])) > 0
           labels: {severity: critical}
           annotations:
-            summary: Messages were deleted before they were read.
+            summary: Messages were deleted before they were consumed.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: about {{ $value | humanize }} messages of {{ $labels.topic }} were deleted in the last
-              15 minutes before {{ $labels.consumer_group }} read them.
+              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, about {{ $value | humanize }} messages of {{ $labels.topic }}
+              were deleted before group {{ $labels.consumer_group }} consumed them.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
         - alert: QuorumwatchTopicTruncated
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="truncated"}) == 1
           labels: {severity: critical}
           annotations:
-            summary: A group has committed beyond the end of the log.
+            summary: Consumer group's committed offset is beyond the log end offset.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.consumer_group }} has committed more of {{ $labels.topic }} than there is:
-              the topic was {{ $labels.status }}.
+              {{ $labels.system }} {{ $labels.target }}: the committed offset of group {{ $labels.consumer_group }} is beyond the end of
+              {{ $labels.topic }}, because the topic was {{ $labels.status }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTopicTruncated
         - alert: QuorumwatchRebalanceStorm
           expr: max without (instance, node, pod) (increase(quorumwatch_consumer_rebalances_total[15m])) > 10
           labels: {severity: warning}
           annotations:
-            summary: A consumer group rebalances all the time.
+            summary: Consumer group is rebalancing too often.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} rebalances of {{ $labels.consumer_group }} in 15
-              minutes; unless its members read on meanwhile, nobody reads while one lasts.
+              {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} rebalanced about {{ $value | printf "%.0f" }}
+              times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
 
     - name: quorumwatch-kafka
@@ -203,43 +209,48 @@ spec:
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: Partitions can be neither written nor read.
-            description: "kafka {{ $labels.target }}: {{ $value }} partitions have no living leader."
+            summary: Kafka partitions are offline (no leader).
+            description: >-
+              kafka {{ $labels.target }}: {{ $value }} partition(s) have no live leader and cannot be read or written.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
         - alert: QuorumwatchPartitionsUnderMinIsr
           expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_min_isr) > 0
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: Kafka refuses writes that must be safe.
-            description: "kafka {{ $labels.target }}: {{ $value }} partitions have fewer in-sync replicas than min.insync.replicas; writes with acks=all fail."
+            summary: Kafka partitions are below min ISR and reject acks=all writes.
+            description: >-
+              kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than min.insync.replicas. Writes with acks=all
+              fail.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
         - alert: QuorumwatchPartitionsUnderReplicated
           expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_replicated) > 0
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: Partitions have too few replicas in sync.
-            description: "kafka {{ $labels.target }}: {{ $value }} partitions have fewer in-sync replicas than they should have."
+            summary: Kafka partitions are under-replicated.
+            description: >-
+              kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than assigned replicas.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
         - alert: QuorumwatchCanaryLost
           expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
           labels: {severity: critical}
           annotations:
-            summary: Acknowledged messages did not come back.
-            description: "kafka {{ $labels.target }}: about {{ $value | humanize }} messages of the canary were acknowledged and never consumed."
+            summary: Kafka lost acknowledged canary messages.
+            description: >-
+              kafka {{ $labels.target }}: about {{ $value | humanize }} canary message(s) were acknowledged but never consumed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCanaryLost
 
-        # Five minutes are more than an election of partitions or a broker's restart takes.
+        # 5 minutes is longer than a partition leader election or a broker restart.
         - alert: QuorumwatchCanaryFails
           expr: max without (instance, node, pod) (quorumwatch_kafka_canary_up) == 0
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The canary can no longer produce or consume.
+            summary: Kafka canary cannot produce or consume.
             description: >-
-              kafka {{ $labels.target }}: for more than 5 minutes the daemon's own messages have been refused, or not come back. Other clients may
-              fare the same.
+              kafka {{ $labels.target }}: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients
+              may be affected too.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -249,24 +260,24 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # The daemon itself: a monitor that fails in silence is worse than none.
+  # Alerts about quorumwatch itself. A monitor that fails silently is worse than no monitor.
   groups:
     - name: quorumwatch-daemon
       rules:
-        # Whichever daemon asks the target, the alert is the same (placement: one_node).
+        # The alert is the same whichever daemon probes the target (placement: one_node).
         - alert: QuorumwatchTargetDown
           expr: min without (instance, node, pod) (quorumwatch_probe_success) == 0
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: Nobody of a target answers.
+            summary: All members of the target are unreachable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no member could be asked for more than a minute. Its other alerts say nothing until
-              one answers.
+              {{ $labels.system }} {{ $labels.target }}: every probe has failed for more than 1 minute. Other alerts for this target cannot be
+              evaluated until a member responds.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
-        # A quarter of the rounds, whatever the interval: one member that fails in half of them is told as well. A target of which
-        # nobody answers is QuorumwatchTargetDown's, but not one whose rounds fail now and then. An outage that is over stays in the
-        # window for 5 minutes, and must not fire then.
+        # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
+        # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
+        # outage stays in the window for 5 minutes and must not fire the alert.
         - alert: QuorumwatchMemberUnanswered
           expr: >-
             max without (instance, node, pod) (
@@ -277,105 +288,118 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A member of a target does not answer.
+            summary: A member of the target is unreachable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value | printf "%.1f" }} members a round could not be asked, for more than 5 minutes;
-              /api/v1/targets says why.
+              {{ $labels.system }} {{ $labels.target }}: on average, {{ $value | printf "%.1f" }} member(s) per probe round have not responded
+              for more than 5 minutes. /api/v1/targets shows the errors.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
-        # The loop's own promise is 5 ms; 100 ms make round trips and time-outs untrue.
+        # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
         - alert: QuorumwatchLoopLag
           expr: histogram_quantile(0.99, rate(quorumwatch_event_loop_lag_seconds_bucket[5m])) > 0.1
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The daemon is short of CPU.
-            description: "{{ $value | humanizeDuration }} pass until the daemon's loop gets its turn (99th percentile): its measurements are late."
+            summary: The quorumwatch event loop is lagging (CPU starvation).
+            description: >-
+              The 99th percentile scheduling delay of the event loop is {{ $value | humanizeDuration }}, so measurements are delayed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
         - alert: QuorumwatchRoundsMissed
           expr: sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m])) > 3
           labels: {severity: warning}
           annotations:
-            summary: Rounds of a target were left out.
+            summary: quorumwatch skipped probe rounds of a target.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} rounds were left out in 15 minutes, because the one
-              before had not ended or the daemon was late.
+              {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} probe rounds were skipped in the last 15 minutes,
+              because the previous round was still running or the daemon was delayed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed
         - alert: QuorumwatchConfigNotLoaded
           expr: quorumwatch_config_last_reload_successful == 0
           for: 1m
           labels: {severity: warning}
           annotations:
-            summary: The configuration on disk is not the one that runs.
-            description: The last reload failed; the old configuration runs on, and a restart will fail. The log says why.
+            summary: quorumwatch configuration reload failed.
+            description: >-
+              The configuration on disk could not be loaded. The previous configuration is still active, and a restart will fail. The log
+              shows the error.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConfigNotLoaded
-        # Two looks at a file, or a few at a name, may meet somebody who is just replacing it.
+        # Two reads of a file, or a few DNS lookups, can fail while the file or record is being replaced.
         - alert: QuorumwatchMembersNotFound
           expr: quorumwatch_members_discovery_failed == 1
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The list of a target's members cannot be brought up to date.
+            summary: Service discovery for a target's members is failing.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: a file or a name that its members are found by gives nothing new. Those that are known are
-              asked; one that is new is not. The log says why.
+              {{ $labels.system }} {{ $labels.target }}: a file or DNS name used to discover members cannot be read. Known members are still
+              probed, but new members are not discovered. The log shows the error.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersNotFound
-        # It stops after the failure of a task, so that mostly the next one tells it, for an hour.
+        # The daemon exits when a task fails, so the next process usually reports the failure, for 1 hour.
         - alert: QuorumwatchTaskFailed
           expr: >-
             increase(quorumwatch_coroutine_failures_total[15m]) > 0
             or quorumwatch_started_after_failure == 1 and time() - process_start_time_seconds < 3600
           labels: {severity: warning}
           annotations:
-            summary: The daemon failed, and was started again.
-            description: It ended by a fault of its own, or was killed. While it was down nobody watched; the end of its log before that says why.
+            summary: quorumwatch crashed or was killed, and has restarted.
+            description: >-
+              The daemon stopped after an internal error or was killed. Nothing was monitored while it was down. The last log lines before the
+              restart show the cause.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed
         - alert: QuorumwatchSeriesDropped
           expr: increase(quorumwatch_series_dropped_total[15m]) > 0
           labels: {severity: warning}
           annotations:
-            summary: The daemon left series out because there were too many.
-            description: "About {{ $value | humanize }} samples were left out in 15 minutes."
+            summary: quorumwatch dropped series because the series limit was reached.
+            description: >-
+              About {{ $value | humanize }} samples were dropped in the last 15 minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSeriesDropped
         - alert: QuorumwatchWallClockJumped
           expr: increase(quorumwatch_wall_clock_jumps_total[15m]) > 0
           labels: {severity: warning}
           annotations:
-            summary: The wall clock of the daemon's own machine was set.
-            description: Times in logs and alerts changed; durations, lags and round trips did not, as they are measured by another clock.
+            summary: The wall clock of the quorumwatch host was stepped (time jump).
+            description: >-
+              Timestamps in logs and alerts have shifted. Durations, lag and round-trip times are not affected, because they use a monotonic
+              clock.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWallClockJumped
         - alert: QuorumwatchNotificationsFail
           expr: rate(quorumwatch_notifications_errors_total[5m]) > 0 and on (alertmanager) quorumwatch_notifications_queue_length > 0
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: An Alertmanager does not take alerts.
-            description: "{{ $labels.alertmanager }} has not acknowledged what it was sent for more than a minute. Others are told as ever."
+            summary: quorumwatch cannot deliver alerts to an Alertmanager.
+            description: >-
+              {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute. Delivery to other Alertmanagers is not
+              affected.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail
         - alert: QuorumwatchRuleFails
           expr: increase(quorumwatch_rule_evaluation_failures_total[5m]) > 0
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A rule cannot be evaluated.
-            description: "Rules of {{ $labels.rule_group }} fail, so that their alerts neither begin nor end; /api/v1/rules says why."
+            summary: quorumwatch rule evaluation is failing.
+            description: >-
+              Rules in group {{ $labels.rule_group }} fail to evaluate, so their alerts can neither fire nor resolve. /api/v1/rules shows the
+              error.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRuleFails
         - alert: QuorumwatchAlertStateNotSaved
           expr: increase(quorumwatch_alert_state_save_errors_total[5m]) > 0
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The state of alerts cannot be saved.
-            description: Alerts go out all the same, but a restart would forget how long they have been pending. Look at the disk under --storage.path.
+            summary: quorumwatch cannot save alert state to disk.
+            description: >-
+              Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved
         - alert: QuorumwatchPeersSilent
           expr: quorumwatch_placement_silent_peers > 0
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: Daemons do not answer each other.
+            summary: Peer quorumwatch daemons are unreachable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} of the daemons that come first for it do not answer this one. They are gone,
-              or cut off and ask it, too; the status page names them.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} daemon(s) that take precedence for this target do not respond to this
+              daemon. They are either down, or partitioned and probing the target too. The status page lists them.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -385,23 +409,23 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # Clusters in which no leader speaks for all, and what only MySQL, Cassandra and CockroachDB have.
+  # Clusters without a single leader, and alerts specific to MySQL, Cassandra and CockroachDB.
   groups:
     - name: quorumwatch-databases
       rules:
-        # A node that starts is in step within seconds; a split of Mnesia never heals by itself.
+        # A starting node syncs within seconds. A Mnesia partition never heals by itself.
         - alert: QuorumwatchMetadataSplit
           expr: max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: Nodes of RabbitMQ run apart.
+            summary: RabbitMQ cluster is partitioned (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              nodes run apart, each side with classic queues and bindings of its own.
+              {{ $labels.system }} {{ $labels.target }}: the nodes are running as separate partitions, each with its own classic queues and
+              bindings.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
-        # One alert for a cut, which both sides see.
+        # One alert per network partition, although both sides see it.
         - alert: QuorumwatchViewsDiffer
           expr: >-
             max without (instance, node, pod, member) (quorumwatch_members_unseen) > 0
@@ -409,13 +433,13 @@ spec:
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: Nodes that live take each other for dead.
+            summary: Running nodes report each other as down (possible network partition).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              a member is cut off from {{ $value }} nodes that live.
+              {{ $labels.system }} {{ $labels.target }}: a member cannot reach {{ $value }} running node(s).
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
 
-        # In the eyes of all, and for longer than a restart takes. One that we ask in vain is QuorumwatchMemberUnanswered.
+        # All members must report the node as down, for longer than a restart takes. QuorumwatchMemberUnanswered covers a member whose probes
+        # fail.
         - alert: QuorumwatchMemberDown
           expr: >-
             min without (instance, node, pod, member) (quorumwatch_members_down) > 0
@@ -423,61 +447,58 @@ spec:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: The cluster misses a node.
+            summary: A cluster node is down.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $value }} nodes belong to the cluster and are dead.
+              {{ $labels.system }} {{ $labels.target }}: the cluster reports {{ $value }} of its nodes as down.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
 
-        # Draining and joining take less. A donor of Galera serves.
+        # Draining and joining take less than 5 minutes. A Galera donor counts as serving.
         - alert: QuorumwatchMemberNotServing
           expr: min without (instance, node, pod) (quorumwatch_member_serving) == 0
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A member answers and does not serve.
+            summary: A member is reachable but not serving clients.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.member }} is not serving; the target's page says why.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is not serving clients. The target's status page shows the
+              reason.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
-        # Galera takes 5 s to notice a cut, and some more to form a new view.
+        # Galera takes 5 s to detect a network partition, and a few more to form a new view.
         - alert: QuorumwatchNoMajority
           expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: No part of the cluster has a majority.
+            summary: MySQL cluster has lost quorum (no primary component).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              no part of the cluster has a majority, and nothing can be written.
+              {{ $labels.system }} {{ $labels.target }}: no partition of the cluster has a majority, so all writes fail.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
-        # Members tell different views for a moment at each change.
+        # Members briefly report different views at every membership change.
         - alert: QuorumwatchGroupSplit
           expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: Two parts of a cluster take writes.
+            summary: MySQL cluster has several primary components (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $value }} parts of the cluster say that they have a majority. What one of them accepts will be lost.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} partitions of the cluster each claim a majority. Writes accepted by one
+              of them will be lost.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
-        # A quarter of the time, for longer than a large transaction explains.
+        # Paused 25% of the time, for longer than a large transaction can explain.
         - alert: QuorumwatchFlowControl
           expr: max without (instance, node, pod, member) (rate(quorumwatch_galera_flow_control_paused_seconds_total[2m])) > 0.25
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: A slow node holds Galera back.
+            summary: Galera flow control is throttling writes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              writes wait for a slow node {{ $value | humanizePercentage }} of the time.
+              {{ $labels.system }} {{ $labels.target }}: writes are paused for a slow node {{ $value | humanizePercentage }} of the time.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFlowControl
 
-        # Between two leaders QuorumwatchSplitBrain tells it.
+        # QuorumwatchSplitBrain covers divergence between two primaries.
         - alert: QuorumwatchErrantTransactions
           expr: >-
             max without (instance, node, pod) (quorumwatch_split_brain_diverged_transactions) > 0
@@ -485,70 +506,69 @@ spec:
           for: 1m
           labels: {severity: warning}
           annotations:
-            summary: A replica has transactions that its leader has not.
+            summary: MySQL replica has errant transactions.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.member }} has {{ $value }} transactions of its own. A fail-over to it spreads them, or stops replication.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value }} transaction(s) that its primary does not have.
+              A failover to this replica would spread them or break replication.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions
 
-        # A change spreads within seconds, and drivers wait ten.
+        # A schema change propagates within seconds, and drivers wait 10 s for it.
         - alert: QuorumwatchSchemaDisagreement
           expr: max without (instance, node, pod) (quorumwatch_cassandra_schema_odd) == 1
           for: 1m
           labels: {severity: warning}
           annotations:
-            summary: A node of Cassandra has another schema.
+            summary: Cassandra nodes disagree on the schema version.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              the schema of {{ $labels.member }} is not that of most others.
+              {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
 
-        # One that still streams has a heartbeat.
+        # A replacement node that is still streaming has a heartbeat and is not counted.
         - alert: QuorumwatchReplacementFailed
           expr: max without (instance, node, pod, member) (quorumwatch_cassandra_failed_replacements) > 0
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: The replacement of a node has failed.
+            summary: Cassandra node replacement has failed.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              a node began to replace another and fell silent; one copy of its data is missing.
+              {{ $labels.system }} {{ $labels.target }}: a node started to replace another node and then stopped responding. One replica of
+              its data is missing.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplacementFailed
 
-        # Each round writes, so a healthy node is never behind for two.
+        # Every probe round writes, so a healthy node is never two rounds behind.
         - alert: QuorumwatchStaleReads
           expr: max without (instance, node, pod) (quorumwatch_cassandra_stale_seconds) > 10
           for: 1m
           labels: {severity: warning}
           annotations:
-            summary: Reads at ONE give old data.
+            summary: Cassandra reads at consistency level ONE return stale data.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              reads at ONE through {{ $labels.member }} miss what was written {{ $value | humanizeDuration }} ago.
+              {{ $labels.system }} {{ $labels.target }}: reads at ONE through {{ $labels.member }} do not return data written
+              {{ $value | humanizeDuration }} ago.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
-        # A lease moves within ten seconds.
+        # A lease moves within 10 s.
         - alert: QuorumwatchRangesUnavailable
           expr: max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: Ranges of CockroachDB are not served.
+            summary: CockroachDB ranges are unavailable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              at least {{ $value }} ranges have no quorum or no leaseholder.
+              {{ $labels.system }} {{ $labels.target }}: at least {{ $value }} range(s) have no quorum or no leaseholder.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
-        # The warning limit of its clock profile, by the node's own finer measurement. A live migration passes sooner.
+        # The warning threshold of the clock profile, applied to the node's own, more precise measurement. A live migration takes less than 2
+        # minutes.
         - alert: QuorumwatchClockNearMaxOffset
           expr: max without (instance, node, pod) (quorumwatch_cockroachdb_clock_offset_ratio) > 0.4
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: A node of CockroachDB is close to stopping itself.
+            summary: CockroachDB node's clock offset is approaching max-offset.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              the clock of {{ $labels.member }} is off by {{ $value | humanizePercentage }} of the maximum; at 80% it stops itself.
+              {{ $labels.system }} {{ $labels.target }}: the clock offset of {{ $labels.member }} is {{ $value | humanizePercentage }} of the
+              maximum. The node shuts down at 80%.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -558,72 +578,70 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # What clusters stand on: Pacemaker, proxies, names, certificates, storage paths. Those about one host keep `instance`.
+  # Infrastructure that clusters depend on: Pacemaker, proxies, DNS, certificates and storage paths. Alerts about one host keep `instance`.
   groups:
     - name: quorumwatch-infrastructure
       rules:
-        # The daemons may be cut off from each other like the nodes. Where they are not, QuorumwatchSplitBrain proves it.
+        # The daemons may be partitioned just like the nodes. When they are not, QuorumwatchSplitBrain proves the fault.
         - alert: QuorumwatchUnfencedTakeover
           expr: >-
             quorumwatch_pacemaker_unfenced_takeover == 1
             unless on (system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
           labels: {severity: critical}
           annotations:
-            summary: A resource may run on two nodes.
+            summary: Pacemaker resource may be running on two nodes (takeover without fencing).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.member }} has started {{ $labels.scope }}, which a lost node may still run: fencing is off.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has started {{ $labels.scope }}, which may still be running on a
+              lost node because fencing is disabled.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
 
-        # Fencing has a minute by default. A part without quorum fences nobody.
+        # The default fencing timeout is 1 minute. A partition without quorum does not fence.
         - alert: QuorumwatchNodeUnclean
           expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_unclean_nodes and quorumwatch_pacemaker_quorate == 1) > 0
           for: 90s
           labels: {severity: critical}
           annotations:
-            summary: A lost node is not fenced.
+            summary: Pacemaker node is unclean (lost and not fenced).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $value }} nodes are lost and not fenced; their resources are not started elsewhere.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are lost and have not been fenced. Their resources will not be
+              started elsewhere.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
-        # Nodes that start one after the other have none for a while. A part that has it goes on: a warning.
+        # Nodes that start one at a time briefly have no quorum. Only a warning, because a partition with quorum keeps running.
         - alert: QuorumwatchPartitionWithoutQuorum
           expr: min without (instance, node, pod) (quorumwatch_pacemaker_quorate) == 0
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A node of Pacemaker has no quorum.
+            summary: Pacemaker node is in a partition without quorum.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.member }} is in a part without quorum, and starts nothing.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is in a partition without quorum and will not start resources.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
 
-        # Nobody notices it before the first failure.
+        # Without this alert, the problem goes unnoticed until the first node failure.
         - alert: QuorumwatchFencingUnavailable
           expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_fencing_ready) == 0
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: Pacemaker cannot fence.
+            summary: Pacemaker fencing (STONITH) is unavailable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              fencing is off, has failed, or none of its devices runs.
+              {{ $labels.system }} {{ $labels.target }}: fencing is disabled, has failed, or has no running device.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFencingUnavailable
 
-        # Longer than planned work takes.
+        # 4 hours is longer than planned maintenance takes.
         - alert: QuorumwatchMaintenanceForgotten
           expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_maintenance_nodes) > 0
           for: 4h
           labels: {severity: warning}
           annotations:
-            summary: Pacemaker has been in maintenance for hours.
+            summary: Pacemaker has been in maintenance mode for more than 4 hours.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $value }} nodes have been in maintenance for 4 hours; nothing on them is monitored or failed over.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) have been in maintenance mode for 4 hours. Their resources are
+              neither monitored nor failed over.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
-        # Not where all servers are disabled or nobody ever came. For one_up, QuorumwatchNoLeader tells it.
+        # Does not fire if all servers are disabled or the backend has never been used. QuorumwatchNoLeader covers one_up.
         - alert: QuorumwatchBackendDown
           expr: >-
             max without (instance, node, pod) (quorumwatch_backend_usable_servers) == 0
@@ -631,13 +649,12 @@ spec:
           for: 45s
           labels: {severity: critical}
           annotations:
-            summary: A backend has no usable server.
+            summary: Load balancer backend has no usable server.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.backend }} of {{ $labels.member }} has no usable server.
+              {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }} has no usable server.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
-        # Fewer than half, or with all_up fewer than all; a deployment passes sooner.
+        # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
         - alert: QuorumwatchBackendDegraded
           expr: >-
             max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0) < max without (instance, node, pod, expect) (
@@ -645,10 +662,10 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A backend has too few usable servers.
+            summary: Load balancer backend has too few usable servers.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.backend }} of {{ $labels.member }} has only {{ $value }} usable servers.
+              {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }} has only {{ $value }} usable
+              server(s).
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded
 
         # Sessions even out within minutes after a restart.
@@ -657,50 +674,50 @@ spec:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: One server of a backend gets far more than its share.
+            summary: Load balancer backend is unevenly loaded.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              a server of {{ $labels.backend }} at {{ $labels.member }} has {{ $value | printf "%.0f" }} times the load of the others, by weight.
+              {{ $labels.system }} {{ $labels.target }}: a server in backend {{ $labels.backend }} on {{ $labels.member }} has
+              {{ $value | printf "%.0f" }} times the load of the other servers, adjusted for weight.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven
 
-        # The proxy goes on sending to it, so nothing else ends it.
+        # The proxy keeps sending requests to the server, so the fault does not clear by itself.
         - alert: QuorumwatchBackendFailing
           expr: max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: A server passes its checks and fails its requests.
+            summary: Backend server passes health checks but fails requests.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              a server of {{ $labels.backend }} at {{ $labels.member }} is up and fails {{ $value | humanizePercentage }} of its requests.
+              {{ $labels.system }} {{ $labels.target }}: a server in backend {{ $labels.backend }} on {{ $labels.member }} is marked up but
+              fails {{ $value | humanizePercentage }} of its requests.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
-        # The value is what is proved, so no `for`.
+        # No `for`, because the value is already a proven duration.
         - alert: QuorumwatchDnsBehind
           expr: >-
             max without (instance, node, pod) (quorumwatch_dns_behind_seconds)
             > on (system, target, name) group_left () max by (system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
           labels: {severity: critical}
           annotations:
-            summary: A name still leads to the old address.
+            summary: DNS name still resolves to the old address.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.member }} has given an old address for {{ $labels.name }} for {{ $value | humanizeDuration }}.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been returning a stale address for {{ $labels.name }} for
+              {{ $value | humanizeDuration }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
 
-        # It is told before it matters.
+        # Warns before a failover is affected.
         - alert: QuorumwatchDnsTtlTooLong
           expr: max without (instance, node, pod) (quorumwatch_dns_ttl_seconds > quorumwatch_dns_failover_budget_seconds)
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: A name may be cached for longer than a fail-over may take.
+            summary: DNS TTL exceeds the failover budget.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              an old address of {{ $labels.name }} may be cached for {{ $value | humanizeDuration }}.
+              {{ $labels.system }} {{ $labels.target }}: after a failover, the old address of {{ $labels.name }} may stay cached for
+              {{ $value | humanizeDuration }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong
 
-        # A tenth of its life, and two days at most: certificates that live for an hour are well.
+        # 10% of the certificate's lifetime and at most 2 days, so that healthy 1-hour certificates do not fire.
         - alert: QuorumwatchCertificateExpires
           expr: >-
             min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800))
@@ -708,13 +725,13 @@ spec:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: A certificate is about to end, or has.
+            summary: TLS certificate has expired or expires soon.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              the certificate of {{ $labels.member }} ({{ $labels.part }}) has {{ $value | humanizeDuration }} left.
+              {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) has
+              {{ $value | humanizeDuration }} of validity left.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 
-        # By the certificate's own habit, and until the alert above takes over.
+        # Based on when this certificate is usually renewed. Fires until QuorumwatchCertificateExpires takes over.
         - alert: QuorumwatchCertificateOverdue
           expr: >-
             min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < quorumwatch_certificate_renewal_seconds
@@ -722,70 +739,67 @@ spec:
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: A certificate should have been renewed by now.
+            summary: TLS certificate renewal is overdue.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              the certificate of {{ $labels.member }} ({{ $labels.part }}) has {{ $value | humanizeDuration }} left, and is overdue.
+              {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) should have been renewed
+              by now and expires in {{ $value | humanizeDuration }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
 
-        # A clock that is behind ends its refusal by itself: only where that is more than 15 minutes away.
+        # A member whose clock is behind accepts the certificate eventually, so that case fires only if the wait exceeds 15 minutes.
         - alert: QuorumwatchCertificateRefused
           expr: max without (instance, node, pod) (quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or quorumwatch_certificate_refused_seconds > 900)
           labels: {severity: critical}
           annotations:
-            summary: A member's clock makes it refuse a good certificate.
+            summary: Clock skew makes a member reject a valid TLS certificate.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              by the clock of {{ $labels.member }} a certificate that is good by ours is {{ $labels.reason }}. Its next handshake fails.
+              {{ $labels.system }} {{ $labels.target }}: a certificate that is valid by the quorumwatch host's clock is {{ $labels.reason }}
+              by the clock of {{ $labels.member }}. The member's next TLS handshake will fail.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
 
-        # Members are reloaded one after the other.
+        # Allows time to reload the members one at a time.
         - alert: QuorumwatchCertificateNotLoaded
           expr: max without (instance, node, pod) (quorumwatch_certificate_file_newer) == 1
           for: 1h
           labels: {severity: warning}
           annotations:
-            summary: A renewed certificate is not served.
+            summary: Renewed TLS certificate has not been loaded.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.member }} serves an older certificate than its file has: reload or restart it.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} serves an older certificate than the one in its certificate
+              file. Reload or restart the member.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
 
-        # Controllers switch within 30 s; until then only standby paths are left.
+        # Controllers fail over within 30 s. Until then, only standby paths remain.
         - alert: QuorumwatchPathsLost
           expr: quorumwatch_multipath_usable_paths == quorumwatch_multipath_standby_paths
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: A storage device has no path that carries I/O.
+            summary: Multipath device has no active path.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.map }} has no active path; its I/O hangs or fails.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.map }} has no active path, so its I/O hangs or fails.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsLost
 
-        # A controller's restart passes sooner.
+        # A controller restart takes less than 5 minutes.
         - alert: QuorumwatchPathsDegraded
           expr: quorumwatch_multipath_usable_paths > 0 < quorumwatch_multipath_expected_paths
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A storage device has lost paths.
+            summary: Multipath device has lost paths.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.map }} has only {{ $value }} usable paths.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.map }} has only {{ $value }} usable path(s).
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsDegraded
 
-        # Three times, and not three paths of one portal at once.
+        # Requires 3 separate failures. Three paths of one portal that fail together do not count.
         - alert: QuorumwatchPathsFlap
           expr: >-
             changes(quorumwatch_multipath_path_faults_total[10m]) > 2
             and increase(quorumwatch_multipath_path_faults_total[10m]) > quorumwatch_multipath_expected_paths
           labels: {severity: warning}
           annotations:
-            summary: Paths of a storage device fail again and again.
+            summary: Multipath device has flapping paths.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              paths of {{ $labels.map }} have failed {{ $value }} times in 10 minutes.
+              {{ $labels.system }} {{ $labels.target }}: paths of {{ $labels.map }} have failed {{ $value }} times in the last 10 minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -795,102 +809,104 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # Who leads. Every rule uses what is proven (quorumwatch_split_brain, counted epochs), never sum(is_leader) > 1, which
-  # fired in 50 to 64 % of clean fail-overs when it was measured at a poll of 5 s.
+  # Leadership. Every rule uses proven facts (quorumwatch_split_brain, counted epochs). None uses sum(is_leader) > 1, which fired in 50 to 64%
+  # of clean failovers when measured with a 5 s poll interval.
   groups:
     - name: quorumwatch-leadership
       rules:
-        # Two leaders that both take writes lose data from the first moment on: no `for`.
+        # No `for`, because two leaders that both accept writes lose data immediately.
         - alert: QuorumwatchSplitBrain
           expr: quorumwatch_split_brain{kind="unfenced"} == 1
           labels: {severity: critical}
           annotations:
-            summary: Two leaders take writes at the same time.
+            summary: Two leaders are accepting writes at the same time (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to lead at the same instant, and nothing keeps the older
-              one from taking writes. What one of them accepts will be lost.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to be leader at the
+              same instant, and the older leader is not fenced. Writes accepted by one of them will be lost.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
-        # A wiped disk, a restored backup: members of one name, two clusters that may each elect.
+        # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
         - alert: QuorumwatchClusterIdentitySplit
           expr: quorumwatch_split_brain{kind="identity"} == 1
           labels: {severity: critical}
           annotations:
-            summary: Members of one target belong to different clusters.
+            summary: Members of one target report different cluster IDs.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: members name different cluster identities, so that each side may elect its own
-              leader and go its own way.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members belong to different clusters.
+              Each cluster can elect its own leader, and their data will diverge.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
-        # A standby can neither elect nor be written to. One that is kept from before an upgrade stays for days, on purpose:
-        # a warning, and only when a copy would long have been made anew.
+        # A standby can neither elect a leader nor accept writes, and one from before an upgrade may be kept for days deliberately. So this is
+        # a warning, and fires only after a rebuild would have finished.
         - alert: QuorumwatchMembersOfAnotherCluster
           expr: quorumwatch_members_of_another_cluster > 0
           for: 1h
           labels: {severity: warning}
           annotations:
-            summary: A standby belongs to another cluster than its leader.
+            summary: A standby belongs to a different cluster than its leader.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} of its members belong to another cluster, perhaps the one from before an
-              upgrade, and get nothing that the leader writes.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} member(s) belong to a different
+              cluster, possibly the one from before an upgrade, and receive none of the leader's writes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster
 
-        # A deposed raft leader cannot commit, so this harms nobody but the clients that hang on it. 30 s are 15 times
-        # etcd's longest grace (two election time-outs of 1 s).
+        # A stale Raft leader cannot commit, so only the clients connected to it are affected. 30 s is 15 times etcd's longest grace period
+        # (two election timeouts of 1 s).
         - alert: QuorumwatchStaleLeader
           expr: quorumwatch_split_brain{kind="fenced"} == 1
           for: 30s
           labels: {severity: warning}
           annotations:
-            summary: A deposed leader does not know that it is deposed.
+            summary: A former leader still claims leadership (stale leader).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an older leader has claimed to lead beside the newer one for more than 30 s. It
-              cannot commit, but clients that stay with it get no answer or an old one.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a former leader has claimed leadership
+              alongside the new leader for more than 30 seconds. The stale leader cannot commit, but its clients get stale responses or none.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
-        # The limit is what a fail-over of this cluster, shard or lock takes by design, and 15 s. Older daemons tell none: 45 s
-        # suit the slowest of the defaults, Redis Sentinel's 30 s.
+        # The threshold is the expected failover time of this cluster, shard or lock, plus 15 s. Older daemons do not export it; for them, 45
+        # s covers the slowest default, Redis Sentinel's 30 s.
         - alert: QuorumwatchNoLeader
           expr: >-
             quorumwatch_leader_absent_seconds > quorumwatch_leader_absent_limit_seconds
             or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds)
           labels: {severity: critical}
           annotations:
-            summary: Nobody leads.
+            summary: Cluster has no leader.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: nobody has been known to lead for {{ $value | humanizeDuration }}; {{ if $labels.scope }}its work is not done{{ else }}writes fail{{ end }}.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: there has been no known leader for
+              {{ $value | humanizeDuration }}, so {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
-        # More than 10 a minute: leadership changes faster than clients can follow.
+        # Above 10 per minute, leadership changes faster than clients can follow.
         - alert: QuorumwatchElectionStorm
           expr: quorumwatch_leader_elections_recent{window="1m"} > 10
           labels: {severity: critical}
           annotations:
-            summary: Leadership changes more than ten times a minute.
+            summary: Cluster has more than 10 leader elections per minute.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} elections in the last minute. Look at the round trips and the disks of
-              its members before anything else.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} leader elections in the last
+              minute. Check the members' network and disk latency first.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
-        # Planned ones (a transfer, a switch-over) do not count; three within a quarter of an hour are no single crash.
+        # Planned elections (leadership transfer, switchover) do not count. A single crash does not cause 3 elections in 15 minutes.
         - alert: QuorumwatchUnplannedElections
           expr: sum without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unplanned|failed"}[15m])) > 2.5
           labels: {severity: warning}
           annotations:
-            summary: Leaders are lost again and again.
+            summary: Cluster has repeated unplanned leader elections.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} elections in 15 minutes that nobody asked for.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} unplanned
+              leader elections in the last 15 minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
-        # An epoch never goes backwards but by a restored backup, a wiped disk or another cluster under the same name.
+        # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
         - alert: QuorumwatchEpochRegression
           expr: increase(quorumwatch_leader_epoch_regressions_total[30m]) > 0
           labels: {severity: critical}
           annotations:
-            summary: A member's epoch went backwards.
+            summary: A member's leader epoch (term) went backwards.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch went backwards within the last 30 minutes: a restored backup, a wiped disk
-              or another cluster.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch decreased in the last 30 minutes.
+              The cause is a restored backup, a wiped disk or a different cluster.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
 
         - alert: QuorumwatchQuorumLost
@@ -898,20 +914,22 @@ spec:
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: Too few voters can act together.
+            summary: Cluster has lost quorum.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer voters are alive and reach each other than a majority needs. Nothing can be
-              committed, and no Sentinel can fail over.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer than a majority of the voters are up
+              and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
-        # A single voter tolerates nothing by design, and so do two; the alert is for clusters that could tolerate more.
+        # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one.
         - alert: QuorumwatchQuorumAtRisk
           expr: quorumwatch_quorum_failures_tolerated == 0 and quorumwatch_quorum_members > 2
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The next failure stops the cluster.
-            description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: no further voter may fail, for more than 5 minutes now."
+            summary: Cluster will lose quorum if one more voter fails.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: for more than 5 minutes, the cluster has
+              been unable to tolerate another voter failure.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
         - alert: QuorumwatchLeaderViewsDisagree
@@ -919,12 +937,14 @@ spec:
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: Members do not agree on who leads.
-            description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: members name {{ $value }} different leaders in the newest epoch."
+            summary: Members disagree about which member is the leader.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different
+              leaders for the latest epoch.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree
 
-        # CKQUORUM of every Sentinel that answers, or all of them in tilt, which ends by itself after 30 s. Where too few can
-        # act together QuorumwatchQuorumLost tells it: one fault is one page.
+        # Fires if CKQUORUM fails on every reachable Sentinel, or if all are in TILT mode, which ends by itself after 30 s.
+        # QuorumwatchQuorumLost covers a lost majority, so that one fault causes one page.
         - alert: QuorumwatchNoFailOver
           expr: >-
             (max without (member) (quorumwatch_sentinel_quorum_reachable) == 0
@@ -933,79 +953,80 @@ spec:
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: No Sentinel can fail over.
+            summary: Redis Sentinel cannot perform a failover.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no Sentinel reaches enough others, or all are in tilt. The primary may be well, but
-              nobody will replace it when it fails.
+              {{ $labels.system }} {{ $labels.target }}: no Sentinel can reach enough other Sentinels, or all are in TILT mode. The primary
+              may be healthy, but it will not be replaced if it fails.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
-        # etcd raises it itself and takes no writes until somebody acts: no `for`.
+        # No `for`, because etcd raises the alarm itself and rejects writes until an operator acts.
         - alert: QuorumwatchAlarmActive
           expr: max without (member) (quorumwatch_alarm_active) == 1
           labels: {severity: critical}
           annotations:
-            summary: The cluster has raised an alarm and refuses writes.
+            summary: etcd has an active alarm and rejects writes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the alarm {{ $labels.alarm }} is active. NOSPACE: the database has reached its quota;
-              CORRUPT: members hold different data. Nothing can be written until it is disarmed.
+              {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active. NOSPACE means that the database has reached
+              its quota, and CORRUPT that members hold different data. Writes fail until the alarm is disarmed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
-        # Slots count from when their master is suspected. A replica takes over within seconds of that, and tries again after a minute.
+        # Slots count as unserved once their master is suspected (PFAIL). A replica takes over within seconds, and retries after 1 minute.
         - alert: QuorumwatchSlotsUnserved
           expr: quorumwatch_slots_unserved > 0
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: Slots of a Redis Cluster have no master.
+            summary: Redis Cluster hash slots have no master.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} of 16384 slots have no living master; their keys can be neither read nor written.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} of 16384 hash slots have no live master. Their keys cannot be read or
+              written.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
-        # Gossip spreads news within seconds, and Consul's agents exchange all they know every 30 s: this is four times that.
+        # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
         - alert: QuorumwatchGossipViewsDiffer
           expr: max without (member) (quorumwatch_gossip_disputed_members) > 0
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: Servers do not agree on which nodes live.
+            summary: Consul servers disagree about which nodes are alive.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} nodes are alive for one server and not for another. Their services
-              may not be found, and their locks are lost.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are alive according to one server but not another. Their
+              services may not be discoverable, and their locks are lost.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
-        # The signal has waited for the lock's time-to-live already, unless two lead: no `for`.
+        # No `for`, because the signal has already waited for the lock's TTL, unless there are two leaders.
         - alert: QuorumwatchLeaderWithoutLock
           expr: quorumwatch_leader_without_lock == 1
           labels: {severity: critical}
           annotations:
-            summary: An instance leads without its lock.
+            summary: An instance is acting as leader without holding its lock.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} says that it leads and does not hold {{ $labels.scope }}.
-              Stop it: its work may be done twice.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader but does not hold the lock
+              {{ $labels.scope }}. Stop this instance, because its work may be done twice.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
-        # Only where a target names `progress`, whose reference asks for a value that moves within 5 minutes.
+        # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
         - alert: QuorumwatchLeaderStalled
           expr: quorumwatch_leader_stalled_seconds > 300
           labels: {severity: critical}
           annotations:
-            summary: A leader does no work.
+            summary: Leader is not making progress.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} says that it leads, and
-              its progress has stood still for {{ $value | humanizeDuration }}.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} reports that it is the
+              leader, but its progress value has not changed for {{ $value | humanizeDuration }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled
 
-        # More than 5 %, and three at least: of 30 attempts, an election of the store may cost one or two.
+        # More than 5% and at least 3 failures, because an election in the lock store can fail 1 or 2 of 30 attempts.
         - alert: QuorumwatchLockCanaryFails
           expr: >-
             increase(quorumwatch_lock_canary_failures_total[15m]) / increase(quorumwatch_lock_canary_attempts_total[15m]) > 0.05
             and increase(quorumwatch_lock_canary_failures_total[15m]) > 2.5
           labels: {severity: warning}
           annotations:
-            summary: Locks cannot be taken in time.
+            summary: Lock canary cannot acquire locks in time.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to take and give back a lock failed
-              in the last 15 minutes.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
+              failed in the last 15 minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -1015,77 +1036,77 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # What only queues have, and events in their order. The alerts of consumers.rules.yml hold for queues too.
+  # Alerts specific to queues and to event ordering. The alerts in consumers.rules.yml also apply to queues.
   groups:
     - name: quorumwatch-queues
       rules:
-        # The signal has seen five deliveries already.
+        # The signal has already seen 5 deliveries.
         - alert: QuorumwatchConsumerPoisoned
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="poison"}) == 1
           for: 30s
           labels: {severity: warning}
           annotations:
-            summary: A message is handed out again and again.
+            summary: A message is being redelivered repeatedly (poison message).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              a message of {{ $labels.topic }} is handed out{{ with $labels.consumer_group }} to {{ . }}{{ end }} again and again, and never done.
+              {{ $labels.system }} {{ $labels.target }}: a message in {{ $labels.topic }} keeps being
+              redelivered{{ with $labels.consumer_group }} to {{ . }}{{ end }} and is never acknowledged.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
 
-        # One bad message is what the queue is for; new ones in each quarter of an hour are a fault.
+        # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
         - alert: QuorumwatchDeadLettersPileUp
           expr: max without (instance, node, pod, state) (delta(quorumwatch_consumer_dead_letters{state="parked"}[15m])) > 0
           for: 30m
           labels: {severity: warning}
           annotations:
-            summary: Dead letters keep coming.
+            summary: Dead-letter queue keeps growing.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $labels.topic }} has grown for half an hour, by about {{ $value | printf "%.0f" }} messages in the last 15 minutes.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has been growing for 30 minutes, by about
+              {{ $value | printf "%.0f" }} messages in the last 15 minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp
 
-        # They are on their way for a moment, and tried again every three minutes.
+        # Dead letters are briefly in transit, and delivery is retried every 3 minutes.
         - alert: QuorumwatchDeadLettersStuck
           expr: max without (instance, node, pod, state) (quorumwatch_consumer_dead_letters{state="undeliverable"}) > 0
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: Dead letters cannot be delivered.
+            summary: Dead-lettered messages cannot be delivered.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ $value }} dead letters stay in {{ $labels.topic }}, since no queue takes them.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no
+              queue accepts them.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck
 
-        # Duplicates are no alert: delivery at least once makes them by design.
+        # Duplicates raise no alert, because at-least-once delivery produces them by design.
         - alert: QuorumwatchEventsMissing
           expr: max without (instance, node, pod) (increase(quorumwatch_events_missing_total[15m])) > 0
           labels: {severity: warning}
           annotations:
-            summary: Events are missing from their stream.
+            summary: Events are missing from a stream (sequence gap).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              in the last 15 minutes events of {{ $labels.topic }} never came. The target's page has the first offset.
+              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, expected events in {{ $labels.topic }} never arrived. The
+              target's status page shows the first affected offset.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing
 
-        # Only where a target names a `sequence`, and so says that the order matters.
+        # Applies only to targets that set `sequence`, which declares that order matters.
         - alert: QuorumwatchEventsOutOfOrder
           expr: max without (instance, node, pod) (increase(quorumwatch_events_out_of_order_total[15m])) > 0
           labels: {severity: warning}
           annotations:
-            summary: Events arrive out of their order.
+            summary: Events in a stream are out of order.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              in the last 15 minutes events of {{ $labels.topic }} came after a later one of their stream. The target's page has the first offset.
+              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} arrived after a later event of
+              the same stream. The target's status page shows the first affected offset.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder
 
-        # Nobody else tells: to a consumer it looks like a duplicate.
+        # Nothing else detects this, because a consumer treats the second event as a duplicate.
         - alert: QuorumwatchEventIdCollisions
           expr: max without (instance, node, pod) (increase(quorumwatch_events_id_collisions_total[15m])) > 0
           labels: {severity: warning}
           annotations:
-            summary: Different events have the same id.
+            summary: Different events have the same event ID.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              in the last 15 minutes events of {{ $labels.topic }} had the id of another. The target's page has the first offset.
+              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} reused the ID of a different
+              event. The target's status page shows the first affected offset.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -1095,9 +1116,9 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # How far replicas are behind. Lag in seconds comes from our own history of the leader's positions, so that it needs no
-  # foreign clock, is 0 while nothing is written and grows while a replica is cut off.
-  # `instance`, `node` and `pod` are taken away: whichever daemon asks the target (placement: one_node), the alert is the same.
+  # Replication lag. Lag in seconds comes from the daemon's own history of the leader's positions. It therefore needs no remote clock, is 0
+  # while nothing is written, and grows while a replica is disconnected. `instance`, `node` and `pod` are dropped so that the alert is the
+  # same whichever daemon probes the target (placement: one_node).
   groups:
     - name: quorumwatch-replication
       rules:
@@ -1106,82 +1127,86 @@ spec:
           for: 1m
           labels: {severity: warning}
           annotations:
-            summary: A replica has lost its leader.
+            summary: Replication link from a replica to its leader is down.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} receives nothing from its leader for more than a minute. A
-              fail-over to it would lose what was written since.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} has received nothing
+              from its leader for more than 1 minute. A failover to this replica would lose all writes since then.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
-        # 30 s of writes are what most teams accept to lose at most; the second step is where catching up takes long.
+        # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
         - alert: QuorumwatchReplicationLag
           expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 30
           for: 1m
           labels: {severity: warning}
           annotations:
-            summary: A replica is more than 30 s behind.
-            description: "{{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader."
+            summary: Replication lag exceeds 30 seconds.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
+              {{ $value | humanizeDuration }} behind its leader.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         - alert: QuorumwatchReplicationLagLong
           expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 600
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: A replica is more than 10 minutes behind.
+            summary: Replication lag exceeds 10 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is {{ $value | humanizeDuration }} behind its leader; it may
-              need to be built anew.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
+              {{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
         - alert: QuorumwatchDivergedWrites
           expr: max without (instance, node, pod) (quorumwatch_split_brain_diverged_bytes) > 0
           labels: {severity: critical}
           annotations:
-            summary: A deposed leader holds writes that its successor has not.
+            summary: A former leader has writes that the new leader does not have.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written by the older of two leaders only. They are
-              lost once it follows the newer one: save them first.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written
+              only to the older of two leaders. Save these writes now, because they are lost when that member starts to follow the new leader.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
-        # PostgreSQL only. Commits that nobody waits for (synchronous_commit=local) do not hang, however few standbys are there.
+        # PostgreSQL only. Commits with synchronous_commit=local never wait, however few standbys there are.
         - alert: QuorumwatchCommitsHang
           expr: max without (instance, node, pod) (quorumwatch_postgres_commits_hanging) > 0
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: Commits wait for synchronous standbys in vain.
+            summary: PostgreSQL commits are blocked waiting for synchronous standbys.
             description: >-
-              postgres {{ $labels.target }}: {{ $value }} commits of {{ $labels.member }} wait for synchronous standbys that are not there or
-              do not answer.
+              postgres {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for synchronous standbys that are
+              missing or not responding.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
         - alert: QuorumwatchSlotLost
           expr: max without (instance, node, pod) (quorumwatch_postgres_slot_lost) == 1
           labels: {severity: critical}
           annotations:
-            summary: Log that a replication slot needs is gone.
+            summary: WAL required by a PostgreSQL replication slot has been removed.
             description: >-
-              postgres {{ $labels.target }}: slot {{ $labels.slot }} of {{ $labels.member }} has lost log that it needs; its receiver must be
-              built anew.
+              postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} has lost WAL that it requires. The standby or
+              subscriber that uses the slot must be rebuilt.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
-        # Only what pg_monitor cures: some hosted services grant the other parts to nobody. 15 minutes are enough to set a role up.
+        # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
+        # role.
         - alert: QuorumwatchReplicationHidden
           expr: max without (instance, node, pod, member, part) (quorumwatch_postgres_hidden{part=~"receiver|senders"}) == 1
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: The monitor's role may not see replication.
+            summary: PostgreSQL monitoring role lacks permission to see replication status.
             description: >-
-              postgres {{ $labels.target }}: the monitor's role lacks pg_monitor, so broken links and commits that hang may go unnoticed.
+              postgres {{ $labels.target }}: the monitoring role lacks pg_monitor, so broken replication links and blocked commits may go
+              undetected.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
-        # An unused slot keeps log until the disk is full; 10 GiB is past any restart.
+        # An inactive slot retains WAL until the disk is full. 10 GiB is more than accumulates during a restart.
         - alert: QuorumwatchSlotHoldsLog
           expr: max without (instance, node, pod) (quorumwatch_postgres_slot_retained_bytes) > 10737418240 and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A replication slot that nobody uses keeps log.
+            summary: Inactive PostgreSQL replication slot is retaining WAL.
             description: >-
-              postgres {{ $labels.target }}: slot {{ $labels.slot }} of {{ $labels.member }} keeps {{ $value | humanize1024 }}B of log, and
-              nobody receives from it.
+              postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is inactive and retains
+              {{ $value | humanize1024 }}B of WAL.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -1191,8 +1216,8 @@ metadata:
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
-  # How far apart the members are, and what is lost on the way. Loss is called only when it is certain (a sequential test
-  # over counted packets), and by whom a round trip is slow: the wire, the peer or we ourselves.
+  # Network latency and packet loss. Loss is reported only when a sequential test over counted packets confirms it. A slow round trip is
+  # attributed to the network, the peer or the quorumwatch host.
   groups:
     - name: quorumwatch-round-trip
       rules:
@@ -1200,65 +1225,65 @@ spec:
           expr: quorumwatch_rtt_loss_confirmed{direction="any"} == 1
           labels: {severity: warning}
           annotations:
-            summary: Packets to a member are lost.
+            summary: Packet loss on the network path to a member.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: it is certain that about one packet in a hundred or more is lost on the way to
-              {{ $labels.member }} or back ({{ $labels.method }}); quorumwatch_rtt_loss_direction_ratio says which way.
+              {{ $labels.system }} {{ $labels.target }}: packet loss of about 1% or more is confirmed to or from {{ $labels.member }}
+              ({{ $labels.method }}). quorumwatch_rtt_loss_direction_ratio shows the direction.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
-        # A member that no longer answers at all is a matter of its own target; this is for a path that swallows most.
+        # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
         - alert: QuorumwatchHeavyPacketLoss
           expr: quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: More than a fifth of the packets to a member are lost.
+            summary: Packet loss to a member exceeds 20%.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the packets to {{ $labels.member }} are lost
-              ({{ $labels.method }}, of 100 and more in the last minute).
+              ({{ $labels.method }}, at least 100 packets in the last minute).
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
-        # etcd's own rule: the election time-out is at least ten round trips. 1.5 leaves time
-        # to act before the first flap.
+        # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
+        # election.
         - alert: QuorumwatchElectionMarginLow
           expr: quorumwatch_election_timeout_margin_ratio < 1.5
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: Round trips come close to the election time-out.
+            summary: Network latency is too high for the election timeout.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the election time-out is only {{ $value | printf "%.1f" }} times ten round trips to
-              {{ $labels.member }}. Below 1 elections are to be expected without any failure.
+              {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.1f" }} times the recommended
+              minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
         - alert: QuorumwatchHeartbeatMarginLow
           expr: quorumwatch_heartbeat_margin_ratio < 1
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: A round trip takes longer than a heartbeat.
+            summary: Network latency exceeds the heartbeat interval.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: one round trip in a hundred to {{ $labels.member }} takes longer than the heartbeat
-              interval.
+              {{ $labels.system }} {{ $labels.target }}: the 99th percentile round-trip time to {{ $labels.member }} is longer than the
+              heartbeat interval.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
         - alert: QuorumwatchRoundTripSlow
           expr: quorumwatch_rtt_slow{part!="self"} == 1
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The way to a member takes longer than it did.
+            summary: Round-trip latency to a member has increased.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: for 5 minutes {{ $labels.member }} has been slower than at its best within the hour,
-              and what is slow is the {{ $labels.part }} ({{ $labels.method }}).
+              {{ $labels.system }} {{ $labels.target }}: for 5 minutes, the round-trip time to {{ $labels.member }} has been higher than its
+              best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
         - alert: QuorumwatchMethodDegraded
           expr: quorumwatch_rtt_method_degraded == 1
           for: 15m
           labels: {severity: info}
           annotations:
-            summary: Round trips are measured by a poorer method than was asked for.
+            summary: Round-trip time is measured with a less accurate method than configured.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is measured by {{ $labels.method }}, as nothing better can be had;
-              the log says which setting would allow more.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is measured with {{ $labels.method }} because no better method
+              is available. The log shows which setting would enable a better one.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
-        # 1 % of segments sent again is where throughput of a TCP connection breaks down; 100 segments are no chance.
+        # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
         - alert: QuorumwatchTcpRetransmits
           expr: >-
             rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
@@ -1266,8 +1291,8 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: TCP sends much again to a peer.
+            summary: High TCP retransmission rate to a peer.
             description: >-
-              {{ $value | humanizePercentage }} of the segments to {{ $labels.peer }} ({{ $labels.port_class }}) are sent again, for 5 minutes
-              now.
+              {{ $value | humanizePercentage }} of the TCP segments to {{ $labels.peer }} ({{ $labels.port_class }}) have been retransmitted
+              for 5 minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits
