@@ -17,6 +17,8 @@ class Block:
     line: int
     info: str
     text: str
+    section: str = ""  # the last "## " heading before it
+    subsection: str = ""  # the last "### " heading in that section: a system
 
     @property
     def kind(self):
@@ -48,10 +50,11 @@ def read_page(path):
     with open(path, encoding="utf-8") as file:
         text = file.read()
     headings, blocks, prose, block = [], [], [], None
+    section = subsection = ""
     for number, line in enumerate(text.splitlines(), 1):
         if line.startswith("```"):
             if block is None:
-                block = Block(name, number, line[3:].strip(), "")
+                block = Block(name, number, line[3:].strip(), "", section, subsection)
             else:
                 blocks.append(block)
                 block = None
@@ -61,6 +64,10 @@ def read_page(path):
             prose.append(line)
             if line.startswith("#"):
                 headings.append(line)
+            if line.startswith("## "):
+                section, subsection = line[3:], ""
+            elif line.startswith("### "):
+                subsection = line[4:]
     return Page(name, text, headings, blocks, "\n".join(prose))
 
 
