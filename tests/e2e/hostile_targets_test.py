@@ -180,7 +180,7 @@ class HostileTargets(unittest.TestCase):
             return [(scrape(daemon.port), daemon.peak_kib()) for daemon in daemons]
 
     def test_the_other_96_are_unaffected(self):
-        """The bad four do the same each second, so their harm would show in every run. A machine that stalls spoils one."""
+        """Only the comparison of lateness is repeated: harm would show in every run, while a machine that stalls spoils one."""
         for _ in range(2):
             try:
                 return self.compare()
@@ -197,8 +197,7 @@ class HostileTargets(unittest.TestCase):
             "dead-dns": "redis.dead.example:6379",
         })
         failures = [f for f in values(page, "quorumwatch_probe_round_failures_total") if 'target="healthy-' in f[0]]
-        if any(value for _, value in failures):
-            raise Late(f"healthy targets failed: {failures}")
+        self.assertEqual([], [labels for labels, value in failures if value], "healthy targets failed")
         success = dict(values(page, "quorumwatch_probe_success"))
         for labels, value in success.items():
             bad = 'target="healthy-' not in labels
@@ -208,13 +207,13 @@ class HostileTargets(unittest.TestCase):
         lateness = "quorumwatch_probe_start_lateness_seconds"
         control, beside = quantile(control_page, lateness, 0.99), quantile(page, lateness, 0.99)
         print(f"lateness p99: alone {control * 1e3:.2f} ms, beside the bad four {beside * 1e3:.2f} ms")
-        if beside >= control + max(0.002, control / 2):
-            raise Late("rounds begin later beside the bad four")
         print(f"peak memory: alone {control_peak} KiB, beside the bad four {peak} KiB; "
               f"most bytes taken from the gigabyte server {big.most_sent}")
         self.assertLess(peak - control_peak, (REPLY_CAP >> 10) + 2048)
         # What was read, plus what the kernel buffers on both sides of loopback.
         self.assertLess(big.most_sent, REPLY_CAP + (8 << 20))
+        if beside >= control + max(0.002, control / 2):
+            raise Late("rounds begin later beside the bad four")
 
 
 if __name__ == "__main__":
