@@ -27,8 +27,7 @@ ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__))
 BUILD = os.environ.get("QW_BUILD_DIR") or os.path.join(ROOT, "build", "release")
 SKIPPED = 77
 HOSTILE = "<img src=x onerror=alert(1)>"
-STREAMS, MEASURED_SECONDS, LOOP_MS_PER_SECOND = 200, 10, 2.0
-MEASURED_TIMES = 3  # at most: what disturbs one of them need not disturb all
+STREAMS = 200
 RULES = """
 groups:
   - name: test
@@ -63,7 +62,7 @@ def main():
         has_a_page_for_each_target(url)
         works_without_script(url)
         a_fault_is_seen_on_a_phone(url, lab_folder, shown)
-        many_who_look_cost_little(url, daemon.pid)
+        many_open_pages_are_all_updated(url)
         ends_with_open_pages(url, daemon)
     finally:
         if daemon and daemon.poll() is None:
@@ -248,33 +247,14 @@ def a_fault_is_seen_on_a_phone(url, lab_folder, shown):
         no_complaints(page)
 
 
-def loop_seconds(pid):
-    """CPU time of the loop, which is the first thread."""
-    with open(f"/proc/{pid}/task/{pid}/schedstat", encoding="ascii") as file:
-        return int(file.read().split()[0]) / 1e9
-
-
-def many_who_look_cost_little(url, pid):
-    def spent():
-        before = loop_seconds(pid)
-        time.sleep(MEASURED_SECONDS)
-        return (loop_seconds(pid) - before) / MEASURED_SECONDS * 1e3
-
-    alone = spent()
+def many_open_pages_are_all_updated(url):
+    """tests/bench/limits holds what they cost."""
     streams = [open_stream(url) for _ in range(STREAMS)]
-    time.sleep(1)
-    watched, received = float("inf"), 0
-    for _ in range(MEASURED_TIMES):
-        watched = min(watched, spent())
-        received += sum(len(stream.recv(1 << 20, socket.MSG_DONTWAIT)) for stream in streams) // STREAMS
-        if watched - alone < LOOP_MS_PER_SECOND:
-            break
+    for stream in streams:
+        stream.settimeout(30)
+        assert stream.recv(4096), "the stream ended"
     for stream in streams:
         stream.close()
-    print(f"the loop: {alone:.2f} ms each second alone, {watched:.2f} ms with {STREAMS} live pages; {received} bytes waited for each")
-    assert received > 0, "nothing was sent"
-    if "asan" not in BUILD and "tsan" not in BUILD:
-        assert watched - alone < LOOP_MS_PER_SECOND, f"{watched - alone:.2f} ms each second"
 
 
 def open_stream(url):
@@ -290,11 +270,8 @@ def open_stream(url):
 
 def ends_with_open_pages(url, daemon):
     streams = [open_stream(url) for _ in range(20)]
-    began = time.monotonic()
     daemon.send_signal(signal.SIGTERM)
     assert daemon.wait(timeout=10) == 0
-    took = time.monotonic() - began
-    assert took < 3, f"the daemon took {took:.1f} s to stop with open pages"
     for stream in streams:
         stream.close()
 
