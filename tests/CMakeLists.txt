@@ -73,25 +73,31 @@ add_executable(delayline lab/delayline/main.cpp)
 target_link_libraries(delayline PRIVATE qw_delayline)
 qw_tests(unit_delayline tests/unit/delayline unit LINK qw_delayline)
 
-# End to end: one executable script, one ctest entry. It finds the build in QW_BUILD_DIR, skips with exit code 77.
-file(GLOB e2e_scripts CONFIGURE_DEPENDS e2e/*_test.py)
-foreach(script ${e2e_scripts})
-  get_filename_component(name ${script} NAME_WE)
-  string(REGEX REPLACE "_test$" "" name ${name})
-  add_test(NAME e2e.${name} COMMAND ${script})
-  set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT 600 SKIP_RETURN_CODE 77
-    ENVIRONMENT "QW_BUILD_DIR=${PROJECT_BINARY_DIR}")
-endforeach()
-
-# Set-ups mostly wait and hold nothing to a short time, so several run side by side.
-file(GLOB setup_scripts CONFIGURE_DEPENDS setups/*_test.py)
-foreach(script ${setup_scripts})
-  get_filename_component(name ${script} NAME_WE)
-  string(REGEX REPLACE "_test$" "" name ${name})
-  add_test(NAME setups.${name} COMMAND ${script})
-  set_tests_properties(setups.${name} PROPERTIES LABELS setups TIMEOUT 900 SKIP_RETURN_CODE 77
+# qw_script_test(LABEL NAME SCRIPT ARGUMENTS...): one ctest entry. The script finds the build in QW_BUILD_DIR, and skips with exit code 77.
+function(qw_script_test label name script)
+  add_test(NAME ${label}.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${label}.${name} PROPERTIES LABELS ${label} TIMEOUT 900 SKIP_RETURN_CODE 77
     ENVIRONMENT "QW_BUILD_DIR=${PROJECT_BINARY_DIR};PYTHONDONTWRITEBYTECODE=1")
+endfunction()
+
+file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} e2e/*_test.py setups/*_test.py)
+foreach(script ${scripts})
+  string(REGEX MATCH "^(.*)/(.*)_test.py$" ignored ${script})
+  qw_script_test(${CMAKE_MATCH_1} ${CMAKE_MATCH_2} ${script})
 endforeach()
+foreach(name lint queries remade selftest)
+  qw_script_test(dashboards ${name} dashboards/${name})
+endforeach()
+qw_script_test(e2e promql_differential promql/differential --queries=2000 --show=3)
+# The proof that a difference would be found.
+qw_script_test(e2e promql_differential_other_version promql/differential --queries=250 --show=3 --other-version)
+qw_script_test(deploy manifests deploy/manifests --program=$<TARGET_FILE:quorumwatch>)
+qw_script_test(deploy package deploy/package ${PROJECT_BINARY_DIR})
+qw_script_test(deploy booted deploy/booted ${PROJECT_BINARY_DIR})
+qw_script_test(deploy image deploy/image $<TARGET_FILE:quorumwatch>)
+set_tests_properties(deploy.package PROPERTIES FIXTURES_SETUP package)
+set_tests_properties(deploy.booted deploy.image PROPERTIES FIXTURES_REQUIRED package)
+include(schedule.cmake)
 
 # What the sanitizer builds of tests/run need, and nothing else.
 get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)

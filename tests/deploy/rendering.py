@@ -47,7 +47,7 @@ def helm(values, *more, chart=CHART, namespace=NAMESPACE):
 
 
 def objects(text):
-    return [document for document in yaml.safe_load_all(text) if document]
+    return [document for document in yaml.load_all(text, yaml.CSafeLoader) if document]
 
 
 def ordered(documents):

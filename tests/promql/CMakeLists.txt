@@ -14,15 +14,6 @@ set_tests_properties(unit.promql.scripts_3 unit.promql.scripts_2 PROPERTIES LABE
 add_executable(promql_answers promql_answers.cpp)
 target_link_libraries(promql_answers PRIVATE qw_promql_scripts)
 qw_test_code(promql_answers)
-# The long runs are stages of tests/run; here a few queries, and the proof that a difference would be found.
-foreach(what "" --other-version)
-  set(name e2e.promql_differential${what})
-  string(REPLACE "--" "_" name ${name})
-  string(REPLACE "-" "_" name ${name})
-  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/differential --queries=250 --show=3 ${what})
-  set_tests_properties(${name} PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 TIMEOUT 120
-    ENVIRONMENT "QW_BUILD_DIR=${PROJECT_BINARY_DIR}")
-endforeach()
 
 # What other programs take from here.
 target_link_libraries(unit_promql PRIVATE qw_promql_scripts)

@@ -1,0 +1,23 @@
+# How tests/run schedules the tests that run side by side. Read twice: by CMake for the scripts, and by ctest for the tests
+# that it discovers in programs.
+if(PROJECT_NAME)
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_LIST_FILE})
+  get_property(tests DIRECTORY PROPERTY TESTS)
+else()
+  set(tests ${systems_tests_TESTS} ${lab_tests_TESTS} ${loop_hold_tests_TESTS})
+  # Their random histories run in full only without a sanitizer.
+  foreach(test IN LISTS unit_signals_TESTS unit_placement_TESTS)
+    set_tests_properties(${test} PROPERTIES LABELS "unit;optimised")
+  endforeach()
+endif()
+
+function(schedule pattern)
+  list(FILTER tests INCLUDE REGEX "${pattern}")
+  if(tests)
+    set_tests_properties(${tests} PROPERTIES ${ARGN})
+  endif()
+endfunction()
+
+# These measure time, and run when no compiler does.
+schedule("^systems\\.[A-Za-z]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)
+schedule("^timed\\." RUN_SERIAL ON)
