@@ -86,7 +86,7 @@ net::ServerReply runbook_reply(std::string_view path, const RunbookNow& now) {
   const auto found = std::ranges::find(sources, path, &RunbookSource::name);
   if (found == sources.end()) return not_found(path);
   if (!now || found->name == kVariables) return page(200, found->name, found->html);
-  const auto top = std::min(found->html.find("<h2"), found->html.size());
+  const auto top = std::min(found->html.find(R"(<h2 id="first-commands">)"), found->html.size());
   return page(200, found->name,
               fmt::format("{}{}{}", found->html.substr(0, top), now(*found), found->html.substr(top)));
 }

@@ -21,7 +21,7 @@ std::span<const RunbookSource> runbook_sources();
 /// The alert whose page is asked for: "/runbooks/NAME.md" is NAME's.
 std::string_view runbook_name(std::string_view path);
 
-/// What stands before the first heading of an alert's page, as HTML: how its alert fares at this moment.
+/// The HTML inserted between a runbook's impact and its first commands: the alert's current state.
 using RunbookNow = std::function<std::string(const RunbookSource&)>;
 
 /// "/runbooks/" (the index), "/runbooks/NAME" and, as the pages link to one another, "/runbooks/NAME.md".

@@ -96,13 +96,13 @@ TEST(Runbooks, LinksBetweenPagesLeadToAHeadingThatIsThere) {
   }
 }
 
-TEST(Runbooks, WhatIsKnownNowStandsBeforeTheFirstHeading) {
+TEST(Runbooks, TheCurrentStateComesBetweenTheImpactAndTheFirstCommands) {
   const auto now = [](const RunbookSource& page) { return "<p>now of " + std::string(page.name) + "</p>"; };
   const auto reply = runbook_reply("/runbooks/QuorumwatchNoLeader", now);
   EXPECT_THAT(*reply.body,
               testing::ContainsRegex("morning\\?</strong> No.*<p>now of QuorumwatchNoLeader</p>"));
   const auto at = reply.body->find("now of");
-  EXPECT_LT(at, reply.body->find("<h2"));
+  EXPECT_LT(at, reply.body->find("<h2 id=\"first-commands\">"));
   const auto variables = runbook_reply("/runbooks/VARIABLES", now);
   EXPECT_EQ(variables.status, 200U);
   EXPECT_THAT(*variables.body, HasSubstr("ETCDCTL_ENDPOINTS"));
@@ -113,7 +113,7 @@ TEST(Runbooks, TheIndexNamesThemAllAndAWrongNameTheNearest) {
   const auto index = runbook_reply("/runbooks/");
   for (const auto& source : runbook_sources())
     EXPECT_THAT(*index.body, HasSubstr("href=\"" + std::string(source.name) + "\""));
-  EXPECT_THAT(*index.body, HasSubstr("<td>Writes fail: nobody leads."));
+  EXPECT_THAT(*index.body, HasSubstr("<td>Writes fail because there is no leader."));
   const auto wrong = runbook_reply("/runbooks/QuorumwatchNoLaeder");
   EXPECT_EQ(wrong.status, 404U);
   EXPECT_THAT(*wrong.body, HasSubstr("href=\"QuorumwatchNoLeader\""));
