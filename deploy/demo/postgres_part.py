@@ -14,8 +14,9 @@ def start():
     addresses = ",".join(node["address"] for node in demo.nodes_of(demo.lab("show"), "postgres").values())
     # With two primaries it writes to the first one that it finds, as clients do that nobody told.
     where = f"host={addresses} user=postgres target_session_attrs=read-write connect_timeout=1"
-    demo.lab("run", "postgres-writer", "--", "sh", "-c",
-             f"while :; do psql -Xqc 'insert into lab values (now()::text)' '{where}'; sleep 0.2; done")
+    # Five rows a connection: starting psql costs far more than a row.
+    rows = " -c 'select pg_sleep(0.2)' ".join(["-c 'insert into lab values (now()::text)'"] * 5)
+    demo.lab("run", "postgres-writer", "--", "sh", "-c", f"while :; do psql -Xq -o /dev/null {rows} '{where}'; sleep 0.2; done")
 
 
 def target(shown):

@@ -128,14 +128,17 @@ def wait_for(part: str) -> None:
 
 def watch(pages: Any) -> NoReturn:
     """Until Ctrl-C. Servers may die, that is what the demo is for; the daemon and Alertmanager may not."""
+    shown = demo.lab("show")
     while True:
         time.sleep(1)
         for page in pages.new():
             print(f"page: {page}", flush=True)
-        shown = demo.lab("show")
         for part in ("quorumwatch", "alertmanager"):
-            if shown["nodes"][part]["state"] == "dead":
-                raise demo.Trouble(f"{part} has ended:\n{last_words(shown['nodes'][part])}")
+            # Calling the lab takes a tenth of a second of CPU, so it is called only when a process is gone.
+            if not os.path.exists(f"/proc/{shown['nodes'][part]['pid']}/exe"):
+                shown = demo.lab("show")
+                if shown["nodes"][part]["state"] == "dead":
+                    raise demo.Trouble(f"{part} has ended:\n{last_words(shown['nodes'][part])}")
 
 
 def last_words(node: dict[str, Any]) -> str:
