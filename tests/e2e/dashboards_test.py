@@ -29,18 +29,18 @@ NEEDS = {
     "annotation 'Leader changes'": "etcd-kill",
     "annotation 'Firing alerts'": "redis-split",
     "overview: panel 'Firing alerts' A": "redis-split",
-    "split-brain: panel 'Length of the overlap' A": "redis-split",
-    "split-brain: panel 'Diverged' A": "postgres-split",
+    "split-brain: panel 'Overlap duration' A": "redis-split",
+    "split-brain: panel 'Diverged writes' A": "postgres-split",
     # Counted from the first member that does not answer on.
     "self: panel 'Members that could not be asked' A": "etcd-kill",
-    "leader-elections: panel 'Alarms of etcd' A": "etcd-alarm",
+    "leader-elections: panel 'etcd alarms' A": "etcd-alarm",
     "replication-lag: panel 'Synchronous commits' A": "postgres-synchronous",
     "replication-lag: panel 'Synchronous commits' B": "postgres-synchronous",
 }
 # What is needed and is no break of the demo: the panel that is for it, how it is brought about, and how it ends. The variables are those of
 # deploy/demo/env.
 BY_HAND = {
-    "etcd-alarm": (("leader-elections", "Alarms of etcd", 1), """
+    "etcd-alarm": (("leader-elections", "etcd alarms", 1), """
         id=$(curl -sf "$ETCD_MEMBER/v3/maintenance/status" -d '{}' | grep -o '"member_id":"[0-9]*"' | tr -dc 0-9)
         curl -sf "$ETCD_MEMBER/v3/maintenance/alarm" -d '{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": "'"$id"'"}'
         """, 'etcdctl alarm disarm'),
@@ -52,21 +52,21 @@ BY_HAND = {
 SHOWS = [
     {
         "etcd-kill": [("overview", "Elections", 0.5), ("leader-elections", "Elections", 0.5)],
-        "redis-split": [("overview", "Two leaders", 1), ("split-brain", "Two leaders that take writes, or two clusters", 1),
-                        ("split-brain", "Claims and proof", 2)],
-        "postgres-split": [("split-brain", "Diverged", 1)],
+        "redis-split": [("overview", "Split brain", 1), ("split-brain", "Split brain by kind", 1),
+                        ("split-brain", "Claimed and confirmed leaders", 2)],
+        "postgres-split": [("split-brain", "Diverged writes", 1)],
         "kafka-stall": [("consumer-lag", "Status", 8)],
-        "link-loss": [("round-trip", "Loss", 0.05), ("round-trip", "Loss that is certain", 1)],
-        "clock-step": [("overview", "Clocks proved wrong", 1), ("clock-skew", "State of each clock", 2), ("clock-skew", "Clocks that were set", 0.5)],
+        "link-loss": [("round-trip", "Packet loss", 0.05), ("round-trip", "Confirmed packet loss", 1)],
+        "clock-step": [("overview", "Skewed clocks", 1), ("clock-skew", "Clock state", 2), ("clock-skew", "Clock steps", 0.5)],
     },
     {
-        "postgres-cut": [("overview", "Replica furthest behind", 2), ("replication-lag", "Links down", 1)],
+        "postgres-cut": [("overview", "Max replication lag", 2), ("replication-lag", "Links down", 1)],
         "kafka-rebalance": [("consumer-lag", "Rebalances", 0.5)],
-        "kafka-broker": [("consumer-lag", "Partitions in trouble", 1), ("self", "Members that could not be asked", 0.5)],
-        "link-delay": [("overview", "Round trips", 0.03), ("round-trip", "Round trip, median of the round", 0.03)],
+        "kafka-broker": [("consumer-lag", "Unhealthy partitions", 1), ("self", "Members that could not be asked", 0.5)],
+        "link-delay": [("overview", "Round-trip time (p99)", 0.03), ("round-trip", "Round-trip time (median)", 0.03)],
         # Not beside clock-step: of three clocks no two would agree, and nobody is out of step with a majority.
-        "clock-skew": [("overview", "Clocks: at least so far off", 0.2), ("clock-skew", "Out of step with the majority", 1)],
-        "cpu-starved-peer": [("round-trip", "Held and sent late", 0.005)],
+        "clock-skew": [("overview", "Minimum clock offset", 0.2), ("clock-skew", "Clock outliers", 1)],
+        "cpu-starved-peer": [("round-trip", "Peer and send delay", 0.005)],
     },
 ]
 

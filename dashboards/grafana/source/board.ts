@@ -79,7 +79,7 @@ function variables() {
 function statusUrl() {
   return new dashboard.TextBoxVariableBuilder("status_url")
     .label("Status page")
-    .description("Where the links to runbooks and to the status page lead.")
+    .description("Base URL for the links to the runbooks and the status page.")
     .defaultValue(STATUS_PAGE)
     .current({ text: STATUS_PAGE, value: STATUS_PAGE });
 }
@@ -111,6 +111,6 @@ function links() {
     .asDropdown(true)
     .includeVars(true)
     .keepTime(true);
-  const page = link("Status page", "${status_url:raw}/", "What the daemon itself says, also while Prometheus is down");
+  const page = link("Status page", "${status_url:raw}/", "The daemon's own status page, which works while Prometheus is down");
   return [others, page.targetBlank(true)];
 }

@@ -186,7 +186,7 @@ function runbook(rule: Rule): dashboard.DashboardLinkBuilder {
 
 function drillDown(name: string): dashboard.DashboardLinkBuilder {
   const chosen = "${__url_time_range}&${datasource:queryparam}&${system:queryparam}&${target:queryparam}";
-  return link("More about it", `/d/quorumwatch-${name}?${chosen}`, "");
+  return link("Details", `/d/quorumwatch-${name}?${chosen}`, "");
 }
 
 /** A link out of a panel or of a dashboard. */

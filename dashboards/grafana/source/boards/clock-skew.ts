@@ -4,8 +4,8 @@ import { happened, of, stateOf, worst } from "../query";
 import type { Find } from "./index";
 
 const STATES = ["proved_in_sync", "cannot_prove", "proved_skewed"];
-const STATE_WORDS: Word[] = [[0, "right", "green"], [1, "cannot prove", "text"], [2, "SKEWED", "red"]];
-const SOURCE_WORDS: Word[] = [[0, "no answer", "orange"], [1, "answers", "text"], [2, "followed", "green"]];
+const STATE_WORDS: Word[] = [[0, "in sync", "green"], [1, "unverified", "text"], [2, "SKEWED", "red"]];
+const SOURCE_WORDS: Word[] = [[0, "unreachable", "orange"], [1, "reachable", "text"], [2, "selected", "green"]];
 const HERE = 'member=~"$member"';
 const MEMBER = "{{target}} {{member}}";
 const OFFSET = of("quorumwatch_clock_offset_seconds", `source="all",${HERE}`);
@@ -18,34 +18,34 @@ const everyDaemon = (expression: string, ...by: string[]) => `max by (${["instan
 export const clockSkew = (rule: Find): Board => ({
   name: "clock-skew",
   title: "Clock skew",
-  question: "Whose clock is wrong, by how much, within what bound?",
+  question: "Which clock is wrong, by how much, and with what error bound?",
   variables: [choice("member", "Member", 'quorumwatch_clock_state{system=~"$system",target=~"$target"}')],
   rows: [
     {
-      title: "Now",
+      title: "Current state",
       panels: [
         stat(
           {
-            title: "Clocks proved wrong", unit: "short", decimals: 0, width: 6,
-            is: "Members of each target whose clock is proved to be further from ours than the limit of its system.",
-            absent: "no member of the target tells its time.",
+            title: "Skewed clocks", unit: "short", decimals: 0, width: 6,
+            is: "Members of each target whose clock offset from the quorumwatch host is confirmed to exceed the system's tolerance.",
+            absent: "no member of the target reports its time.",
             alerts: [rule("ClockSkewed")],
           },
           [`sum by (system, target) (${worst(of("quorumwatch_clock_state", `state="proved_skewed",${HERE}`), "member")})`, "{{system}} {{target}}"],
         ),
         stat(
           {
-            title: "Neither proved right nor wrong", unit: "short", decimals: 0, width: 6,
-            is: "Members whose clock may be right and may be wrong: the bound is wider than the limit, or the member is silent.",
-            absent: "no member of the target tells its time.",
+            title: "Unverified clocks", unit: "short", decimals: 0, width: 6,
+            is: "Members whose clock cannot be shown to be in sync or skewed, because the error bound is wider than the tolerance or the member is unreachable.",
+            absent: "no member of the target reports its time.",
             runbooks: [rule("ClockUnproved")],
           },
           [`sum by (system, target) (${worst(of("quorumwatch_clock_state", `state="cannot_prove",${HERE}`), "member")})`, "{{system}} {{target}}"],
         ),
         stat(
           {
-            title: "Out of step with the majority", unit: "short", decimals: 0, width: 6,
-            is: "Members whose clock is proved to contradict every majority of the others.",
+            title: "Clock outliers", unit: "short", decimals: 0, width: 6,
+            is: "Members whose clock is confirmed to disagree with every majority of the other members.",
             absent: "there are fewer than three clocks, or no majority agrees.",
             alerts: [rule("ClockOutlier")],
           },
@@ -53,8 +53,8 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         stat(
           {
-            title: "Our own clock is the wrong one", unit: "short", decimals: 0, width: 6,
-            is: "Daemons whose own clock is proved to contradict every majority of the members: what they say of others' offsets is their own.",
+            title: "Skewed quorumwatch hosts", unit: "short", decimals: 0, width: 6,
+            is: "Daemons whose own clock is confirmed to disagree with every majority of the members. The offsets that these daemons report include their own error.",
             absent: "there are fewer than three clocks, or no majority agrees.",
             alerts: [rule("OwnClockOutlier")],
           },
@@ -63,13 +63,13 @@ export const clockSkew = (rule: Find): Board => ({
       ],
     },
     {
-      title: "Whose clock",
+      title: "Clock offsets",
       panels: [
         states(
           {
-            title: "State of each clock", height: 9,
-            is: "right: proved to be within the limit; SKEWED: proved to be further off; cannot prove: what is known allows both. Only SKEWED is urgent.",
-            absent: "the member tells no time.",
+            title: "Clock state", height: 9,
+            is: "in sync: confirmed within the tolerance. SKEWED: confirmed outside the tolerance. unverified: the measurement allows both. Only SKEWED is urgent.",
+            absent: "the member does not report its time.",
             runbooks: [rule("ClockSkewed"), rule("ClockUnproved")],
           },
           STATE_WORDS,
@@ -77,9 +77,9 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "How far ahead of ours: the interval", unit: "s", signed: true, height: 9,
-            is: "The truth lies between at least and at most: the offset less and plus the bound of its measurement. An interval that holds 0 accuses nobody.",
-            absent: "the member tells no time or does not answer.",
+            title: "Offset from the quorumwatch host", unit: "s", signed: true, height: 9,
+            is: "The true offset is between the two lines, which are the measured offset minus and plus its error bound. Positive means ahead. An interval that contains 0 does not indicate skew.",
+            absent: "the member does not report its time or is unreachable.",
             runbooks: [rule("ClockSkewed")],
           },
           [everyDaemon(`${OFFSET} - ${BOUND}`, "member"), `{{instance}} ${MEMBER} at least`],
@@ -87,41 +87,41 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Farthest apart within a target", unit: "s",
-            is: "The largest difference of any two members' clocks: at least lower, at most upper. Our own clock has no part in it.",
-            absent: "fewer than two members tell their time.",
+            title: "Largest skew within a target", unit: "s",
+            is: "Lower and upper bound of the largest difference between any two members' clocks. The quorumwatch host's clock does not affect it.",
+            absent: "fewer than two members report their time.",
             runbooks: [rule("ClocksApart")],
           },
           [worst(of("quorumwatch_clock_skew_seconds"), "bound"), "{{system}} {{target}} {{bound}}"],
         ),
         lines(
           {
-            title: "Limit", unit: "s",
-            is: "From which offset on the system is hurt, by its profile. States go by the critical limit, or by the warning where there is no other.",
-            absent: "no member of the target tells its time.",
+            title: "Tolerance", unit: "s",
+            is: "The offset at which the system is affected, according to its clock profile. The clock state uses the critical threshold, or the warning threshold if there is no other.",
+            absent: "no member of the target reports its time.",
           },
           [worst(of("quorumwatch_clock_limit_seconds"), "profile", "severity"), "{{system}} {{target}} {{profile}} {{severity}}"],
         ),
       ],
     },
     {
-      title: "What happened to clocks",
+      title: "Clock events and measurement quality",
       panels: [
         bars(
           {
-            title: "Clocks that were set", unit: "short",
-            is: "How often a member's clock jumped, forward or backward, and how often the wall clock of a daemon's own machine did; steps of ours are not taken for a member's.",
-            absent: "the member tells no time.",
+            title: "Clock steps", unit: "short",
+            is: "Forward and backward steps of each member's clock, and steps of each quorumwatch host's wall clock. A step on a quorumwatch host is not attributed to the members.",
+            absent: "the member does not report its time.",
             alerts: [rule("ClockStepped"), rule("WallClockJumped")],
           },
           [happened("quorumwatch_clock_steps_total", HERE, "member", "direction"), `${MEMBER} {{direction}}`],
-          ["max by (instance) (increase(quorumwatch_wall_clock_jumps_total[$__rate_interval]))", "{{instance}} itself"],
+          ["max by (instance) (increase(quorumwatch_wall_clock_jumps_total[$__rate_interval]))", "{{instance}} quorumwatch host"],
         ),
         states(
           {
-            title: "What clocks say of themselves",
-            is: "Whether the member says that its clock is synchronised, by source. A clock that is wrong may claim anything.",
-            absent: "the member does not say.",
+            title: "Self-reported synchronisation",
+            is: "Whether the member reports that its clock is synchronised, by source. A wrong clock can still report that it is synchronised.",
+            absent: "the member does not report this.",
             alerts: [rule("ClockUnsynchronised")],
           },
           [[0, "not synchronised", "orange"], [1, "synchronised", "green"]],
@@ -129,30 +129,30 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Bound", unit: "s",
-            is: "Half the width of the interval that holds the offset: half a round trip, and what the sources' precision adds.",
-            absent: "the member tells no time or does not answer.",
+            title: "Error bound", unit: "s",
+            is: "Half the width of the interval that contains the true offset: half a round trip, plus the imprecision of the source.",
+            absent: "the member does not report its time or is unreachable.",
           },
           [everyDaemon(BOUND, "member"), `{{instance}} ${MEMBER}`],
         ),
         lines(
           {
-            title: "Sources that contradict the others", unit: "short",
-            is: "Sources of the member's clock whose intervals do not meet those of the rest.",
-            absent: "the member tells no time or does not answer.",
+            title: "Falsetickers", unit: "short",
+            is: "Measurement sources for the member's clock whose intervals do not overlap with those of the other sources.",
+            absent: "the member does not report its time or is unreachable.",
           },
           [worst(of("quorumwatch_clock_falsetickers", HERE), "member"), MEMBER],
         ),
       ],
     },
     {
-      title: "What clocks believe, and whom",
+      title: "Time sources and self-reported values",
       panels: [
         states(
           {
-            title: "Sources of chronyd",
-            is: "What each chronyd that is asked does with each of its sources: follows it, could follow it, or has had no answer in the last eight polls.",
-            absent: "no member is asked by chrony's protocol, or chronyd does not tell its sources.",
+            title: "chronyd sources",
+            is: "The state of each source of each probed chronyd: selected, reachable, or unreachable for the last 8 polls.",
+            absent: "no member is probed with the chrony protocol, or chronyd does not report its sources.",
             runbooks: [rule("ClockUnsynchronised")],
           },
           SOURCE_WORDS,
@@ -163,9 +163,9 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Ahead of its sources", unit: "s", signed: true,
-            is: "How far the clock of chronyd's machine is ahead of each of its sources, by the last sample: at least and at most, as chronyd itself estimates the error.",
-            absent: "no member is asked by chrony's protocol, or the source does not answer.",
+            title: "Offset from chronyd sources", unit: "s", signed: true,
+            is: "How far the chronyd host's clock is ahead of each source at the last sample. The two lines show chronyd's own error estimate.",
+            absent: "no member is probed with the chrony protocol, or the source is unreachable.",
             runbooks: [rule("ClockUnsynchronised")],
           },
           [everyDaemon(`${SOURCE_OFFSET} - ${SOURCE_ERROR}`, "member", "peer"), `{{instance}} ${MEMBER} {{peer}} at least`],
@@ -173,17 +173,17 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Ahead of true time, as clocks claim", unit: "s", signed: true,
-            is: "The offset that the member gives itself, by source. It is a claim: compare it with the interval above, which is ours.",
-            absent: "the member does not say, or says that it is not synchronised.",
+            title: "Self-reported offset", unit: "s", signed: true,
+            is: "The member's own estimate of how far its clock is ahead of true time, by source. Compare it with the measured offset above.",
+            absent: "the member does not report an offset, or reports that it is not synchronised.",
           },
           [everyDaemon(of("quorumwatch_clock_claimed_offset_seconds", HERE), "member", "source"), `{{instance}} ${MEMBER} {{source}}`],
         ),
         lines(
           {
-            title: "Oscillators: how much too fast", unit: "ppm", signed: true,
-            is: "By which part of a million the member's oscillator runs fast, as it says itself. What changes slowly is temperature; a jump is a migrated or a suspended machine.",
-            absent: "the member does not say.",
+            title: "Frequency error", unit: "ppm", signed: true,
+            is: "How much too fast the member's oscillator runs, in parts per million, as reported by the member. Slow changes come from temperature. A jump indicates a migrated or suspended machine.",
+            absent: "the member does not report this.",
           },
           [everyDaemon(`1e6 * ${of("quorumwatch_clock_frequency_error_ratio", HERE)}`, "member", "source"), `{{instance}} ${MEMBER} {{source}}`],
         ),

@@ -17,42 +17,42 @@ const STATUS_WORDS = STATUSES.map(([name, colour], index): Word => [index, name,
 export const consumerLag = (rule: Find): Board => ({
   name: "consumer-lag",
   title: "Consumer lag",
-  question: "How far is each consumer group behind, in messages and in seconds, and why?",
+  question: "How far behind is each consumer group, in messages and in seconds, and why?",
   variables: [choice("consumer_group", "Group", 'quorumwatch_consumer_members{system=~"$system",target=~"$target"}')],
   rows: [
     {
-      title: "Now",
+      title: "Current state",
       panels: [
         stat(
           {
-            title: "Oldest unread message", unit: "s", width: 6,
-            is: "Age of the oldest message that the group has yet to read, of its worst topic and partition.",
-            absent: "the group has committed nothing yet.",
+            title: "Oldest unconsumed message", unit: "s", width: 6,
+            is: "Age of the group's oldest unconsumed message, across all topics and partitions.",
+            absent: "the group has not committed anything yet.",
             alerts: [rule("ConsumerLagging")],
           },
           [worst(of("quorumwatch_consumer_lag_seconds", HERE), "consumer_group"), "{{consumer_group}}"],
         ),
         stat(
           {
-            title: "Unread messages", unit: "short", width: 6,
-            is: "Messages that the group has yet to read, over all topics and partitions. A number by itself is no trouble: look at the status.",
-            absent: "the group has committed nothing yet.",
+            title: "Backlog", unit: "short", width: 6,
+            is: "Unconsumed messages of the group, across all topics and partitions. A large number alone is not a fault, so check the status.",
+            absent: "the group has not committed anything yet.",
           },
           [`sum by (system, target, consumer_group) (${worst(of("quorumwatch_consumer_lag_messages", HERE), ...BY)})`, "{{consumer_group}}"],
         ),
         stat(
           {
-            title: "Until retention deletes unread messages", unit: "s", width: 6,
-            is: "Time until retention may delete messages that the group has not read.",
-            absent: "it never will, or a limit of size is not near.",
+            title: "Retention headroom", unit: "s", width: 6,
+            is: "Time until retention may delete messages that the group has not consumed.",
+            absent: "retention will never delete them, or the size limit is not close.",
             alerts: [rule("RetentionOvertakes")],
           },
           [least(of("quorumwatch_consumer_retention_seconds", HERE), "consumer_group"), "{{consumer_group}}"],
         ).noValue("never"),
         stat(
           {
-            title: "Lost in the time shown", unit: "short", decimals: 0, width: 6,
-            is: "Messages that were deleted before the group read them, over the dashboard's whole range.",
+            title: "Lost messages", unit: "short", decimals: 0, width: 6,
+            is: "Messages that were deleted before the group consumed them, over the dashboard's time range.",
             absent: "the daemon was not scraped, or there are no groups.",
             alerts: [rule("MessagesLost")],
           },
@@ -61,13 +61,13 @@ export const consumerLag = (rule: Find): Board => ({
       ],
     },
     {
-      title: "How far behind, and why",
+      title: "Lag and status",
       panels: [
         states(
           {
             title: "Status", height: 9,
-            is: "How the group fares with the topic, judged over a window of time: idle groups are ok. blocked: an open transaction holds back the rest; stalled: it lives and commits nothing; stopped: nobody is left; forgotten: nobody knows any more how far it had read; unsubscribed: its members read the topic no more; truncated: it has committed beyond the end of the log.",
-            absent: "the target does not answer; of a target with very many groups, the status has been ok for an hour.",
+            is: "The group's status on each topic, evaluated over a time window. Idle groups are ok. blocked: an open transaction blocks the remaining messages. stalled: members are active but commit nothing. stopped: there are no members. forgotten: the committed offsets are gone. unsubscribed: the members no longer consume the topic. truncated: the committed offset is beyond the end of the log.",
+            absent: "the target is unreachable. For a target with very many groups, the series also ends after 1 hour of status ok.",
             runbooks: [rule("ConsumerStopped"), rule("ConsumerForgotten"), rule("ConsumerStalled"), rule("ConsumerBlocked"), rule("ConsumerSlow"), rule("TopicTruncated")],
           },
           STATUS_WORDS,
@@ -75,18 +75,18 @@ export const consumerLag = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "In seconds", unit: "s", height: 9,
-            is: "Age of the oldest message that the group has yet to read, of the worst partition; grows on while a leader cannot be asked.",
-            absent: "the group has committed nothing yet.",
+            title: "Lag in seconds", unit: "s", height: 9,
+            is: "Age of the oldest unconsumed message in the worst partition. The lag keeps growing while the partition leader is unreachable.",
+            absent: "the group has not committed anything yet.",
             alerts: [rule("ConsumerLagging")],
           },
           [worst(of("quorumwatch_consumer_lag_seconds", HERE), ...BY), GROUP],
         ),
         lines(
           {
-            title: "In messages", unit: "short",
-            is: "Messages that the group has yet to read, and the part of them that waits behind an open transaction.",
-            absent: "the group has committed nothing yet.",
+            title: "Lag in messages", unit: "short",
+            is: "Unconsumed messages of the group, and how many of them are blocked by an open transaction.",
+            absent: "the group has not committed anything yet.",
             runbooks: [rule("ConsumerBlocked")],
           },
           [worst(of("quorumwatch_consumer_lag_messages", HERE), ...BY), GROUP],
@@ -94,27 +94,27 @@ export const consumerLag = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Messages in and out", unit: "cps",
-            is: "Messages that come into the topic (in) and that the group reads (out), each second.",
-            absent: "the daemon has not looked for a window yet.",
+            title: "Produce and consume rates", unit: "cps",
+            is: "Messages per second produced to the topic (in) and consumed by the group (out).",
+            absent: "the daemon has not yet observed a full window.",
             runbooks: [rule("ConsumerSlow")],
           },
           [worst(of("quorumwatch_consumer_messages_per_second", HERE), ...BY, "direction"), `${GROUP} {{direction}}`],
         ),
         lines(
           {
-            title: "Worst partitions, in seconds", unit: "s",
-            is: "Age of the oldest unread message in single partitions: the worst few of each group and topic, and those in trouble. One alone is a message that nobody gets past, or a hot key.",
-            absent: "the partition is neither among the worst few nor in trouble.",
+            title: "Worst partitions", unit: "s",
+            is: "Age of the oldest unconsumed message in individual partitions: the worst few per group and topic, and all unhealthy ones. A single lagging partition indicates a poison message or a hot key.",
+            absent: "the partition is healthy and not among the worst few.",
             alerts: [rule("ConsumerLagging")],
           },
           [worst(of("quorumwatch_consumer_partition_lag_seconds", HERE), ...BY, "partition"), `${GROUP} {{partition}}`],
         ),
         lines(
           {
-            title: "Time spent in rebalances", unit: "percentunit",
-            is: "Part of the time that the group spent in rebalances, as far as looks show it. Nobody reads meanwhile.",
-            absent: "the coordinator of the group cannot be asked.",
+            title: "Time spent rebalancing", unit: "percentunit",
+            is: "Observed share of time that the group spent rebalancing. Consumption stops during that time.",
+            absent: "the group's coordinator is unreachable.",
             runbooks: [rule("RebalanceStorm")],
           },
           [worst(`rate(${of("quorumwatch_consumer_rebalance_seconds_total", HERE)}[$__rate_interval])`, "consumer_group"), "{{target}} {{consumer_group}}"],
@@ -122,21 +122,21 @@ export const consumerLag = (rule: Find): Board => ({
       ],
     },
     {
-      title: "How it will go on",
+      title: "Forecast and membership",
       panels: [
         lines(
           {
             title: "Time to catch up", unit: "s",
-            is: "Time until the group has read everything, at its present pace.",
-            absent: "it never will at that pace; a group that is not behind needs none.",
+            is: "Time until the group has consumed its backlog at the current rate.",
+            absent: "the group will never catch up at this rate, or has no backlog.",
           },
           [worst(of("quorumwatch_consumer_catch_up_seconds", HERE), ...BY), GROUP],
         ),
         lines(
           {
-            title: "Time until retention deletes unread messages", unit: "s",
-            is: "Time until retention may delete messages that the group has not read. The alert counts only while messages wait.",
-            absent: "it never will, or a limit of size is not near.",
+            title: "Retention headroom by topic", unit: "s",
+            is: "Time until retention may delete messages that the group has not consumed. The alert fires only while there is a backlog.",
+            absent: "retention will never delete them, or the size limit is not close.",
             alerts: [rule("RetentionOvertakes")],
           },
           [least(of("quorumwatch_consumer_retention_seconds", HERE), ...BY), GROUP],
@@ -144,8 +144,8 @@ export const consumerLag = (rule: Find): Board => ({
         bars(
           {
             title: "Rebalances", unit: "short",
-            is: "Rebalances of the group, those between two looks included. Unless its members read on meanwhile, nobody reads while one lasts.",
-            absent: "the coordinator of the group cannot be asked.",
+            is: "Rebalances of the group, including those between two probes. Consumption stops during a rebalance unless the group rebalances incrementally.",
+            absent: "the group's coordinator is unreachable.",
             runbooks: [rule("RebalanceStorm")],
           },
           [happened("quorumwatch_consumer_rebalances_total", HERE, "consumer_group"), "{{target}} {{consumer_group}}"],
@@ -153,8 +153,8 @@ export const consumerLag = (rule: Find): Board => ({
         lines(
           {
             title: "Members", unit: "short",
-            is: "Living members of the group, as its coordinator counts them.",
-            absent: "the coordinator of the group cannot be asked.",
+            is: "Active members of the group, as reported by its coordinator.",
+            absent: "the group's coordinator is unreachable.",
             runbooks: [rule("ConsumerStopped")],
           },
           [least(of("quorumwatch_consumer_members", HERE), "consumer_group"), "{{target}} {{consumer_group}}"],
@@ -162,13 +162,13 @@ export const consumerLag = (rule: Find): Board => ({
       ],
     },
     {
-      title: "The brokers",
+      title: "Kafka brokers",
       panels: [
         lines(
           {
-            title: "Partitions in trouble", unit: "short",
-            is: "Partitions that no living broker leads, that refuse writes with acks=all, and with fewer replicas in sync than they should have.",
-            absent: "the target is no Kafka, or does not answer.",
+            title: "Unhealthy partitions", unit: "short",
+            is: "Partitions that have no live leader, that reject writes with acks=all, or that are under-replicated.",
+            absent: "the target is not Kafka, or is unreachable.",
             alerts: [rule("PartitionsLeaderless"), rule("PartitionsUnderMinIsr"), rule("PartitionsUnderReplicated")],
           },
           [worst(of("quorumwatch_kafka_partitions_leaderless")), "{{target}} leaderless"],
@@ -178,8 +178,8 @@ export const consumerLag = (rule: Find): Board => ({
         states(
           {
             title: "Brokers",
-            is: "Whether the broker answers; one that the cluster misses is down.",
-            absent: "the target is no Kafka, or nobody of it answers.",
+            is: "Whether the broker responds. A broker that is missing from the cluster is shown as down.",
+            absent: "the target is not Kafka, or is unreachable.",
             runbooks: [rule("CanaryLost"), rule("CanaryFails")],
           },
           [[0, "DOWN", "red"], [1, "up", "green"]],
@@ -187,18 +187,18 @@ export const consumerLag = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Partitions that each broker leads", unit: "short",
-            is: "How the work is shared out. After a broker was away it leads little until an election of preferred leaders gives it back what is its own (not preferred).",
-            absent: "the target is no Kafka, or nobody of it answers.",
+            title: "Partition leaders per broker", unit: "short",
+            is: "How leadership is distributed. After an outage, a broker leads few partitions until a preferred leader election. The line 'not preferred' counts the displaced leaders.",
+            absent: "the target is not Kafka, or is unreachable.",
           },
           [worst(of("quorumwatch_kafka_broker_partitions_led"), "member"), "{{target}} {{member}}"],
           [worst(of("quorumwatch_kafka_partitions_not_preferred")), "{{target}} not preferred"],
         ),
         lines(
           {
-            title: "Brokers and partitions that are seen", unit: "short",
-            is: "Brokers that the cluster counts as alive, and partitions of all topics that the daemon's user may see. Topics that it may not describe are as if they did not exist: 0 partitions may be a missing right.",
-            absent: "the target is no Kafka, or nobody of it answers.",
+            title: "Visible brokers and partitions", unit: "short",
+            is: "Live brokers, and partitions of all topics that the daemon's user can see. Kafka hides topics that the user may not describe, so 0 partitions can indicate a missing permission.",
+            absent: "the target is not Kafka, or is unreachable.",
           },
           [least(of("quorumwatch_kafka_brokers")), "{{target}} brokers"],
           [least(of("quorumwatch_kafka_partitions")), "{{target}} partitions"],
@@ -206,49 +206,49 @@ export const consumerLag = (rule: Find): Board => ({
       ],
     },
     {
-      title: "The canary: the daemon's own messages, there and back",
+      title: "Kafka canary",
       panels: [
         states(
           {
             title: "Canary",
-            is: "Whether the canary produces and consumes, and no complaint is younger than its last message. The daemon's log says what is wrong.",
-            absent: "the target has no canary (the key canary of its configuration), or is no Kafka.",
+            is: "Whether the canary can produce and consume, with no error since its last message. The daemon's log shows the error.",
+            absent: "the target has no canary configured, or is not Kafka.",
             runbooks: [rule("CanaryLost"), rule("CanaryFails")],
           },
-          [[0, "SILENT", "red"], [1, "sings", "green"]],
+          [[0, "FAILING", "red"], [1, "ok", "green"]],
           [least(of("quorumwatch_kafka_canary_up")), "{{target}}"],
         ),
         lines(
           {
-            title: "Canary: from producing to consuming", unit: "s",
-            is: "What a message takes that all in-sync replicas must acknowledge: the last one, and the slowest of the last minute.",
-            absent: "the target has no canary, or none of its messages has come back lately.",
+            title: "Canary end-to-end latency", unit: "s",
+            is: "Time from producing to consuming a message that all in-sync replicas must acknowledge: the latest value, and the maximum over the last minute.",
+            absent: "the target has no canary, or no canary message was consumed recently.",
           },
           [worst(of("quorumwatch_kafka_canary_latency_seconds")), "{{target}} last"],
-          [worst(of("quorumwatch_kafka_canary_latency_max_seconds")), "{{target}} slowest of the minute"],
+          [worst(of("quorumwatch_kafka_canary_latency_max_seconds")), "{{target}} max over 1 minute"],
         ),
         bars(
           {
-            title: "Canary: messages that went wrong", unit: "short",
-            is: "lost: acknowledged and not consumed in time; late: counted as lost and consumed after all; failed: refused or not acknowledged, which loses nothing; consumed twice; overtaken by a younger one. The alert counts the lost ones of 15 minutes.",
+            title: "Canary errors", unit: "short",
+            is: "lost: acknowledged but not consumed in time. late: counted as lost but consumed later. failed: rejected or not acknowledged, which loses no data. duplicated: consumed twice. reordered: consumed after a newer message. The alert counts lost messages over 15 minutes.",
             absent: "the target has no canary.",
             alerts: [rule("CanaryLost")],
           },
           [happened("quorumwatch_kafka_canary_lost_total", ""), "{{target}} lost"],
           [happened("quorumwatch_kafka_canary_late_total", ""), "{{target}} late"],
           [happened("quorumwatch_kafka_canary_failed_total", ""), "{{target}} failed"],
-          [happened("quorumwatch_kafka_canary_duplicated_total", ""), "{{target}} twice"],
-          [happened("quorumwatch_kafka_canary_reordered_total", ""), "{{target}} overtaken"],
+          [happened("quorumwatch_kafka_canary_duplicated_total", ""), "{{target}} duplicated"],
+          [happened("quorumwatch_kafka_canary_reordered_total", ""), "{{target}} reordered"],
         ),
         lines(
           {
-            title: "Canary: messages sent and come back", unit: "cps",
-            is: "Messages of the canary each second. Where fewer come back than are sent, they wait, fail or are lost.",
+            title: "Canary throughput", unit: "cps",
+            is: "Canary messages per second. If fewer are received than sent, the rest are delayed, failed or lost.",
             absent: "the target has no canary.",
             runbooks: [rule("CanaryLost"), rule("CanaryFails")],
           },
           [worst(`rate(${of("quorumwatch_kafka_canary_sent_total")}[$__rate_interval])`), "{{target}} sent"],
-          [worst(`rate(${of("quorumwatch_kafka_canary_received_total")}[$__rate_interval])`), "{{target}} come back"],
+          [worst(`rate(${of("quorumwatch_kafka_canary_received_total")}[$__rate_interval])`), "{{target}} received"],
         ),
       ],
     },

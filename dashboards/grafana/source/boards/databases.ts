@@ -6,17 +6,17 @@ import type { Find } from "./index";
 export const databases = (rule: Find): Board => ({
   name: "databases",
   title: "Databases",
-  question: "Do the nodes see each other, serve, and hold the same?",
+  question: "Can the nodes reach each other, are they serving clients, and is their data consistent?",
   variables: [],
   rows: [
     {
-      title: "Views",
+      title: "Membership",
       panels: [
         lines(
           {
-            title: "Cut off from", unit: "short",
-            is: "Living nodes that a member takes for dead.",
-            absent: "no target is a cluster whose members tell this.",
+            title: "Partitioned nodes", unit: "short",
+            is: "Running nodes that this member reports as down.",
+            absent: "no target's members report this.",
             alerts: [rule("ViewsDiffer")],
             runbooks: [rule("MetadataSplit")],
           },
@@ -24,9 +24,9 @@ export const databases = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Dead nodes", unit: "short",
-            is: "Nodes of the cluster that a member takes for dead, and that do not answer us.",
-            absent: "no target is a cluster whose members tell this.",
+            title: "Nodes down", unit: "short",
+            is: "Nodes that this member reports as down and that are also unreachable from the daemon.",
+            absent: "no target's members report this.",
             alerts: [rule("MemberDown")],
             runbooks: [rule("ReplacementFailed")],
           },
@@ -35,8 +35,8 @@ export const databases = (rule: Find): Board => ({
         lines(
           {
             title: "Serving", unit: "short",
-            is: "0 for a member that answers and serves no clients.",
-            absent: "no target is a cluster whose members tell this.",
+            is: "0 if the member is reachable but not serving clients.",
+            absent: "no target's members report this.",
             alerts: [rule("MemberNotServing")],
           },
           [least(of("quorumwatch_member_serving"), "member"), "{{target}} {{member}}"],
@@ -48,18 +48,18 @@ export const databases = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Transactions of its own", unit: "short",
-            is: "What a member wrote and the leader lacks.",
-            absent: "there is no such target, or it replicates in another way.",
+            title: "Errant transactions", unit: "short",
+            is: "Transactions that this member wrote and the primary does not have.",
+            absent: "there is no such target, or it uses a different replication mode.",
             alerts: [rule("ErrantTransactions")],
           },
           [worst(of("quorumwatch_split_brain_diverged_transactions"), "member"), "{{target}} {{member}}"],
         ),
         lines(
           {
-            title: "Parts with a majority", unit: "short",
-            is: "One is right.",
-            absent: "there is no such target, or it replicates in another way.",
+            title: "Primary components", unit: "short",
+            is: "Partitions of the cluster that claim a majority. A healthy cluster has exactly 1.",
+            absent: "there is no such target, or it uses a different replication mode.",
             runbooks: [rule("NoMajority"), rule("GroupSplit")],
           },
           [worst(of("quorumwatch_mysql_primary_components")), "{{target}}"],
@@ -67,8 +67,8 @@ export const databases = (rule: Find): Board => ({
         lines(
           {
             title: "Flow control", unit: "percentunit",
-            is: "The part of the time in which writes wait for a slow node.",
-            absent: "there is no such target, or it replicates in another way.",
+            is: "Share of time that writes are paused for a slow node.",
+            absent: "there is no such target, or it uses a different replication mode.",
             alerts: [rule("FlowControl")],
           },
           [worst(`rate(${of("quorumwatch_galera_flow_control_paused_seconds_total")}[$__rate_interval])`, "member"), "{{target}} {{member}}"],
@@ -76,8 +76,8 @@ export const databases = (rule: Find): Board => ({
         lines(
           {
             title: "Receive queue", unit: "short",
-            is: "The node with the longest holds the others back.",
-            absent: "there is no such target, or it replicates in another way.",
+            is: "Length of each node's receive queue. The node with the longest queue slows down the others.",
+            absent: "there is no such target, or it uses a different replication mode.",
             runbooks: [rule("FlowControl")],
           },
           [worst(of("quorumwatch_galera_receive_queue_length"), "member"), "{{target}} {{member}}"],
@@ -89,18 +89,18 @@ export const databases = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Odd schema", unit: "short",
-            is: "1 for a node whose schema is not that of most others.",
-            absent: "there is no such target, or it has no staleness.",
+            title: "Schema disagreement", unit: "short",
+            is: "1 if the node's schema version differs from that of most other nodes.",
+            absent: "there is no Cassandra target.",
             alerts: [rule("SchemaDisagreement")],
           },
           [worst(of("quorumwatch_cassandra_schema_odd"), "member"), "{{target}} {{member}}"],
         ),
         lines(
           {
-            title: "Old reads at ONE", unit: "s",
-            is: "The age of the oldest write that a read through the node does not see.",
-            absent: "there is no such target, or it has no staleness.",
+            title: "Stale reads at ONE", unit: "s",
+            is: "Age of the oldest write that a read through this node does not return.",
+            absent: "there is no Cassandra target, or staleness is not configured.",
             alerts: [rule("StaleReads")],
           },
           [worst(of("quorumwatch_cassandra_stale_seconds"), "member"), "{{target}} {{member}}"],
@@ -112,8 +112,8 @@ export const databases = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Ranges not served", unit: "short",
-            is: "Ranges without a quorum or a leaseholder, as each node counts them.",
+            title: "Unavailable ranges", unit: "short",
+            is: "Ranges without a quorum or a leaseholder, as counted by each node.",
             absent: "there is no such target.",
             alerts: [rule("RangesUnavailable")],
           },
@@ -121,8 +121,8 @@ export const databases = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Clock offset to the maximum", unit: "percentunit",
-            is: "A node stops itself at 80 %.",
+            title: "Clock offset relative to max-offset", unit: "percentunit",
+            is: "The node's clock offset as a share of the maximum. A node shuts down at 80%.",
             absent: "there is no such target.",
             alerts: [rule("ClockNearMaxOffset")],
           },

@@ -6,7 +6,7 @@ import type { Find } from "./index";
 export const infrastructure = (rule: Find): Board => ({
   name: "infrastructure",
   title: "Infrastructure",
-  question: "Would a fail-over get past fencing, proxies, names, certificates and storage?",
+  question: "Are fencing, proxies, DNS, certificates and storage ready for a failover?",
   variables: [],
   rows: [
     {
@@ -15,7 +15,7 @@ export const infrastructure = (rule: Find): Board => ({
         lines(
           {
             title: "Quorum and fencing", unit: "short",
-            is: "1 where the node has the quorum, and where it could fence.",
+            is: "quorum: 1 if the node has quorum. fencing: 1 if the node is able to fence.",
             absent: "there is no such target.",
             runbooks: [rule("PartitionWithoutQuorum"), rule("FencingUnavailable"), rule("UnfencedTakeover")],
           },
@@ -24,8 +24,8 @@ export const infrastructure = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Nodes out of control", unit: "short",
-            is: "Nodes that are lost and not fenced, and nodes in maintenance.",
+            title: "Unclean and maintenance nodes", unit: "short",
+            is: "Nodes that are lost and not fenced, and nodes in maintenance mode.",
             absent: "there is no such target.",
             runbooks: [rule("NodeUnclean"), rule("MaintenanceForgotten")],
           },
@@ -40,8 +40,8 @@ export const infrastructure = (rule: Find): Board => ({
         lines(
           {
             title: "Usable servers", unit: "short",
-            is: "Servers that would get a new session, and how many should.",
-            absent: "there is no such target, or too little traffic to tell.",
+            is: "Servers that can receive a new session, and the expected number.",
+            absent: "there is no such target, or too little traffic to measure.",
             runbooks: [rule("BackendDown"), rule("BackendDegraded")],
           },
           [least(of("quorumwatch_backend_usable_servers"), "backend"), "{{target}} {{backend}} usable"],
@@ -49,18 +49,18 @@ export const infrastructure = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Uneven load", unit: "short",
-            is: "The busiest server to the others, by weight.",
-            absent: "there is no such target, or too little traffic to tell.",
+            title: "Load imbalance", unit: "short",
+            is: "Load of the busiest server relative to the others, adjusted for weight.",
+            absent: "there is no such target, or too little traffic to measure.",
             alerts: [rule("BackendUneven")],
           },
           [worst(of("quorumwatch_backend_imbalance_ratio"), "backend"), "{{target}} {{backend}}"],
         ),
         lines(
           {
-            title: "Answers that fail", unit: "percentunit",
-            is: "Of the worst server whose checks pass.",
-            absent: "there is no such target, or too little traffic to tell.",
+            title: "Request failure rate", unit: "percentunit",
+            is: "Share of failed requests on the worst server that passes its health checks.",
+            absent: "there is no such target, or too little traffic to measure.",
             alerts: [rule("BackendFailing")],
           },
           [worst(of("quorumwatch_backend_failure_ratio"), "backend"), "{{target}} {{backend}}"],
@@ -68,22 +68,22 @@ export const infrastructure = (rule: Find): Board => ({
       ],
     },
     {
-      title: "Names",
+      title: "DNS",
       panels: [
         lines(
           {
-            title: "Old answers", unit: "s",
-            is: "How long each server has given an old address.",
-            absent: "there is no target of DNS, or nobody says what is right.",
+            title: "Stale responses", unit: "s",
+            is: "How long each DNS server has been returning an outdated address.",
+            absent: "there is no DNS target, or no reference for the correct address.",
             runbooks: [rule("DnsBehind")],
           },
           [worst(of("quorumwatch_dns_behind_seconds"), "member", "name"), "{{target}} {{member}} {{name}}"],
         ),
         lines(
           {
-            title: "Time-to-live", unit: "s",
-            is: "The longest of the chain, beside the budget.",
-            absent: "there is no target of DNS, or nobody says what is right.",
+            title: "TTL", unit: "s",
+            is: "The longest TTL in each name's chain, and the failover budget.",
+            absent: "there is no DNS target, or no reference for the correct address.",
             runbooks: [rule("DnsTtlTooLong")],
           },
           [worst(of("quorumwatch_dns_ttl_seconds"), "name"), "{{target}} {{name}}"],
@@ -96,18 +96,18 @@ export const infrastructure = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Time left", unit: "s",
-            is: "Until each certificate ends, by the clock that is furthest ahead.",
-            absent: "no target speaks TLS, or the clocks of its members are not read.",
+            title: "Time to expiry", unit: "s",
+            is: "Time until each certificate expires, by the clock that is furthest ahead.",
+            absent: "no target uses TLS, or the members' clocks are not measured.",
             runbooks: [rule("CertificateExpires"), rule("CertificateOverdue"), rule("CertificateNotLoaded")],
           },
           [least(of("quorumwatch_certificate_expiry_seconds"), "member", "part"), "{{target}} {{member}} {{part}}"],
         ),
         lines(
           {
-            title: "Refused by a clock", unit: "s",
-            is: "How far a member's clock is outside the life of a good certificate.",
-            absent: "no target speaks TLS, or the clocks of its members are not read.",
+            title: "Rejected because of clock skew", unit: "s",
+            is: "How far a member's clock is outside the validity period of a valid certificate.",
+            absent: "no target uses TLS, or the members' clocks are not measured.",
             runbooks: [rule("CertificateRefused")],
           },
           [worst(of("quorumwatch_certificate_refused_seconds"), "member", "reason"), "{{target}} {{member}} {{reason}}"],
@@ -120,7 +120,7 @@ export const infrastructure = (rule: Find): Board => ({
         lines(
           {
             title: "Usable paths", unit: "short",
-            is: "Paths that are ready or stand by, and the most that there were.",
+            is: "Paths that are ready or on standby, and the highest number observed.",
             absent: "there is no multipath target, or it has no device.",
             runbooks: [rule("PathsLost"), rule("PathsDegraded")],
           },
@@ -129,8 +129,8 @@ export const infrastructure = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Paths that failed", unit: "short",
-            is: "Each failure stops I/O for a moment.",
+            title: "Path failures", unit: "short",
+            is: "Failures of the device's paths. Each failure briefly pauses I/O.",
             absent: "there is no multipath target, or it has no device.",
             runbooks: [rule("PathsFlap")],
           },

@@ -3,7 +3,7 @@ import { type Word, bars, lines, stat, states, table } from "../panels";
 import { happened, happenedInAll, least, of, worst } from "../query";
 import type { Find } from "./index";
 
-const CLAIMS: Word[] = [[0, "no", "text"], [1, "leads", "green"]];
+const CLAIMS: Word[] = [[0, "no", "text"], [1, "leader", "green"]];
 const TARGET = "{{system}} {{target}} {{scope}}";
 
 export const leaderElections = (rule: Find): Board => ({
@@ -13,22 +13,22 @@ export const leaderElections = (rule: Find): Board => ({
   variables: [choice("member", "Member", 'quorumwatch_leader_claim{system=~"$system",target=~"$target"}')],
   rows: [
     {
-      title: "Now",
+      title: "Current state",
       panels: [
         stat(
           {
             title: "Leaders", unit: "short", width: 6,
-            is: "Members of each target that are proven to lead at the same instant: 1 is good.",
-            absent: "it cannot be known whether anybody leads.",
+            is: "Members of each target that are confirmed to be leader at the same instant. A healthy target has 1.",
+            absent: "it is unknown whether there is a leader.",
             runbooks: [rule("NoLeader")],
           },
           [worst(of("quorumwatch_leaders")), TARGET],
         ),
         stat(
           {
-            title: "Without a leader", unit: "s", width: 6,
-            is: "Time since somebody was last known to lead, by its own claim or because a majority follows it. The colour goes by the usual limit, the alert by that of each scope.",
-            absent: "nobody of the target answers.",
+            title: "Time without a leader", unit: "s", width: 6,
+            is: "Time since a leader was last known, from its own claim or from a majority following it. The colour uses the default threshold, and the alert uses each scope's own.",
+            absent: "the target is unreachable.",
             alerts: [rule("NoLeader")], runbooks: [rule("SlotsUnserved")],
           },
           [worst(of("quorumwatch_leader_absent_seconds")), TARGET],
@@ -36,30 +36,30 @@ export const leaderElections = (rule: Find): Board => ({
         stat(
           {
             title: "Failures tolerated", unit: "short", width: 6,
-            is: "How many more voters may fail before the quorum is lost; below 0 it is lost. Two voters tolerate none, and neither does one.",
-            absent: "the system has no quorum, or its configuration of voters is not known.",
+            is: "How many more voters can fail before quorum is lost. Below 0, quorum is already lost. Clusters of one or two voters tolerate no failure.",
+            absent: "the system has no quorum, or its voters are unknown.",
             alerts: [rule("QuorumLost")], runbooks: [rule("QuorumAtRisk"), rule("NoFailOver"), rule("AlarmActive")],
           },
           [least(of("quorumwatch_quorum_failures_tolerated")), TARGET],
         ),
         stat(
           {
-            title: "Elections in the time shown", unit: "short", decimals: 0, width: 6,
-            is: "Elections of each target by cause over the dashboard's whole range.",
-            absent: "the target elects nobody, or the daemon was not scraped.",
+            title: "Elections in time range", unit: "short", decimals: 0, width: 6,
+            is: "Elections by cause, over the dashboard's time range.",
+            absent: "the target has no elections, or the daemon was not scraped.",
           },
           [`sum by (cause) (${happenedInAll("quorumwatch_leader_elections_total", "", "cause")})`, "{{cause}}"],
         ),
       ],
     },
     {
-      title: "Who leads, and how it came about",
+      title: "Leaders and elections",
       panels: [
         states(
           {
-            title: "Who says that it leads", height: 9,
-            is: "What each member says of itself. Two strips of one target that lead at once are two claims, which a hand-over has too; the split-brain dashboard has what is proven.",
-            absent: "the member does not answer, or does not say.",
+            title: "Leadership claims", height: 9,
+            is: "Whether each member reports that it is the leader. Two simultaneous claims also occur during a leadership transfer. The split brain dashboard shows confirmed overlaps.",
+            absent: "the member is unreachable or does not report its role.",
             runbooks: [rule("NoLeader")], more: "split-brain",
           },
           CLAIMS,
@@ -68,17 +68,17 @@ export const leaderElections = (rule: Find): Board => ({
         bars(
           {
             title: "Elections", unit: "short", height: 9,
-            is: "Elections by cause: planned (a transfer, a switch-over), unplanned, or failed (an epoch in which nobody was seen to lead). Counted from differences of epochs.",
-            absent: "the target elects nobody, or does not answer.",
+            is: "Elections by cause: planned (leadership transfer, switchover), unplanned, or failed (an epoch in which no leader was observed). Counted from epoch differences.",
+            absent: "the target has no elections, or is unreachable.",
             runbooks: [rule("UnplannedElections"), rule("ElectionStorm")],
           },
           [happened("quorumwatch_leader_elections_total", "", "cause"), `${TARGET} {{cause}}`],
         ),
         lines(
           {
-            title: "Elections within a minute", unit: "short",
-            is: "Elections that gave a leader within the last minute.",
-            absent: "the target elects nobody, or does not answer.",
+            title: "Elections per minute", unit: "short",
+            is: "Elections in the last minute that produced a leader.",
+            absent: "the target has no elections, or is unreachable.",
             alerts: [rule("ElectionStorm")],
           },
           [worst(of("quorumwatch_leader_elections_recent", 'window="1m"')), TARGET],
@@ -86,8 +86,8 @@ export const leaderElections = (rule: Find): Board => ({
         lines(
           {
             title: "Epoch", unit: "none",
-            is: "The newest epoch that is known to have had a leader (term, timeline, configuration epoch). It only ever rises.",
-            absent: "no member says.",
+            is: "The latest epoch (term, timeline, config epoch) known to have had a leader. It should only increase.",
+            absent: "no member reports an epoch.",
             runbooks: [rule("EpochRegression")],
           },
           [worst(of("quorumwatch_leader_epoch")), TARGET],
@@ -99,9 +99,9 @@ export const leaderElections = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Leaders that members name", unit: "short",
-            is: "How many different leaders the members name in the newest epoch: 1 is agreement, 0 is nobody.",
-            absent: "no member names anybody.",
+            title: "Distinct leaders reported", unit: "short",
+            is: "How many different leaders the members report in the latest epoch. 1 means that they agree, and 0 that they report no leader.",
+            absent: "no member reports a leader.",
             alerts: [rule("LeaderViewsDisagree")],
           },
           [worst(of("quorumwatch_leader_views")), TARGET],
@@ -109,8 +109,8 @@ export const leaderElections = (rule: Find): Board => ({
         lines(
           {
             title: "Failures tolerated", unit: "short", signed: true,
-            is: "How many more voters may fail before the quorum is lost, and how many voters there are.",
-            absent: "the system has no quorum, or its configuration of voters is not known.",
+            is: "How many more voters can fail before quorum is lost, and the total number of voters.",
+            absent: "the system has no quorum, or its voters are unknown.",
             alerts: [rule("QuorumLost")], runbooks: [rule("QuorumAtRisk")],
           },
           [least(of("quorumwatch_quorum_failures_tolerated")), `${TARGET} tolerates`],
@@ -118,18 +118,18 @@ export const leaderElections = (rule: Find): Board => ({
         ),
         bars(
           {
-            title: "Epochs that went backwards", unit: "short",
-            is: "Each is a restored backup, a wiped disk or another cluster under the same name.",
-            absent: "the target elects nobody, or does not answer.",
+            title: "Epoch regressions", unit: "short",
+            is: "Each regression indicates a restored backup, a wiped disk or a different cluster under the same name.",
+            absent: "the target has no elections, or is unreachable.",
             alerts: [rule("EpochRegression")],
           },
           [happened("quorumwatch_leader_epoch_regressions_total", ""), TARGET],
         ),
         lines(
           {
-            title: "Election time-out to round trips", unit: "none",
-            is: "Election time-out over ten round trips to each member: below 1 elections are to be expected without any failure.",
-            absent: "the time-out or the round trip is not known.",
+            title: "Election timeout margin", unit: "none",
+            is: "The election timeout divided by 10 round trips to each member. Below 1, expect elections even when nothing has failed.",
+            absent: "the timeout or the round-trip time is unknown.",
             alerts: [rule("ElectionMarginLow")], more: "round-trip",
           },
           [least(of("quorumwatch_election_timeout_margin_ratio", 'member=~"$member"'), "member"), "{{target}} {{member}}"],
@@ -137,16 +137,16 @@ export const leaderElections = (rule: Find): Board => ({
       ],
     },
     {
-      title: "What the systems say themselves",
+      title: "System-specific state",
       panels: [
         states(
           {
-            title: "Sentinels: could they fail over?",
-            is: "Whether each Sentinel reaches enough others to agree on a failure and to authorise a fail-over (CKQUORUM). In tilt mode it watches and does not act, as its clock or its machine stood still.",
-            absent: "no Redis target has Sentinels, or the Sentinel does not answer.",
+            title: "Sentinel failover readiness",
+            is: "Whether each Sentinel can reach enough others to agree on a failure and authorise a failover (CKQUORUM). In TILT mode, after a clock step or a pause, a Sentinel monitors but takes no action.",
+            absent: "no Redis target has Sentinels, or the Sentinel is unreachable.",
             runbooks: [rule("NoLeader"), rule("QuorumAtRisk")],
           },
-          [[0, "CANNOT", "red"], [1, "could", "green"], [2, "tilt", "orange"]],
+          [[0, "NO QUORUM", "red"], [1, "ready", "green"], [2, "TILT", "orange"]],
           [
             worst(`2 * (${of("quorumwatch_sentinel_tilt")} == 1) or ${of("quorumwatch_sentinel_quorum_reachable")}`, "member"),
             "{{target}} {{member}}",
@@ -154,12 +154,12 @@ export const leaderElections = (rule: Find): Board => ({
         ),
         states(
           {
-            title: "Sentinels: is the master up?",
-            is: "What each Sentinel thinks: up, down as it sees it by itself (subjective), or down because a quorum agrees (objective), after which one of them fails over.",
-            absent: "no Redis target has Sentinels, or the Sentinel does not answer.",
+            title: "Primary state by Sentinel",
+            is: "Each Sentinel's view of the primary: up, subjectively down (SDOWN), or objectively down (ODOWN). ODOWN means that a quorum agrees, and triggers a failover.",
+            absent: "no Redis target has Sentinels, or the Sentinel is unreachable.",
             runbooks: [rule("NoLeader")],
           },
-          [[0, "up", "green"], [1, "down for it", "orange"], [2, "DOWN FOR ALL", "red"]],
+          [[0, "up", "green"], [1, "SDOWN", "orange"], [2, "ODOWN", "red"]],
           [
             worst(
               `2 * ${of("quorumwatch_sentinel_master_down", 'kind="objective"')} or ${of("quorumwatch_sentinel_master_down", 'kind="subjective"')}`,
@@ -170,19 +170,19 @@ export const leaderElections = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Election time-out and heartbeat", unit: "s",
-            is: "How long members wait for a leader before they elect another, and how often the leader says that it is there; as the target says or the configuration.",
-            absent: "the target elects nobody, or neither it nor the configuration says.",
+            title: "Election timeout and heartbeat interval", unit: "s",
+            is: "How long members wait for a leader before they start an election, and how often the leader sends heartbeats. The values come from the target or the configuration.",
+            absent: "the target has no elections, or the values are neither reported nor configured.",
             runbooks: [rule("ElectionMarginLow"), rule("HeartbeatMarginLow")],
           },
-          [least(of("quorumwatch_election_timeout_seconds")), `{{system}} {{target}} time-out`],
+          [least(of("quorumwatch_election_timeout_seconds")), `{{system}} {{target}} timeout`],
           [worst(of("quorumwatch_heartbeat_interval_seconds")), `{{system}} {{target}} heartbeat`],
         ),
         table(
           {
-            title: "Alarms of etcd", unit: "none",
-            is: "Alarms that etcd has raised about its members: NOSPACE (the quota is full: only reads and deletes are taken) and CORRUPT (members' data differ). They stay until somebody disarms them.",
-            absent: "no alarm is raised, or etcd does not answer.",
+            title: "etcd alarms", unit: "none",
+            is: "Active etcd alarms. NOSPACE: the quota is reached, and only reads and deletes are accepted. CORRUPT: the members' data differs. Alarms stay active until they are disarmed.",
+            absent: "no alarm is active, or etcd is unreachable.",
           },
           ["target", "member", "alarm"],
           `${worst(of("quorumwatch_alarm_active"), "member", "alarm")} == 1`,

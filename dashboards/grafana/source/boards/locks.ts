@@ -8,7 +8,7 @@ const MEMBER = "{{target}} {{scope}} {{member}}";
 export const locks = (rule: Find): Board => ({
   name: "locks",
   title: "Locks",
-  question: "Who holds each lock, and does anybody lead without it?",
+  question: "Who holds each lock, and is any instance acting as leader without its lock?",
   variables: [],
   rows: [
     {
@@ -17,8 +17,8 @@ export const locks = (rule: Find): Board => ({
         table(
           {
             title: "Holders", unit: "none",
-            is: "Who holds each lock and Lease, by the word of its store. Changes of hands are on the dashboard of elections.",
-            absent: "no lock is held, or none is named under locks or leases.",
+            is: "The holder of each lock and Lease, according to the lock store. Holder changes are on the leader elections dashboard.",
+            absent: "no lock is held, or none is listed under locks or leases.",
             runbooks: [rule("NoLeader")], more: "leader-elections",
           },
           ["target", "scope", "holder"],
@@ -26,9 +26,9 @@ export const locks = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Leads without the lock", unit: "short",
-            is: "1 for an instance that says it leads while the store names another holder, or none.",
-            absent: "no application names its lock, or the holder is not known.",
+            title: "Leader without lock", unit: "short",
+            is: "1 if an instance reports that it is the leader while the store shows a different holder or none.",
+            absent: "no application has a lock configured, or the holder is unknown.",
             alerts: [rule("LeaderWithoutLock")],
           },
           [worst(of("quorumwatch_leader_without_lock"), "member"), MEMBER],
@@ -36,17 +36,17 @@ export const locks = (rule: Find): Board => ({
         lines(
           {
             title: "Leader without progress", unit: "s",
-            is: "How long the value that a working leader moves has stood still.",
-            absent: "no application names its progress, or nobody leads.",
+            is: "How long the leader's progress value has been unchanged.",
+            absent: "no application has a progress value configured, or there is no leader.",
             alerts: [rule("LeaderStalled")],
           },
           [worst(of("quorumwatch_leader_stalled_seconds"), "member"), MEMBER],
         ),
         lines(
           {
-            title: "Settings that are a risk", unit: "short",
-            is: "1 for a time-to-live that is too short for the round trips, and for a session without a lock delay.",
-            absent: "no lock was seen to be held.",
+            title: "Risky lock settings", unit: "short",
+            is: "1 if a TTL is too short for the round-trip time, or if a session has no lock delay.",
+            absent: "no lock has been observed with a holder.",
             runbooks: [rule("LeaderWithoutLock")],
           },
           [worst(of("quorumwatch_lock_risk"), "reason"), "{{target}} {{scope}} {{reason}}"],
@@ -54,21 +54,21 @@ export const locks = (rule: Find): Board => ({
       ],
     },
     {
-      title: "The store",
+      title: "Lock store",
       panels: [
         lines(
           {
-            title: "Time to take a lock", unit: "s",
-            is: "How long the canary needs to take a lock of its own and give it back.",
-            absent: "no target has a lock_canary, or its attempt failed.",
+            title: "Lock canary latency", unit: "s",
+            is: "How long the canary takes to acquire and release its own lock.",
+            absent: "no target has a lock_canary, or the attempt failed.",
             runbooks: [rule("LockCanaryFails")],
           },
           [worst(of("quorumwatch_lock_canary_seconds")), "{{system}} {{target}}"],
         ),
         lines(
           {
-            title: "Attempts that failed", unit: "short",
-            is: "Attempts of the canary that failed or did not end within their round.",
+            title: "Lock canary failures", unit: "short",
+            is: "Canary attempts that failed or did not finish within their probe round.",
             absent: "no target has a lock_canary.",
             runbooks: [rule("LockCanaryFails")],
           },
@@ -76,18 +76,18 @@ export const locks = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Nodes alive in the gossip", unit: "short",
-            is: "How many nodes each server of Consul sees alive.",
-            absent: "there is no Consul, or its token lacks node:read.",
+            title: "Live gossip members", unit: "short",
+            is: "How many nodes each Consul server sees as alive.",
+            absent: "there is no Consul target, or its token lacks node:read.",
             runbooks: [rule("GossipViewsDiffer")],
           },
           [worst(of("quorumwatch_gossip_members", 'state="alive"'), "member"), "{{target}} {{member}}"],
         ),
         lines(
           {
-            title: "Nodes that a server has lost", unit: "short",
-            is: "Nodes that are alive for another server of Consul and not for this one.",
-            absent: "fewer than two servers of Consul tell their gossip.",
+            title: "Disputed gossip members", unit: "short",
+            is: "Nodes that another Consul server sees as alive but this server does not.",
+            absent: "fewer than two Consul servers report their gossip members.",
             alerts: [rule("GossipViewsDiffer")],
           },
           [worst(of("quorumwatch_gossip_disputed_members"), "member"), "{{target}} {{member}}"],

@@ -6,80 +6,80 @@ import type { Find } from "./index";
 export const overview = (rule: Find): Board => ({
   name: "overview",
   title: "Overview",
-  question: "Is anything wrong anywhere, and which dashboard shows more of it?",
+  question: "Is anything wrong, and which dashboard has the details?",
   rows: [
     {
-      title: "Now",
+      title: "Current state",
       panels: [
         verdict(
           {
-            title: "Two leaders",
-            is: "Whether two members of some target are proven to lead at once and both take writes, or belong to different clusters. Two claims alone are no proof.",
-            absent: "no chosen target elects anybody, or none has answered.",
+            title: "Split brain",
+            is: "Whether any target has two confirmed simultaneous leaders that both accept writes, or members from different clusters. Two leadership claims alone do not count.",
+            absent: "no selected target has elections, or none is reachable.",
             width: 3, alerts: [rule("SplitBrain")], runbooks: [rule("ClusterIdentitySplit"), rule("MembersOfAnotherCluster")], more: "split-brain",
           },
           NO_YES,
-          [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')})`, "two leaders"],
+          [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')})`, "split brain"],
         ),
         stat(
           {
             title: "Longest without a leader", unit: "s",
-            is: "Time since the target that has been without one longest last had a leader; 0 while all have one.",
-            absent: "no chosen target elects anybody, or nobody of any answers.",
+            is: "The longest time that any target has currently been without a leader. 0 while all targets have one.",
+            absent: "no selected target has elections, or none is reachable.",
             width: 3, alerts: [rule("NoLeader")], more: "leader-elections",
           },
           [`max(${of("quorumwatch_leader_absent_seconds")})`, "without a leader"],
         ),
         stat(
           {
-            title: "Elections nobody asked for", unit: "short", decimals: 0,
-            is: "Unplanned and failed elections of the worst target in 15 minutes. Counted from differences of epochs, so none between two looks is missed.",
-            absent: "no chosen target elects anybody, or the daemon has just begun.",
+            title: "Unplanned elections", unit: "short", decimals: 0,
+            is: "Unplanned and failed elections of the worst target in the last 15 minutes. Counted from epoch differences, so none are missed between probes.",
+            absent: "no selected target has elections, or the daemon has just started.",
             width: 3, alerts: [rule("UnplannedElections")], more: "leader-elections",
           },
           [`max(sum by (instance, system, target, scope) (increase(${of("quorumwatch_leader_elections_total", 'cause=~"unplanned|failed"')}[15m])))`, "elections"],
         ),
         stat(
           {
-            title: "Replica furthest behind", unit: "s",
-            is: "How long ago the leader went beyond what its slowest replica has.",
-            absent: "no chosen target has replicas, or no leader has been asked yet.",
+            title: "Max replication lag", unit: "s",
+            is: "Time since the leader passed the position of its slowest replica.",
+            absent: "no selected target has replicas, or no leader has been probed yet.",
             width: 3, alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")], more: "replication-lag",
           },
-          [`max(${of("quorumwatch_replication_lag_seconds")})`, "behind"],
+          [`max(${of("quorumwatch_replication_lag_seconds")})`, "lag"],
         ),
         stat(
           {
-            title: "Consumer furthest behind", unit: "s",
-            is: "Age of the oldest message that some consumer group has yet to read.",
-            absent: "no chosen target has consumers, or none has committed anything yet.",
+            title: "Max consumer lag", unit: "s",
+            is: "Age of the oldest unconsumed message of any consumer group.",
+            absent: "no selected target has consumers, or none has committed anything yet.",
             width: 3, alerts: [rule("ConsumerLagging")], more: "consumer-lag",
           },
-          [`max(${of("quorumwatch_consumer_lag_seconds")})`, "behind"],
+          [`max(${of("quorumwatch_consumer_lag_seconds")})`, "lag"],
         ),
         stat(
           {
-            title: "Clocks proved wrong", unit: "short", decimals: 0,
-            is: "Members whose clock is proved to be further off than their system bears. A clock that can be proved neither wrong nor right is not among them.",
-            absent: "no chosen target tells its time.",
+            title: "Skewed clocks", unit: "short", decimals: 0,
+            is: "Members whose clock offset is confirmed to exceed their system's tolerance. Unverified clocks are not included.",
+            absent: "no selected target reports its time.",
             width: 3, alerts: [rule("ClockSkewed")], more: "clock-skew",
           },
           [`sum(${worst(of("quorumwatch_clock_state", 'state="proved_skewed"'), "member")})`, "clocks"],
         ),
         stat(
           {
-            title: "Silent targets", unit: "short", decimals: 0,
-            is: "Targets of which nobody answered in the last round. All that the other panels say is without them.",
-            absent: "the daemon itself is not scraped.",
+            title: "Unreachable targets", unit: "short", decimals: 0,
+            is: "Targets with no reachable member in the last probe round. The other panels have no data for these targets.",
+            absent: "the daemon is not scraped.",
             width: 3, runbooks: [rule("TargetDown")], more: "self",
           },
-          [`sum(${worst(`${of("quorumwatch_probe_success")} == bool 0`)})`, "silent"],
+          [`sum(${worst(`${of("quorumwatch_probe_success")} == bool 0`)})`, "unreachable"],
         ),
         stat(
           {
             title: "Firing alerts", unit: "short", decimals: 0,
-            is: "Alerts of the shipped rules that fire now, be it in the daemon or in Prometheus; one that both raise counts once.",
-            absent: "the daemon itself is not scraped.",
+            is: "Shipped alerts that are firing in the daemon or in Prometheus. An alert that fires in both counts once.",
+            absent: "the daemon is not scraped.",
             width: 3,
           },
           [`count(${FIRING}) or 0 * max(quorumwatch_alerts{state="firing"})`, "firing"],
@@ -87,25 +87,25 @@ export const overview = (rule: Find): Board => ({
       ],
     },
     {
-      title: "What is wrong, and who leads",
+      title: "Alerts and leaders",
       panels: [
         table(
           {
             title: "Firing alerts", unit: "none", height: 9,
-            is: "Each alert that fires, with what it is about. Its name leads to its runbook.",
-            absent: "nothing fires, or the daemon is not scraped: Firing alerts above tells which.",
+            is: "Each firing alert with its labels. The alert name links to its runbook.",
+            absent: "no alert is firing, or the daemon is not scraped. The Firing alerts count above shows which.",
           },
           ALERT_LABELS, FIRING,
         )
-          .noValue("nothing fires")
+          .noValue("no alerts firing")
           .overrideByName("alertname", [
             { id: "links", value: [link("Runbook", "${status_url:raw}/runbooks/${__value.raw}", "").targetBlank(true).build()] },
           ]),
         table(
           {
-            title: "Who leads", unit: "none", height: 9,
-            is: "The member of each target that says that it leads. Two of one target are two claims; whether both are true is the matter of Two leaders. The target's name leads to its page.",
-            absent: "the target has no leader, elects nobody, or does not answer.",
+            title: "Leaders", unit: "none", height: 9,
+            is: "The member of each target that reports that it is the leader. Two rows for one target are two claims, and the Split brain panel shows whether both are confirmed. The target name links to its status page.",
+            absent: "the target has no leader, has no elections, or is unreachable.",
           },
           ["system", "target", "scope", "member"],
           `${worst(of("quorumwatch_leader_claim"), "member")} == 1`,
@@ -115,22 +115,22 @@ export const overview = (rule: Find): Board => ({
       ],
     },
     {
-      title: "Who flaps, what lags",
+      title: "Elections and lag",
       panels: [
         bars(
           {
             title: "Elections", unit: "short",
-            is: "Elections of each target by cause: planned (a transfer, a switch-over), unplanned, or failed (an epoch in which nobody was seen to lead).",
-            absent: "the target elects nobody or does not answer.",
+            is: "Elections of each target by cause: planned (leadership transfer, switchover), unplanned, or failed (an epoch in which no leader was observed).",
+            absent: "the target has no elections, or is unreachable.",
             more: "leader-elections",
           },
           [happened("quorumwatch_leader_elections_total", "", "cause"), "{{system}} {{target}} {{scope}} {{cause}}"],
         ),
         lines(
           {
-            title: "Furthest behind", unit: "s",
-            is: "The slowest replica and the slowest consumer group of each target.",
-            absent: "the target has neither, or its leader cannot be asked.",
+            title: "Max lag by target", unit: "s",
+            is: "Lag of the slowest replica and the slowest consumer group of each target.",
+            absent: "the target has neither replicas nor consumers, or its leader is unreachable.",
             more: "replication-lag",
           },
           [worst(of("quorumwatch_replication_lag_seconds")), "{{system}} {{target}} {{scope}} replica"],
@@ -139,12 +139,12 @@ export const overview = (rule: Find): Board => ({
       ],
     },
     {
-      title: "How far apart, whose clock",
+      title: "Latency and clocks",
       panels: [
         matrix(
           {
-            title: "Round trips", unit: "s", height: 10,
-            is: "Round trip to each member (line) from each daemon (column) that 99 of 100 in the last five minutes did not exceed; the quickest method that measures it. One slow line or column is a machine, one slow cell is a way.",
+            title: "Round-trip time (p99)", unit: "s", height: 10,
+            is: "99th percentile round-trip time over the last 5 minutes, from each daemon (column) to each member (row), by the fastest method. A slow row or column indicates a host, and a single slow cell indicates a network path.",
             absent: "that daemon does not measure this member.",
             more: "round-trip",
           },
@@ -153,9 +153,9 @@ export const overview = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Clocks: at least so far off", unit: "s", height: 10,
-            is: "How far each clock is from ours at the very least: its offset less the bound of the measurement. 0: it may well be right.",
-            absent: "the member tells no time or does not answer.",
+            title: "Minimum clock offset", unit: "s", height: 10,
+            is: "Lower bound of each clock's offset from the quorumwatch host: the absolute offset minus its error bound. At 0, the clock may be correct.",
+            absent: "the member does not report its time or is unreachable.",
             more: "clock-skew",
           },
           [worst(`clamp_min(abs(${of("quorumwatch_clock_offset_seconds", 'source="all"')}) - ${of("quorumwatch_clock_bound_seconds", 'source="all"')}, 0)`, "member"), "{{system}} {{target}} {{member}}"],

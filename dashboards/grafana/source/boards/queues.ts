@@ -6,7 +6,7 @@ import type { Find } from "./index";
 export const queues = (rule: Find): Board => ({
   name: "queues",
   title: "Queues",
-  question: "Which messages fail, and do events arrive once and in order?",
+  question: "Which messages fail, and do events arrive exactly once and in order?",
   variables: [],
   rows: [
     {
@@ -14,18 +14,18 @@ export const queues = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Unacknowledged", unit: "short",
-            is: "Messages that consumers have taken and not finished. Lag and status are on the dashboard of consumers.",
-            absent: "no queue is watched, or its system does not tell.",
+            title: "Unacknowledged messages", unit: "short",
+            is: "Messages delivered to consumers but not yet acknowledged. Lag and status are on the consumer lag dashboard.",
+            absent: "no queue is monitored, or its system does not report this.",
             runbooks: [rule("ConsumerStalled")],
           },
           [worst(of("quorumwatch_consumer_unacknowledged_messages"), "consumer_group", "topic"), "{{target}} {{consumer_group}} {{topic}}"],
         ),
         lines(
           {
-            title: "Handed out again", unit: "short",
-            is: "Repeated deliveries. A line that never falls is a poison message.",
-            absent: "no queue is watched, or its system does not tell.",
+            title: "Redeliveries", unit: "short",
+            is: "Repeated deliveries. A rate that never drops indicates a poison message.",
+            absent: "no queue is monitored, or its system does not report this.",
             runbooks: [rule("ConsumerPoisoned")],
           },
           [happened("quorumwatch_consumer_redelivered_total", "", "consumer_group", "topic"), "{{target}} {{consumer_group}} {{topic}}"],
@@ -33,8 +33,8 @@ export const queues = (rule: Find): Board => ({
         lines(
           {
             title: "Dead letters", unit: "short",
-            is: "Those in a dead-letter queue (parked), and those that no queue takes (undeliverable).",
-            absent: "no queue is watched, or its system does not tell.",
+            is: "Messages in a dead-letter queue (parked), and dead letters that no queue accepts (undeliverable).",
+            absent: "no queue is monitored, or its system does not report this.",
             runbooks: [rule("DeadLettersPileUp"), rule("DeadLettersStuck")],
           },
           [worst(of("quorumwatch_consumer_dead_letters"), "topic", "state"), "{{target}} {{topic}} {{state}}"],
@@ -46,30 +46,30 @@ export const queues = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Events that went wrong", unit: "short",
-            is: "The status page has the first offset of each kind.",
-            absent: "no target has events.",
+            title: "Event errors", unit: "short",
+            is: "Missing, out-of-order and duplicated events, and ID collisions. The status page shows the first offset of each type.",
+            absent: "no target has events configured.",
             runbooks: [rule("EventsMissing"), rule("EventsOutOfOrder"), rule("EventIdCollisions")],
           },
           [happened("quorumwatch_events_missing_total", "", "topic"), "{{target}} {{topic}} missing"],
           [happened("quorumwatch_events_out_of_order_total", "", "topic"), "{{target}} {{topic}} out of order"],
-          [happened("quorumwatch_events_duplicated_total", "", "topic"), "{{target}} {{topic}} twice"],
-          [happened("quorumwatch_events_id_collisions_total", "", "topic"), "{{target}} {{topic}} ids collide"],
+          [happened("quorumwatch_events_duplicated_total", "", "topic"), "{{target}} {{topic}} duplicated"],
+          [happened("quorumwatch_events_id_collisions_total", "", "topic"), "{{target}} {{topic}} ID collisions"],
         ),
         lines(
           {
             title: "Events checked", unit: "short",
-            is: "Those that were read, and those of them that lack what a pointer names.",
-            absent: "no target has events.",
+            is: "Events that were read, and how many of them lack a field that a configured pointer refers to (unreadable).",
+            absent: "no target has events configured.",
           },
           [happened("quorumwatch_events_read_total", "", "topic"), "{{target}} {{topic}} read"],
           [happened("quorumwatch_events_unreadable_total", "", "topic"), "{{target}} {{topic}} unreadable"],
         ),
         lines(
           {
-            title: "The check is behind", unit: "s",
-            is: "How long ago it last reached the end; after a window it skips.",
-            absent: "no target has events.",
+            title: "Event check lag", unit: "s",
+            is: "Time since the check last reached the end of the topic. If it falls behind by a whole window, it skips ahead.",
+            absent: "no target has events configured.",
           },
           [worst(of("quorumwatch_events_behind_seconds"), "topic"), "{{target}} {{topic}}"],
         ),

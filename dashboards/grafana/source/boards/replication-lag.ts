@@ -11,17 +11,17 @@ const SERVER = "{{target}} {{member}}";
 export const replicationLag = (rule: Find): Board => ({
   name: "replication-lag",
   title: "Replication lag",
-  question: "How far is each replica behind, in bytes and in seconds?",
+  question: "How far behind is each replica, in bytes and in seconds?",
   variables: [choice("member", "Member", 'quorumwatch_replication_lag_seconds{system=~"$system",target=~"$target"}')],
   rows: [
     {
-      title: "Now",
+      title: "Current state",
       panels: [
         stat(
           {
-            title: "Furthest behind", unit: "s", width: 8,
-            is: "The slowest replica of each target: how long ago the leader went beyond what it has. 0 while nothing is written.",
-            absent: "the target has no replicas, or its leader has not been asked yet.",
+            title: "Max replication lag", unit: "s", width: 8,
+            is: "Time since the leader passed the position of each target's slowest replica. 0 while nothing is written.",
+            absent: "the target has no replicas, or its leader has not been probed yet.",
             alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")],
           },
           [worst(of("quorumwatch_replication_lag_seconds", HERE)), "{{system}} {{target}} {{scope}}"],
@@ -30,7 +30,7 @@ export const replicationLag = (rule: Find): Board => ({
           {
             title: "Links down", unit: "short", width: 8,
             is: "Replicas of each target that receive nothing from their leader.",
-            absent: "nobody says whether links are up.",
+            absent: "no member reports the link state.",
             runbooks: [rule("ReplicationLinkDown")],
           },
           [`sum by (system, target) (${worst(`${of("quorumwatch_replication_link_up", HERE)} == bool 0`, "member")})`, "{{system}} {{target}}"],
@@ -38,7 +38,7 @@ export const replicationLag = (rule: Find): Board => ({
         stat(
           {
             title: "Lag known only as a lower bound", unit: "short", width: 8,
-            is: "Replicas that were behind already when we first looked: they may be further behind than is said.",
+            is: "Replicas that were already behind at the first probe. Their real lag may be higher than shown.",
             absent: "the target has no replicas.",
           },
           [`sum by (system, target) (${worst(of("quorumwatch_replication_lag_is_lower_bound", HERE), "member")})`, "{{system}} {{target}}"],
@@ -46,22 +46,22 @@ export const replicationLag = (rule: Find): Board => ({
       ],
     },
     {
-      title: "How far behind",
+      title: "Lag by replica",
       panels: [
         lines(
           {
-            title: "In seconds", unit: "s", height: 9,
-            is: "How long ago the leader went beyond what the replica has, by our own history of its positions. It needs no foreign clock, and grows on while the replica is cut off or the leader silent.",
-            absent: "the member replicates nothing, or its leader has not been asked yet.",
+            title: "Lag in seconds", unit: "s", height: 9,
+            is: "Time since the leader passed the replica's position, from the daemon's own history of positions. It uses no remote clock, and keeps growing while the replica is disconnected or the leader is unreachable.",
+            absent: "the member is not a replica, or its leader has not been probed yet.",
             alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")],
           },
           [worst(of("quorumwatch_replication_lag_seconds", HERE), "member"), MEMBER],
         ),
         states(
           {
-            title: "Link to the leader", height: 9,
-            is: "Whether the replica receives from its leader.",
-            absent: "nobody says.",
+            title: "Replication link", height: 9,
+            is: "Whether the replica is receiving data from its leader.",
+            absent: "no member reports the link state.",
             alerts: [rule("ReplicationLinkDown")], runbooks: [rule("CommitsHang")],
           },
           LINK,
@@ -69,17 +69,17 @@ export const replicationLag = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "In bytes", unit: "bytes",
-            is: "What the leader has written and the replica has not.",
-            absent: "the leader cannot be asked, or the system counts entries.",
+            title: "Lag in bytes", unit: "bytes",
+            is: "Bytes that the leader has written and the replica does not have.",
+            absent: "the leader is unreachable, or the system counts entries.",
           },
           [worst(of("quorumwatch_replication_lag_bytes", HERE), "member"), MEMBER],
         ),
         lines(
           {
-            title: "In log entries", unit: "short",
-            is: "Log entries that the leader has and the replica has not.",
-            absent: "the leader cannot be asked, or the system counts bytes.",
+            title: "Lag in log entries", unit: "short",
+            is: "Log entries that the leader has and the replica does not have.",
+            absent: "the leader is unreachable, or the system counts bytes.",
           },
           [worst(of("quorumwatch_replication_lag_entries", HERE), "member"), MEMBER],
         ),
@@ -90,9 +90,9 @@ export const replicationLag = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Log kept for replication slots", unit: "bytes",
-            is: "Write-ahead log that the server keeps for each slot. The alert is for slots that nobody uses: those keep log until the disk is full.",
-            absent: "there is no slot, or the role may not see them.",
+            title: "WAL retained by replication slots", unit: "bytes",
+            is: "WAL that the server retains for each slot. The alert covers inactive slots, which retain WAL until the disk is full.",
+            absent: "there are no slots, or the monitoring role cannot see them.",
             alerts: [rule("SlotHoldsLog")], runbooks: [rule("SlotLost")],
           },
           [worst(of("quorumwatch_postgres_slot_retained_bytes", HERE), "member", "slot"), `${SERVER} {{slot}}`],
@@ -100,11 +100,11 @@ export const replicationLag = (rule: Find): Board => ({
         states(
           {
             title: "Replication slots",
-            is: "used: somebody receives from the slot; idle: nobody does, and the log that it holds grows; LOST: log that it needs is gone, and whoever comes back to it has to be made anew.",
-            absent: "there is no slot, or the role may not see them.",
+            is: "active: a consumer is using the slot. inactive: the slot has no consumer, and its retained WAL grows. LOST: required WAL has been removed, and the consumer must be rebuilt.",
+            absent: "there are no slots, or the monitoring role cannot see them.",
             runbooks: [rule("SlotLost"), rule("SlotHoldsLog")],
           },
-          [[0, "idle", "orange"], [1, "used", "green"], [2, "LOST", "red"]],
+          [[0, "inactive", "orange"], [1, "active", "green"], [2, "LOST", "red"]],
           [
             worst(`2 * (${of("quorumwatch_postgres_slot_lost", HERE)} == 1) or ${of("quorumwatch_postgres_slot_active", HERE)}`, "member", "slot"),
             `${SERVER} {{slot}}`,
@@ -113,20 +113,20 @@ export const replicationLag = (rule: Find): Board => ({
         lines(
           {
             title: "Synchronous commits", unit: "short", decimals: 0,
-            is: "Streaming standbys that count as synchronous, and commits of the primary that wait for them in vain.",
-            absent: "commits wait for nobody: no synchronous standby is asked for.",
+            is: "Streaming standbys that count as synchronous, and commits on the primary that are blocked waiting for them.",
+            absent: "no synchronous standby is configured.",
             alerts: [rule("CommitsHang")], runbooks: [rule("ReplicationHidden")],
           },
           [least(of("quorumwatch_postgres_synchronous_standbys", HERE), "member"), `${SERVER} standbys`],
-          [worst(of("quorumwatch_postgres_commits_hanging", HERE), "member"), `${SERVER} HANGING`],
-        ).noValue("none asked for"),
+          [worst(of("quorumwatch_postgres_commits_hanging", HERE), "member"), `${SERVER} blocked commits`],
+        ).noValue("not configured"),
         states(
           {
-            title: "Replay",
-            is: "Whether a standby was told to pause its replay: it receives all and applies nothing, and its readers see the past.",
-            absent: "the member is no standby, or does not answer.",
+            title: "WAL replay",
+            is: "Whether replay is paused on a standby. A paused standby receives WAL but does not apply it, so its readers get stale data.",
+            absent: "the member is not a standby, or is unreachable.",
           },
-          [[0, "goes on", "green"], [1, "paused", "orange"]],
+          [[0, "running", "green"], [1, "paused", "orange"]],
           [worst(of("quorumwatch_postgres_replay_paused", HERE), "member"), SERVER],
         ),
       ],

@@ -6,27 +6,27 @@ import type { Find } from "./index";
 const HERE = 'member=~"$member",method=~"$method"';
 const WAY = "{{instance}} to {{member}} {{method}}";
 const SLOW: Word[] = [[0, "no", "green"], [1, "slow", "orange"]];
-const LOST: Word[] = [[0, "not shown", "green"], [1, "LOSES", "orange"]];
+const LOST: Word[] = [[0, "not confirmed", "green"], [1, "LOSS", "orange"]];
 
 /** Each daemon measures from its own place, so that here none of them may be left out. */
 const eachWay = (expression: string, ...by: string[]) => `max by (${["instance", "member", "method", ...by].join(", ")}) (${expression})`;
 
 export const roundTrip = (rule: Find): Board => ({
   name: "round-trip",
-  title: "Round trips",
-  question: "How far apart are the nodes, and what is lost on the way?",
+  title: "Latency and packet loss",
+  question: "What are the latency and the packet loss between the nodes?",
   variables: [
     choice("member", "Member", 'quorumwatch_rtt_seconds{system=~"$system",target=~"$target"}'),
     choice("method", "Method", 'quorumwatch_rtt_seconds{system=~"$system",target=~"$target"}'),
   ],
   rows: [
     {
-      title: "Now",
+      title: "Current state",
       panels: [
         matrix(
           {
-            title: "Round trips", unit: "s", height: 9,
-            is: "Round trip to each member (line) from each daemon (column) that 99 of 100 in the last five minutes did not exceed, by the quickest of the chosen methods. One slow line or column is a machine, one slow cell is a way.",
+            title: "Round-trip time matrix (p99)", unit: "s", height: 9,
+            is: "99th percentile round-trip time over the last 5 minutes, from each daemon (column) to each member (row), by the fastest selected method. A slow row or column indicates a host, and a single slow cell indicates a network path.",
             absent: "that daemon does not measure this member.",
           },
           "member", "instance",
@@ -34,9 +34,9 @@ export const roundTrip = (rule: Find): Board => ({
         ),
         matrix(
           {
-            title: "Loss", unit: "percentunit", height: 9,
-            is: "Packets of the last minute that were never answered, to each member (line) from each daemon (column).",
-            absent: "that daemon sends no packets of its own to this member.",
+            title: "Packet loss", unit: "percentunit", height: 9,
+            is: "Share of packets in the last minute that got no reply, from each daemon (column) to each member (row).",
+            absent: "that daemon sends no probe packets to this member.",
             runbooks: [rule("PacketLoss")],
           },
           "member", "instance",
@@ -45,38 +45,38 @@ export const roundTrip = (rule: Find): Board => ({
       ],
     },
     {
-      title: "How far apart",
+      title: "Latency",
       panels: [
         lines(
           {
-            title: "Round trip, median of the round", unit: "s",
-            is: "What the kernel saw where it can say so; the time that a member holds a packet is taken off.",
-            absent: "the member did not answer in that round.",
+            title: "Round-trip time (median)", unit: "s",
+            is: "Median of each probe round, from kernel timestamps if available. The time that the member held the packet is subtracted.",
+            absent: "the member did not respond in that probe round.",
             runbooks: [rule("RoundTripSlow")],
           },
           [eachWay(of("quorumwatch_rtt_seconds", HERE)), WAY],
         ),
         lines(
           {
-            title: "Round trip, 99 of 100", unit: "s",
-            is: "What 99 of 100 round trips within the last five minutes did not exceed; up to 6 % too high, never too low.",
-            absent: "the member was not measured in the last five minutes.",
+            title: "Round-trip time (p99)", unit: "s",
+            is: "99th percentile round-trip time over the last 5 minutes. Overestimates by at most 6% and never underestimates.",
+            absent: "the member was not measured in the last 5 minutes.",
           },
           [eachWay(of("quorumwatch_rtt_p99_seconds", HERE)), WAY],
         ),
         heatmap(
           {
-            title: "All round trips", unit: "s",
-            is: "How many round trips of the chosen members took how long. Two bands are two kinds of way, or two methods.",
-            absent: "no chosen member was measured.",
+            title: "Round-trip time distribution", unit: "s",
+            is: "Histogram of round-trip times to the selected members. Two bands indicate two kinds of network path, or two methods.",
+            absent: "no selected member was measured.",
           },
           `sum by (le) (increase(${of("quorumwatch_rtt_distribution_seconds_bucket", HERE)}[$__rate_interval]))`,
         ),
         states(
           {
-            title: "What is slow",
-            is: "Which part of the way takes half as long again, and 0.5 ms more, than at its best within the hour: the wire, the peer that holds packets, or the daemon itself that sends them late (self).",
-            absent: "it has not been measured for long enough, or the method cannot tell.",
+            title: "Source of delay",
+            is: "Which part takes 50% longer, and at least 0.5 ms longer, than its best value in the last hour: the network (wire), the peer holding packets (peer), or the daemon sending them late (self).",
+            absent: "there is not enough history yet, or the method cannot separate the parts.",
             runbooks: [rule("RoundTripSlow")],
           },
           SLOW,
@@ -85,22 +85,22 @@ export const roundTrip = (rule: Find): Board => ({
       ],
     },
     {
-      title: "What is lost",
+      title: "Packet loss",
       panels: [
         lines(
           {
-            title: "Loss", unit: "percentunit",
-            is: "Packets of the last minute that were never answered, by the direction in which they were lost where the member tells. The alert asks for 100 packets besides.",
-            absent: "the method sends no packets of its own, or none in the last minute.",
+            title: "Packet loss", unit: "percentunit",
+            is: "Share of packets in the last minute that got no reply, by direction if the member reports it. The alert also requires at least 100 packets.",
+            absent: "the method sends no probe packets, or sent none in the last minute.",
             alerts: [rule("HeavyPacketLoss")],
           },
           [eachWay(of("quorumwatch_rtt_loss_direction_ratio", HERE), "direction"), `${WAY} {{direction}}`],
         ),
         states(
           {
-            title: "Loss that is certain",
-            is: "Whether it is certain that about one packet in a hundred or more is lost, by direction. What is not shown may still be: a test over counted packets decides.",
-            absent: "the method sends no packets of its own.",
+            title: "Confirmed packet loss",
+            is: "Whether a statistical test over counted packets has confirmed a loss of about 1% or more, by direction. Unconfirmed loss may still exist.",
+            absent: "the method sends no probe packets.",
             alerts: [rule("PacketLoss")],
           },
           LOST,
@@ -108,9 +108,9 @@ export const roundTrip = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "TCP segments sent again", unit: "percentunit",
-            is: "Part of the TCP segments to each peer that the daemon's machine sent again, for any connection of the machine. The alert looks at five minutes and asks for some number besides.",
-            absent: "no target of the system host is watched, or nothing is sent to the peer.",
+            title: "TCP retransmission rate", unit: "percentunit",
+            is: "Share of TCP segments to each peer that the quorumwatch host retransmitted, across all of its connections. The alert uses a 5-minute window and also requires a minimum number of retransmissions.",
+            absent: "there is no host target, or no traffic to the peer.",
             alerts: [rule("TcpRetransmits")],
           },
           [
@@ -121,7 +121,7 @@ export const roundTrip = (rule: Find): Board => ({
         lines(
           {
             title: "Jitter", unit: "s",
-            is: "Mean difference of one round trip from the one before on the same path, smoothed.",
+            is: "Smoothed mean difference between consecutive round-trip times on the same path.",
             absent: "the method sends one packet at a time.",
           },
           [eachWay(of("quorumwatch_rtt_jitter_seconds", HERE)), WAY],
@@ -129,84 +129,84 @@ export const roundTrip = (rule: Find): Board => ({
       ],
     },
     {
-      title: "What it means for elections, and how good the measurement is",
+      title: "Election margins and measurement quality",
       panels: [
         lines(
           {
-            title: "Election time-out to round trips", unit: "none",
-            is: "Election time-out over ten round trips to the member: below 1 elections are to be expected without any failure.",
-            absent: "the time-out or the round trip is not known.",
+            title: "Election timeout margin", unit: "none",
+            is: "The election timeout divided by 10 round trips to the member. Below 1, expect elections even when nothing has failed.",
+            absent: "the timeout or the round-trip time is unknown.",
             alerts: [rule("ElectionMarginLow")],
           },
           [least(of("quorumwatch_election_timeout_margin_ratio", HERE), "member", "method"), "{{target}} {{member}} {{method}}"],
         ),
         lines(
           {
-            title: "Heartbeat to round trips", unit: "none",
-            is: "Heartbeat interval over the round trip to the member: below 1 one in a hundred takes longer than a heartbeat.",
-            absent: "the interval or the round trip is not known.",
+            title: "Heartbeat margin", unit: "none",
+            is: "The heartbeat interval divided by the p99 round-trip time to the member. Below 1, at least 1% of round trips take longer than the heartbeat interval.",
+            absent: "the interval or the round-trip time is unknown.",
             alerts: [rule("HeartbeatMarginLow")],
           },
           [least(of("quorumwatch_heartbeat_margin_ratio", HERE), "member", "method"), "{{target}} {{member}} {{method}}"],
         ),
         lines(
           {
-            title: "Error of the measurement", unit: "s",
-            is: "How much of the round trip may be the daemon's or the member's rather than the network's.",
-            absent: "it is not known; the round trip may hold any of it.",
+            title: "Measurement error", unit: "s",
+            is: "How much of the round-trip time may have been spent in the daemon or the member instead of the network.",
+            absent: "the error is unknown and could be any part of the round-trip time.",
             runbooks: [rule("MethodDegraded")],
           },
           [eachWay(of("quorumwatch_rtt_error_seconds", HERE)), WAY],
         ),
         lines(
           {
-            title: "Held and sent late", unit: "s",
-            is: "How long the member held a packet before it answered, and how late the daemon sent one. Neither is in the round trip.",
-            absent: "the method cannot tell.",
+            title: "Peer and send delay", unit: "s",
+            is: "How long the member held a packet before replying, and how late the daemon sent a packet. Neither is included in the round-trip time.",
+            absent: "the method cannot measure this.",
           },
           [eachWay(of("quorumwatch_rtt_peer_held_seconds", HERE)), `${WAY} held`],
           [eachWay(of("quorumwatch_rtt_send_lag_seconds", HERE)), `${WAY} sent late`],
         ),
         states(
           {
-            title: "Method",
-            is: "Whether the member is measured by a worse method than was wanted: STAMP with the kernel's stamps is best, then ICMP, then TCP.",
+            title: "Measurement method",
+            is: "Whether the member is measured with a less accurate method than configured. STAMP with kernel timestamps is the most accurate, then ICMP, then TCP.",
             absent: "the member is not measured.",
             alerts: [rule("MethodDegraded")],
           },
-          [[0, "as wanted", "green"], [1, "worse", "blue"]],
+          [[0, "as configured", "green"], [1, "degraded", "blue"]],
           [eachWay(of("quorumwatch_rtt_method_degraded", HERE)), WAY],
         ),
         bars(
           {
-            title: "Answers that do not count", unit: "short",
-            is: "late: after their packet had been counted as lost; twice: a packet that had been answered; overtaken by a younger one; disturbed: thrown away, as a stall or a clock step of the daemon's own machine made their times useless.",
-            absent: "the method sends no packets of its own.",
+            title: "Irregular replies", unit: "short",
+            is: "late: arrived after the packet was counted as lost. duplicated: a second reply to the same packet. reordered: arrived after a newer reply. disturbed: discarded because a stall or clock step on the quorumwatch host invalidated its timing.",
+            absent: "the method sends no probe packets.",
           },
           [happened("quorumwatch_rtt_late_total", HERE, "instance", "member", "method"), `${WAY} late`],
-          [happened("quorumwatch_rtt_duplicate_total", HERE, "instance", "member", "method"), `${WAY} twice`],
-          [happened("quorumwatch_rtt_reordered_total", HERE, "instance", "member", "method"), `${WAY} overtaken`],
+          [happened("quorumwatch_rtt_duplicate_total", HERE, "instance", "member", "method"), `${WAY} duplicated`],
+          [happened("quorumwatch_rtt_reordered_total", HERE, "instance", "member", "method"), `${WAY} reordered`],
           [happened("quorumwatch_rtt_disturbed_total", HERE, "instance", "member", "method"), `${WAY} disturbed`],
         ),
       ],
     },
     {
-      title: "The mesh of the nodes",
+      title: "Node mesh",
       panels: [
         lines(
           {
             title: "Peers", unit: "short", decimals: 0,
-            is: "Other nodes that each daemon knows of, by its list of members and DNS, and those of them that it probes itself: fewer in a sparse mesh. Daemons that know of different numbers have different lists.",
-            absent: "no target of the system nodes is watched.",
+            is: "Other nodes that each daemon knows from its member list and DNS, and how many of them it probes, which is fewer in a sparse mesh. If the known counts differ, the daemons have different lists.",
+            absent: "there is no nodes target.",
           },
           [worst(of("quorumwatch_mesh_peers"), "instance"), "{{instance}} {{target}} known"],
           [worst(of("quorumwatch_mesh_probed_peers"), "instance"), "{{instance}} {{target}} probed"],
         ),
         lines(
           {
-            title: "Pairs of zones that are watched", unit: "percentunit",
-            is: "Part of all ordered pairs of zones across which some node probes some other one, if all do as this daemon's list says. Below 100 % a broken way between two zones may be seen by nobody.",
-            absent: "no target of the system nodes is watched.",
+            title: "Zone pair coverage", unit: "percentunit",
+            is: "Share of ordered zone pairs in which some node probes another, assuming that all daemons use this daemon's list. Below 100%, a broken network path between two zones may go undetected.",
+            absent: "there is no nodes target.",
           },
           [least(of("quorumwatch_mesh_zone_pairs_covered_ratio"), "instance"), "{{instance}} {{target}}"],
         ),

@@ -5,21 +5,21 @@ import type { Find } from "./index";
 
 const TARGET = "{{system}} {{target}} {{scope}}";
 const SPLIT: Word[] = [[0, "no", "green"], [1, "SPLIT", "red"]];
-const STALE: Word[] = [[0, "no", "green"], [1, "deposed leader", "orange"]];
+const STALE: Word[] = [[0, "no", "green"], [1, "stale leader", "orange"]];
 
 export const splitBrain = (rule: Find): Board => ({
   name: "split-brain",
   title: "Split brain",
-  question: "How many leaders are there at the same instant, and can the second one do harm?",
+  question: "How many leaders are there at the same instant, and can the second one cause harm?",
   rows: [
     {
-      title: "Now",
+      title: "Current state",
       panels: [
         verdict(
           {
-            title: "Two leaders that take writes", width: 6,
-            is: "Whether two members of some target are proven to lead at the same instant, and nothing keeps the older one from taking writes. What one of them accepts will be lost.",
-            absent: "no chosen target elects anybody, or none answers.",
+            title: "Two leaders accepting writes", width: 6,
+            is: "Whether any target has two confirmed simultaneous leaders, and the older leader is not fenced. Writes accepted by one of them will be lost.",
+            absent: "no selected target has elections, or none is reachable.",
             alerts: [rule("SplitBrain")],
           },
           NO_YES,
@@ -27,9 +27,9 @@ export const splitBrain = (rule: Find): Board => ({
         ),
         verdict(
           {
-            title: "Two clusters of one name", width: 6,
+            title: "Cluster identity split", width: 6,
             is: "Whether members of one target belong to different clusters.",
-            absent: "no chosen target elects anybody, or none answers.",
+            absent: "no selected target has elections, or none is reachable.",
             alerts: [rule("ClusterIdentitySplit")],
           },
           NO_YES,
@@ -37,31 +37,31 @@ export const splitBrain = (rule: Find): Board => ({
         ),
         stat(
           {
-            title: "Diverged", unit: "bytes", width: 6,
-            is: "What the older of two leaders has written and the newer has not, in the overlap that lasts or was last. It is lost once the older one follows.",
-            absent: "there is no overlap, or the system does not tell positions.",
+            title: "Diverged writes", unit: "bytes", width: 6,
+            is: "Bytes that the older of two leaders wrote and the newer leader does not have, in the current or last overlap. They are lost when the older leader starts to follow the newer one.",
+            absent: "there is no overlap, or the system does not report positions.",
             alerts: [rule("DivergedWrites")],
           },
           [worst(of("quorumwatch_split_brain_diverged_bytes")), TARGET],
         ).noValue("none known"),
         stat(
           {
-            title: "Proven overlaps in the time shown", unit: "short", decimals: 0, width: 6,
-            is: "Overlaps of two leaders over the dashboard's whole range, by the worst that was known of each.",
-            absent: "no chosen target elects anybody, or the daemon was not scraped.",
+            title: "Overlaps in time range", unit: "short", decimals: 0, width: 6,
+            is: "Confirmed overlaps of two leaders over the dashboard's time range, by the worst kind observed for each.",
+            absent: "no selected target has elections, or the daemon was not scraped.",
           },
           [`sum by (kind) (${happenedInAll("quorumwatch_split_brain_overlaps_total", "", "kind")})`, "{{kind}}"],
         ),
       ],
     },
     {
-      title: "What is proven",
+      title: "Confirmed overlaps",
       panels: [
         states(
           {
-            title: "Two leaders that take writes, or two clusters",
-            is: "Strips of each target: unfenced (both take writes) and identity (members belong to different clusters).",
-            absent: "the target elects nobody, or does not answer.",
+            title: "Split brain by kind",
+            is: "The state of each target. unfenced: both leaders accept writes. identity: the members belong to different clusters.",
+            absent: "the target has no elections, or is unreachable.",
             alerts: [rule("SplitBrain"), rule("ClusterIdentitySplit")],
           },
           SPLIT,
@@ -69,9 +69,9 @@ export const splitBrain = (rule: Find): Board => ({
         ),
         states(
           {
-            title: "A deposed leader that does not know it",
-            is: "An older leader claims beside the newer one and cannot commit (fenced). Harmless to data; clients that stay with it hang or read the past.",
-            absent: "the target elects nobody, or does not answer.",
+            title: "Stale leader",
+            is: "A former leader still claims leadership alongside the new leader, but cannot commit (fenced). Data is safe, but clients of the stale leader hang or get stale reads.",
+            absent: "the target has no elections, or is unreachable.",
             alerts: [rule("StaleLeader")],
           },
           STALE,
@@ -79,40 +79,40 @@ export const splitBrain = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Claims and proof", unit: "short",
-            is: "Members that say that they lead, and members proven to lead at the same instant. More claims than proven leaders are a hand-over, or a member that nobody follows.",
-            absent: "nobody of the target answers.",
+            title: "Claimed and confirmed leaders", unit: "short",
+            is: "Members that claim leadership, and members confirmed to be leader at the same instant. More claims than confirmed leaders indicate a leadership transfer, or a member without followers.",
+            absent: "the target is unreachable.",
           },
           [worst(`sum by (instance, system, target, scope) (${of("quorumwatch_leader_claim")})`), `${TARGET} claims`],
-          [worst(of("quorumwatch_leaders")), `${TARGET} proven`],
+          [worst(of("quorumwatch_leaders")), `${TARGET} confirmed`],
         ),
         bars(
           {
             title: "Overlaps", unit: "short",
-            is: "Overlaps of two leaders that were proven, by kind, when they began.",
-            absent: "the target elects nobody, or does not answer.",
+            is: "Confirmed overlaps of two leaders, by kind, at the time they began.",
+            absent: "the target has no elections, or is unreachable.",
           },
           [happened("quorumwatch_split_brain_overlaps_total", "", "kind"), `${TARGET} {{kind}}`],
         ),
       ],
     },
     {
-      title: "How long, and how much it costs",
+      title: "Duration and data loss",
       panels: [
         lines(
           {
-            title: "Length of the overlap", unit: "s",
-            is: "How long the overlap that lasts or was last took, at least (lower) and at most (upper).",
-            absent: "there was none in the last 15 minutes.",
+            title: "Overlap duration", unit: "s",
+            is: "Lower and upper bound of the duration of the current or last overlap.",
+            absent: "there was no overlap in the last 15 minutes.",
             runbooks: [rule("SplitBrain")],
           },
           [worst(of("quorumwatch_split_brain_overlap_seconds"), "bound"), `${TARGET} {{bound}}`],
         ).noValue("no overlap"),
         lines(
           {
-            title: "Diverged", unit: "bytes",
-            is: "What the older of two leaders has written and the newer has not.",
-            absent: "there is no overlap, or the system does not tell positions.",
+            title: "Diverged writes", unit: "bytes",
+            is: "Bytes that the older of two leaders wrote and the newer leader does not have.",
+            absent: "there is no overlap, or the system does not report positions.",
             alerts: [rule("DivergedWrites")],
           },
           [worst(of("quorumwatch_split_brain_diverged_bytes")), TARGET],
