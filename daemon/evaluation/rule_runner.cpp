@@ -197,10 +197,10 @@ void RuleRunner::let_go(const TargetId& target) {
 }
 
 /// An evaluation that is under way has seen the series of a target that goes, and would raise its alerts
-/// anew.
+/// anew. Before the state file is read, the saved alerts of a target that is taken are not known yet.
 void RuleRunner::hand_over(HandOver what) {
   hand_overs_.push_back(std::move(what));
-  if (!evaluating_) apply_hand_overs();
+  if (restored_ && !evaluating_) apply_hand_overs();
   changed_.notify_all();
 }
 
@@ -251,12 +251,14 @@ Task<void> RuleRunner::run() {
 
 Task<void> RuleRunner::restore() {
   auto state = co_await state_.restore();
+  restored_ = true;
   if (!state) co_return;
   engine_.restore(std::move(*state), now());
   for (const auto& target : elsewhere_) {
     left_[target] = engine_.view().save(now(), target);
     engine_.let_go(target, now());
   }
+  apply_hand_overs();
   if (parts_.on_alerts) parts_.on_alerts(engine_, true);
   co_await publish_alerts(true);
 }

@@ -126,7 +126,7 @@ class RuleRunner {
   rules::Millis since_;
   Nanoseconds offset_;
   std::optional<Configuration> next_;
-  std::vector<HandOver> hand_overs_;  ///< that wait for the end of an evaluation
+  std::vector<HandOver> hand_overs_;  ///< that wait for the state file or the end of an evaluation
   std::vector<Due> due_;
   std::map<TargetId, TargetState> targets_;
   std::vector<TargetId> elsewhere_;
@@ -142,6 +142,7 @@ class RuleRunner {
   /// Letting go of much takes its time too: it is left to a worker.
   std::vector<std::shared_ptr<const void>> trash_;
   async::ConditionVariable changed_;  ///< something became due
+  bool restored_ = false;             ///< the state file was read, or there is none
   bool evaluating_ = false;
   bool publish_ = false;  ///< alerts changed by a new configuration
   Health health_;         ///< null: it changed
