@@ -55,11 +55,8 @@ void tls_server_fields(Fields& fields, WebConfig& web) {
                "needs client_ca_file");
   fields.check("client_ca_file", client_ca.value.empty() || web.client_auth_type != "NoClientCert",
                "needs a client_auth_type that asks for certificates");
-  // As exporter-toolkit: who shows no certificate would be let in.
-  fields.check("client_allowed_sans",
-               web.client_allowed_sans.empty() || web.client_auth_type == "RequireAndVerifyClientCert",
-               "needs client_auth_type RequireAndVerifyClientCert: with any other whoever shows no "
-               "certificate comes in");
+  fields.check("client_allowed_sans", web.client_allowed_sans.empty() || verifies(web.client_auth_type),
+               "needs client_auth_type RequireAndVerifyClientCert");
   bool server_order = true;
   fields.optional("prefer_server_cipher_suites", &server_order, "");
   fields.check("prefer_server_cipher_suites", server_order, "the server's order is always taken");
@@ -187,6 +184,14 @@ class WebReader {
 };
 
 }  // namespace
+
+std::vector<std::string> web_warnings(const WebConfig& web) {
+  // Not an error, because 0.1.0 accepted it and an upgrade must not leave the service down.
+  if (web.client_allowed_sans.empty() || web.client_auth_type != "VerifyClientCertIfGiven") return {};
+  return {
+      "client_allowed_sans does not restrict clients that present no certificate, because client_auth_type "
+      "is VerifyClientCertIfGiven; set it to RequireAndVerifyClientCert"};
+}
 
 LoadedWeb load_web_file(const std::string& file) {
   WebReader reader(file);

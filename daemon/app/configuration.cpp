@@ -109,6 +109,8 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
     return fail(ErrorKind::config, join(errors, [](const auto& one) { return one.message(); }));
   undo.never();
 
+  for (const auto& warning : config::web_warnings(next.web))
+    log::warning("insecure web configuration", {{"file", files_.web}, {"reason", warning}});
   if (next.rules.empty())
     log::info("no rules are loaded: no alert can fire", {{"cure", "rules.files names rule files"}});
   notify->alert_names = alert_names(next.rules);

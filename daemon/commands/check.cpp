@@ -84,6 +84,8 @@ int check_command(const Flags& flags) {
     std::cerr << problem.print() << '\n';
     return kBadUsage;
   }
+  for (const auto& warning : config::web_warnings(inputs.web))
+    std::cerr << fmt::format("{}: warning: {}\n", flags.web_config_file, warning);
   tell_watchdog(inputs.config.alerting);
   std::cout << fmt::format("{}: good, {} targets\n",
                            flags.config_file.empty() ? flags.web_config_file : flags.config_file,

@@ -51,6 +51,24 @@ basic_auth_users:
   ASSERT_EQ(web.users.size(), 2U);
   EXPECT_EQ(web.users[0], (std::pair<std::string, std::string>("alice", kHash)));
   EXPECT_EQ(web.users[1].first, "bob");
+  EXPECT_TRUE(web_warnings(web).empty());
+}
+
+TEST(WebConfig, AllowedNamesWithAnOptionalCertificateAreAcceptedWithAWarning) {
+  const ScratchFolder folder;
+  folder.write("a.pem", "pem");
+  const auto loaded = load_web_file(folder.write("web.yml", R"(
+tls_server_config:
+  cert_file: a.pem
+  key_file: a.pem
+  client_ca_file: a.pem
+  client_auth_type: VerifyClientCertIfGiven
+  client_allowed_sans: [prometheus.example]
+)"));
+  EXPECT_EQ(problems(loaded), "");
+  const auto warnings = web_warnings(loaded.config);
+  ASSERT_EQ(warnings.size(), 1U);
+  EXPECT_TRUE(warnings[0].contains("RequireAndVerifyClientCert")) << warnings[0];
 }
 
 TEST(WebConfig, AnEmptyMappingIsNeitherTlsNorPasswords) {
