@@ -52,7 +52,7 @@ qw_library(qw_signals probes/signals LINK qw_model)
 qw_library(qw_wire probes/wire LINK qw_base PRIVATE_LINK PkgConfig::HIREDIS PkgConfig::EXPAT PkgConfig::CODECS Boost::json)
 qw_library(qw_config config LINK qw_base PRIVATE_LINK yaml-cpp)
 qw_library(qw_rules daemon/rules LINK qw_promql qw_config)
-qw_library(qw_discover daemon/discover LINK qw_base PRIVATE_LINK qw_config)
+qw_library(qw_discover daemon/discover LINK qw_model PRIVATE_LINK qw_config)
 qw_library(qw_placement daemon/placement LINK qw_model PRIVATE_LINK Boost::json)
 
 # on the loop

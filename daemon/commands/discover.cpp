@@ -8,6 +8,7 @@
 #include "daemon/discover/finding.hpp"
 #include "daemon/discover/host_reader.hpp"
 #include "daemon/discover/write.hpp"
+#include "probes/known_programs.hpp"
 
 namespace qw {
 
@@ -19,7 +20,7 @@ int discover_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     return kBadUsage;
   }
   discover::HostFiles files(flags.root);
-  out << discover::write(view, discover::find_all(view, files));
+  out << discover::write(view, discover::find_all(view, files, probes::known_programs()));
   out.flush();
   return out ? 0 : 1;
 }

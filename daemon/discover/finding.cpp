@@ -54,13 +54,13 @@ std::string program_of(const Process& process) {
   return first.substr(first.rfind('/') + 1);
 }
 
-std::vector<Finding> find_all(const HostView& view, HostFiles& files) {
+std::vector<Finding> find_all(const HostView& view, HostFiles& files, const KnownPrograms& known) {
   std::vector<Finding> out;
-  for (auto* find :
-       {find_etcd, find_redis, find_postgres, find_kafka, find_zookeeper, find_by_port, find_clocks}) {
-    auto found = find(view, files);
-    std::ranges::move(found, std::back_inserter(out));
-  }
+  const auto add = [&out](std::vector<Finding> found) { std::ranges::move(found, std::back_inserter(out)); };
+  for (auto* find : {find_etcd, find_redis, find_postgres, find_kafka, find_zookeeper})
+    add(find(view, files));
+  add(find_by_port(view, known));
+  add(find_clocks(view, files));
   return out;
 }
 

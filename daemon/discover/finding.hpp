@@ -1,10 +1,14 @@
 #pragma once
+#include <map>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "daemon/discover/addresses.hpp"
 #include "daemon/discover/host_files.hpp"
+#include "daemon/model/known_program.hpp"
 
 namespace qw::discover {
 
@@ -47,16 +51,19 @@ void add_item(std::vector<Item>& to, Item item);
 /// "/etc/redis/redis.conf: permission denied"
 std::string could_not(const std::string& path, const Error& error);
 
+/// By system name.
+using KnownPrograms = std::map<std::string_view, std::span<const KnownProgram>>;
+
 std::vector<Finding> find_etcd(const HostView& view, HostFiles& files);
 std::vector<Finding> find_redis(const HostView& view, HostFiles& files);
 std::vector<Finding> find_postgres(const HostView& view, HostFiles& files);
 std::vector<Finding> find_kafka(const HostView& view, HostFiles& files);
 std::vector<Finding> find_zookeeper(const HostView& view, HostFiles& files);
-std::vector<Finding> find_by_port(const HostView& view, HostFiles& files);
+std::vector<Finding> find_by_port(const HostView& view, const KnownPrograms& known);
 std::vector<Finding> find_clocks(const HostView& view, HostFiles& files);
 
 /// All of the above.
-std::vector<Finding> find_all(const HostView& view, HostFiles& files);
+std::vector<Finding> find_all(const HostView& view, HostFiles& files, const KnownPrograms& known);
 
 /// The name of a program without its folder.
 std::string program_of(const Process& process);

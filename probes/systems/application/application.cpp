@@ -216,6 +216,13 @@ ProbeMaker read(config::Fields& fields) {
 
 constexpr const MetricFamily* kFamilies[]{&kActive};
 
+constexpr KnownProgram kApplicationPrograms[] = {
+    {.program = "vault",
+     .listens_on = 8200,
+     .probe_port = 8200,
+     .advice = "Add the other nodes, `path` and `leader`. See `quorumwatch probes application`."},
+};
+
 }  // namespace
 
 extern const ProbeKind kApplication;
@@ -232,6 +239,7 @@ const ProbeKind kApplication{
         "lock counts those. The lock is compared by a running daemon, and not by `once`.",
     .metrics = kFamilies,
     .read = read,
+    .programs = kApplicationPrograms,
 };
 
 }  // namespace qw::probes

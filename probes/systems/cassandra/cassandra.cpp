@@ -131,6 +131,15 @@ constexpr const MetricFamily* kCassandraFamilies[] = {
     &kCassandraSchemas, &kCassandraOddSchema, &kCassandraReleases,     &kMembersDown,
     &kMembersUnseen,    &kCassandraGhosts,    &kCassandraReplacements, &kCassandraStale};
 
+constexpr KnownProgram kCassandraPrograms[] = {
+    {.program = "java",
+     .argument = "org.apache.cassandra.service.CassandraDaemon",
+     .probe_port = 9042,
+     .complete = true,
+     .advice =
+         "Add the nodes on other hosts (`nodetool status` lists them), and a role if they require a login."},
+};
+
 }  // namespace
 
 extern const ProbeKind kCassandra;
@@ -149,6 +158,7 @@ const ProbeKind kCassandra{
         "than the node asked.",
     .metrics = kCassandraFamilies,
     .read = read_cassandra,
+    .programs = kCassandraPrograms,
 };
 
 }  // namespace qw::probes

@@ -56,6 +56,20 @@ ProbeMaker read_certificates(config::Fields& fields) {
   };
 }
 
+constexpr std::string_view kCertificatesAdvice = "Add `server_name` if the server has several certificates.";
+constexpr KnownProgram kCertificatesPrograms[] = {
+    {.program = "haproxy",
+     .listens_on = 443,
+     .probe_port = 443,
+     .complete = true,
+     .advice = kCertificatesAdvice},
+    {.program = "nginx",
+     .listens_on = 443,
+     .probe_port = 443,
+     .complete = true,
+     .advice = kCertificatesAdvice},
+};
+
 }  // namespace
 
 extern const ProbeKind kCertificates;
@@ -75,6 +89,7 @@ const ProbeKind kCertificates{
     .metrics = certificate_families(),
     .read = read_certificates,
     .reads_others = true,
+    .programs = kCertificatesPrograms,
 };
 
 }  // namespace qw::probes

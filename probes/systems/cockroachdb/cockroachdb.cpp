@@ -129,6 +129,15 @@ ProbeMaker read_cockroachdb(config::Fields& fields) {
   return with_certificates(options.access.tls, make, {.renew_before = std::chrono::days(7)});
 }
 
+constexpr KnownProgram kCockroachdbPrograms[] = {
+    {.program = "cockroach",
+     .listens_on = 26257,
+     .probe_port = 8080,
+     .complete = true,
+     .advice = "Add the nodes on other hosts (`cockroach node status` lists them), and `tls` unless they run "
+               "with --insecure."},
+};
+
 }  // namespace
 
 extern const ProbeKind kCockroachdb;
@@ -145,6 +154,7 @@ const ProbeKind kCockroachdb{
         "Epochs of liveness; a dead node that was never decommissioned, unless it is still among `members`.",
     .metrics = kCockroachFamilies,
     .read = read_cockroachdb,
+    .programs = kCockroachdbPrograms,
 };
 
 }  // namespace qw::probes

@@ -206,6 +206,14 @@ ProbeMaker read(config::Fields& fields) {
 constexpr const MetricFamily* kFamilies[]{&kGossipMembers,      &kGossipDisputed,    &kLockCanaryAttempts,
                                           &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
 
+constexpr KnownProgram kConsulPrograms[] = {
+    {.program = "consul",
+     .listens_on = 8300,
+     .probe_port = 8500,
+     .complete = true,
+     .advice = "Add the servers on other hosts: `consul operator raft list-peers` lists them."},
+};
+
 }  // namespace
 
 extern const ProbeKind kConsul;
@@ -223,6 +231,7 @@ const ProbeKind kConsul{
         "Holders that come and go between two looks, where the key is deleted each time.",
     .metrics = kFamilies,
     .read = read,
+    .programs = kConsulPrograms,
 };
 
 }  // namespace qw::probes

@@ -212,6 +212,14 @@ ProbeMaker read_dns(config::Fields& fields) {
   };
 }
 
+constexpr std::string_view kDnsAdvice = "Add `names`: the DNS names that a failover moves.";
+constexpr KnownProgram kDnsPrograms[] = {
+    {.program = "coredns", .listens_on = 53, .probe_port = 53, .advice = kDnsAdvice},
+    {.program = "dnsmasq", .listens_on = 53, .probe_port = 53, .advice = kDnsAdvice},
+    {.program = "named", .listens_on = 53, .probe_port = 53, .advice = kDnsAdvice},
+    {.program = "unbound", .listens_on = 53, .probe_port = 53, .advice = kDnsAdvice},
+};
+
 }  // namespace
 
 extern const ProbeKind kDns;
@@ -228,6 +236,7 @@ const ProbeKind kDns{
     .metrics = dns_families(),
     .read = read_dns,
     .reads_others = true,
+    .programs = kDnsPrograms,
 };
 
 }  // namespace qw::probes

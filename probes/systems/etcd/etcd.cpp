@@ -18,6 +18,7 @@
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/raft.hpp"
+#include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/etcd/etcd_facts.hpp"
 #include "probes/systems/etcd/etcd_locks.hpp"
@@ -364,6 +365,13 @@ ProbeMaker read(config::Fields& fields) {
 constexpr const MetricFamily* kFamilies[]{&kAlarmActive,        &kMemberInfo,        &kLockCanaryAttempts,
                                           &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
 
+void add_etcd_variables(RunbookVariables& variables) {
+  const std::string scheme = variables.has_key("tls") ? "https://" : "http://";
+  variables.add("ETCDCTL_ENDPOINTS",
+                RunbookVariables::join(variables.addresses("members", kPort), ",", scheme));
+  if (!variables.member().empty()) variables.add("ETCD_MEMBER", scheme + std::string(variables.member()));
+}
+
 }  // namespace
 
 extern const ProbeKind kEtcd;
@@ -387,6 +395,7 @@ const ProbeKind kEtcd{
         "between two looks.",
     .metrics = kFamilies,
     .read = read,
+    .runbook_variables = add_etcd_variables,
 };
 
 }  // namespace qw::probes

@@ -210,6 +210,11 @@ ProbeMaker read_haproxy(config::Fields& fields) {
                            [options](const ProbeContext& context) { return make_haproxy(context, options); });
 }
 
+constexpr KnownProgram kHaproxyPrograms[] = {
+    {.program = "haproxy",
+     .advice = "Add `members`: the URL of the `stats uri`, or the path of the `stats socket`."},
+};
+
 }  // namespace
 
 extern const ProbeKind kHaproxy;
@@ -227,6 +232,7 @@ const ProbeKind kHaproxy{
         "Sessions that an old process keeps after a reload; the load where a hash or chance decides.",
     .metrics = haproxy_families(),
     .read = read_haproxy,
+    .programs = kHaproxyPrograms,
 };
 
 }  // namespace qw::probes

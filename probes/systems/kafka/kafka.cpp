@@ -13,6 +13,7 @@
 #include <list>
 #include "daemon/base/log.hpp"
 #include "probes/common/certificate_watch.hpp"
+#include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/kafka/kafka_controllers.hpp"
 #include "probes/systems/kafka/kafka_ends.hpp"
@@ -410,6 +411,16 @@ std::span<const MetricFamily* const> families() {
   return all;
 }
 
+void add_kafka_variables(RunbookVariables& variables) {
+  const auto brokers = variables.addresses("bootstrap", 9092);
+  const bool needs_file = variables.has_key("tls") || variables.has_key("sasl");
+  if (!brokers.empty())
+    variables.add("KAFKA", fmt::format("--bootstrap-server {}{}", RunbookVariables::join(brokers, ","),
+                                       needs_file ? " --command-config client.properties" : ""));
+  variables.add("KAFKA_GROUP", variables.label("consumer_group"));
+  variables.add("KAFKA_TOPIC", variables.label("topic"));
+}
+
 }  // namespace
 
 extern const ProbeKind kKafka;
@@ -444,6 +455,7 @@ const ProbeKind kKafka{
     .metrics = families(),
     .read = &read,
     .threads_ended = &wait_for_kafka_canaries,
+    .runbook_variables = add_kafka_variables,
 };
 
 }  // namespace qw::probes

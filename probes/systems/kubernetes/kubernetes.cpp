@@ -146,6 +146,13 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(access.tls, make);
 }
 
+constexpr KnownProgram kKubernetesPrograms[] = {
+    {.program = "kube-apiserver",
+     .listens_on = 6443,
+     .probe_port = 6443,
+     .advice = "Add `tls`, `token_file` and `leases`. See `quorumwatch probes kubernetes`."},
+};
+
 }  // namespace
 
 extern const ProbeKind kKubernetes;
@@ -161,6 +168,7 @@ const ProbeKind kKubernetes{
         "ConfigMaps. Why a Lease changed hands, where the interval is more than a third of its duration.",
     .metrics = {},
     .read = read,
+    .programs = kKubernetesPrograms,
 };
 
 }  // namespace qw::probes

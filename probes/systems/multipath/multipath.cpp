@@ -128,6 +128,10 @@ ProbeMaker read_multipath(config::Fields& fields) {
   };
 }
 
+constexpr KnownProgram kMultipathPrograms[] = {
+    {.program = "multipathd", .complete = true, .advice = "No permission is needed."},
+};
+
 }  // namespace
 
 extern const ProbeKind kMultipath;
@@ -143,6 +147,7 @@ const ProbeKind kMultipath{
         "without paths that a program holds open raw and does not use is taken for a leftover.",
     .metrics = kMultipathFamilies,
     .read = read_multipath,
+    .programs = kMultipathPrograms,
 };
 
 }  // namespace qw::probes

@@ -215,6 +215,12 @@ constexpr const MetricFamily* kMysqlFamilies[] = {&kDivergedTransactions, &kMysq
                                                   &kMemberServing,        &kMysqlGroupSize, &kMysqlComponents,
                                                   &kGaleraState,          &kGaleraPaused,   &kGaleraQueue};
 
+constexpr std::string_view kMysqlAdvice = "Add the other servers and a user. See `quorumwatch probes mysql`.";
+constexpr KnownProgram kMysqlPrograms[] = {
+    {.program = "mysqld", .listens_on = 3306, .probe_port = 3306, .advice = kMysqlAdvice},
+    {.program = "mariadbd", .listens_on = 3306, .probe_port = 3306, .advice = kMysqlAdvice},
+};
+
 }  // namespace
 
 extern const ProbeKind kMysql;
@@ -234,6 +240,7 @@ const ProbeKind kMysql{
     .metrics = kMysqlFamilies,
     .read = read_mysql,
     .threads_ended = &wait_for_handshake_turns,
+    .programs = kMysqlPrograms,
 };
 
 }  // namespace qw::probes

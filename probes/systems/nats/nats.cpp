@@ -224,6 +224,14 @@ ProbeMaker read_nats(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
+constexpr KnownProgram kNatsPrograms[] = {
+    {.program = "nats-server",
+     .listens_on = 4222,
+     .probe_port = 8222,
+     .complete = true,
+     .advice = "Add the servers on other hosts. Each needs `http_port: 8222`."},
+};
+
 }  // namespace
 
 extern const ProbeKind kNats;
@@ -240,6 +248,7 @@ const ProbeKind kNats{
         "removed unread.",
     .metrics = {},
     .read = read_nats,
+    .programs = kNatsPrograms,
 };
 
 }  // namespace qw::probes

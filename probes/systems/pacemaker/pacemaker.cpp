@@ -139,6 +139,13 @@ ProbeMaker read_pacemaker(config::Fields& fields) {
   };
 }
 
+constexpr KnownProgram kPacemakerPrograms[] = {
+    {.program = "pacemakerd",
+     .complete = true,
+     .advice = "The daemon needs the group haclient, and the other nodes as `peers`. See `quorumwatch probes "
+               "pacemaker`."},
+};
+
 }  // namespace
 
 extern const ProbeKind kPacemaker;
@@ -157,6 +164,7 @@ const ProbeKind kPacemaker{
         "Resources in bundles; single rings of Corosync.",
     .metrics = pacemaker_families(),
     .read = read_pacemaker,
+    .programs = kPacemakerPrograms,
 };
 
 }  // namespace qw::probes

@@ -14,6 +14,7 @@
 #include "probes/common/access.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
+#include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/postgres/postgres_cluster.hpp"
 
@@ -205,6 +206,16 @@ constexpr std::array<const MetricFamily*, 8> kFamilies{
     &kPostgresReadOnly,   &kPostgresReplayPaused, &kPostgresSynchronous, &kPostgresCommitsHanging,
     &kPostgresSlotActive, &kPostgresSlotRetained, &kPostgresSlotLost,    &kPostgresHidden};
 
+void add_postgres_variables(RunbookVariables& variables) {
+  const auto servers = variables.addresses("members", kPort);
+  if (servers.empty()) return;
+  variables.add("PG_NODES", RunbookVariables::join_hosts(servers, " "));
+  variables.add("PG_PRIMARY", fmt::format("host={} target_session_attrs=read-write",
+                                          RunbookVariables::join_hosts(servers, ",")));
+  variables.add("PG_STANDBY", variables.member_host());
+  variables.add_for_tool("psql", "PGPORT", std::to_string(servers.front().port));
+}
+
 }  // namespace
 
 extern const ProbeKind kPostgres;
@@ -232,6 +243,7 @@ const ProbeKind kPostgres{
     .metrics = kFamilies,
     .read = &read,
     .threads_ended = &wait_for_handshake_turns,
+    .runbook_variables = add_postgres_variables,
 };
 
 }  // namespace qw::probes

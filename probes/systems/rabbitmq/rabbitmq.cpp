@@ -147,6 +147,14 @@ ProbeMaker read_rabbitmq(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
+constexpr KnownProgram kRabbitmqPrograms[] = {
+    {.program = "beam.smp",
+     .listens_on = 25672,
+     .probe_port = 15672,
+     .advice = "Enable the rabbitmq_management plugin, then add the other nodes and a user. See `quorumwatch "
+               "probes rabbitmq`."},
+};
+
 }  // namespace
 
 extern const ProbeKind kRabbitmq;
@@ -166,6 +174,7 @@ const ProbeKind kRabbitmq{
         "as the broker's statistics: 5 s.",
     .metrics = kRabbitmqFamilies,
     .read = read_rabbitmq,
+    .programs = kRabbitmqPrograms,
 };
 
 }  // namespace qw::probes

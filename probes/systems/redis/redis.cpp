@@ -10,6 +10,7 @@
 #include <set>
 
 #include "probes/common/certificate_watch.hpp"
+#include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/redis/redis_cluster.hpp"
 #include "probes/systems/redis/redis_events.hpp"
@@ -302,6 +303,14 @@ std::span<const MetricFamily* const> redis_families() {
   return kAll;
 }
 
+void add_redis_variables(RunbookVariables& variables) {
+  variables.add("REDIS_CLI", variables.has_key("tls") ? "redis-cli --tls" : "redis-cli");
+  variables.add("REDIS_NODES", RunbookVariables::join(variables.addresses("members", 6379), " "));
+  variables.add("REDIS_MEMBER", variables.member());
+  variables.add("SENTINELS", RunbookVariables::join(variables.addresses("sentinels", 26379), " "));
+  variables.add("SENTINEL_MASTER", variables.value("sentinel_master"));
+}
+
 }  // namespace
 
 extern const ProbeKind kRedis;
@@ -326,6 +335,7 @@ const ProbeKind kRedis{
         "that were lost before it looked; holders of a lock that come and go between two looks.",
     .metrics = redis_families(),
     .read = &read,
+    .runbook_variables = add_redis_variables,
 };
 
 }  // namespace qw::probes

@@ -107,6 +107,12 @@ ProbeMaker read_temporal(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
+constexpr std::string_view kTemporalAdvice = "Add `task_queues`. See `quorumwatch probes temporal`.";
+constexpr KnownProgram kTemporalPrograms[] = {
+    {.program = "temporal-server", .listens_on = 7233, .probe_port = 7243, .advice = kTemporalAdvice},
+    {.program = "temporal", .listens_on = 7233, .probe_port = 7243, .advice = kTemporalAdvice},
+};
+
 }  // namespace
 
 extern const ProbeKind kTemporal;
@@ -125,6 +131,7 @@ const ProbeKind kTemporal{
         "TemporalReportedProblems.",
     .metrics = {},
     .read = read_temporal,
+    .programs = kTemporalPrograms,
 };
 
 }  // namespace qw::probes

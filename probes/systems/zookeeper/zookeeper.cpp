@@ -9,6 +9,7 @@
 
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/member_probe.hpp"
+#include "probes/common/runbook_variables.hpp"
 #include "probes/common/text_client.hpp"
 #include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
 
@@ -206,6 +207,10 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(access.tls, make);
 }
 
+void add_zookeeper_variables(RunbookVariables& variables) {
+  variables.add("ZOOKEEPER_NODES", RunbookVariables::join(variables.addresses("members", kPort), " "));
+}
+
 }  // namespace
 
 extern const ProbeKind kZookeeper;
@@ -224,6 +229,7 @@ const ProbeKind kZookeeper{
         "by changes of the leader.",
     .metrics = {},
     .read = read,
+    .runbook_variables = add_zookeeper_variables,
 };
 
 }  // namespace qw::probes

@@ -11,6 +11,7 @@
 #include "daemon/discover/finding.hpp"
 #include "daemon/discover/host_reader.hpp"
 #include "daemon/discover/write.hpp"
+#include "probes/known_programs.hpp"
 
 namespace qw::discover {
 
@@ -90,7 +91,7 @@ class Tree {
   std::string printed() const {
     HostFiles files(root_);
     const auto host = view();
-    return write(host, find_all(host, files));
+    return write(host, find_all(host, files, probes::known_programs()));
   }
 
  private:
