@@ -2,37 +2,42 @@
 
 #include "probes/probe.hpp"
 
+// One line per kind of target, in alphabetical order.
+// clang-format off
+#define QW_PROBE_KINDS(KIND) \
+  KIND(kApplication) \
+  KIND(kCassandra) \
+  KIND(kCertificates) \
+  KIND(kClocks) \
+  KIND(kCockroachdb) \
+  KIND(kConsul) \
+  KIND(kDns) \
+  KIND(kEtcd) \
+  KIND(kHaproxy) \
+  KIND(kHost) \
+  KIND(kKafka) \
+  KIND(kKubernetes) \
+  KIND(kMultipath) \
+  KIND(kMysql) \
+  KIND(kNats) \
+  KIND(kNodes) \
+  KIND(kPacemaker) \
+  KIND(kPostgres) \
+  KIND(kRabbitmq) \
+  KIND(kRedis) \
+  KIND(kTemporal) \
+  KIND(kZookeeper) \
+  /* end of list */
+// clang-format on
+
 namespace qw::probes {
 
-// One line a kind: declare it here, list it below.
-extern const ProbeKind kApplication;
-extern const ProbeKind kCassandra;
-extern const ProbeKind kCertificates;
-extern const ProbeKind kClocks;
-extern const ProbeKind kCockroachdb;
-extern const ProbeKind kConsul;
-extern const ProbeKind kDns;
-extern const ProbeKind kEtcd;
-extern const ProbeKind kHaproxy;
-extern const ProbeKind kHost;
-extern const ProbeKind kKafka;
-extern const ProbeKind kKubernetes;
-extern const ProbeKind kMultipath;
-extern const ProbeKind kMysql;
-extern const ProbeKind kNats;
-extern const ProbeKind kNodes;
-extern const ProbeKind kPacemaker;
-extern const ProbeKind kPostgres;
-extern const ProbeKind kRabbitmq;
-extern const ProbeKind kRedis;
-extern const ProbeKind kTemporal;
-extern const ProbeKind kZookeeper;
+#define QW_DECLARE(kind) extern const ProbeKind kind;
+QW_PROBE_KINDS(QW_DECLARE)
 
 std::span<const ProbeKind* const> probe_kinds() {
-  static constexpr std::array<const ProbeKind*, 22> kKinds{
-      &kApplication, &kCassandra, &kCertificates, &kClocks,     &kCockroachdb, &kConsul,   &kDns,  &kEtcd,
-      &kHaproxy,     &kHost,      &kKafka,        &kKubernetes, &kMultipath,   &kMysql,    &kNats, &kNodes,
-      &kPacemaker,   &kPostgres,  &kRabbitmq,     &kRedis,      &kTemporal,    &kZookeeper};
+#define QW_ADDRESS(kind) &(kind),
+  static constexpr std::array kKinds{QW_PROBE_KINDS(QW_ADDRESS)};
   return kKinds;
 }
 

@@ -2,7 +2,7 @@
 """Writes the code blocks of probes/README.md to a folder: extract.py README REGISTRY OUT
 
 A block's info string names its file ("```cpp probes/systems/toy/toy.cpp"). The block for probes/registry.cpp is the line to add there: it is
-put behind the other declarations of a copy of the registry, and its kind at the end of the table.
+appended to the list in a copy of the registry.
 """
 import os
 import re
@@ -17,17 +17,10 @@ if sorted(files) != wanted:
 
 with open(registry) as source:
     text = source.read()
-declaration = files["probes/registry.cpp"].strip()
-kind = re.fullmatch(r"extern const ProbeKind (k\w+);", declaration)
-if not kind:
-    sys.exit(f"{readme}: the registry's block must be one declaration, not {declaration!r}")
-last = re.findall(r"^extern const ProbeKind k\w+;\n", text, re.M)[-1]
-text = text.replace(last, last + declaration + "\n")
-text, replaced = re.subn(
-    r"std::array<const ProbeKind\*, (\d+)> kKinds\{(.*?)\}",
-    lambda m: f"std::array<const ProbeKind*, {int(m[1]) + 1}> kKinds{{{m[2]}, &{kind[1]}}}", text, flags=re.S)
-if replaced != 1:
-    sys.exit(f"{registry}: its table does not look as expected")
+END = "  /* end of list */\n"
+if text.count(END) != 1:
+    sys.exit(f"{registry}: expected one line {END.strip()!r} after the list of kinds")
+text = text.replace(END, files["probes/registry.cpp"] + END)
 
 for name, content in (("toy.cpp", files["probes/systems/toy/toy.cpp"]),
                       ("toy_test.cpp", files["tests/unit/systems/toy/toy_test.cpp"]), ("registry.cpp", text)):
