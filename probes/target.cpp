@@ -8,11 +8,12 @@
 #include <tuple>
 
 #include "daemon/model/fact_members.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::probes {
 namespace {
 
-constexpr MetricFamily kProbeSuccess{.name = "quorumwatch_probe_success",
+constexpr MetricFamily kProbeSuccess{.name = metric::kProbeSuccess,
                                      .type = MetricType::gauge,
                                      .help =
                                          "Whether anybody of the target answered in the last round; all "
@@ -109,7 +110,7 @@ std::span<const MetricFamily* const> target_families() {
 Absences absences_in(const Round& round) {
   Absences out;
   for (const auto& [series, value] : round.samples) {
-    if (value > 0 && series->family->name == "quorumwatch_leader_absent_seconds")
+    if (value > 0 && series->family->name == metric::kLeaderAbsentSeconds)
       out.emplace(series->labels.get("scope"), round.finished - std::chrono::duration_cast<Nanoseconds>(
                                                                     std::chrono::duration<double>(value)));
   }

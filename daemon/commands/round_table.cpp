@@ -16,6 +16,7 @@
 #include "daemon/journal/details.hpp"
 #include "daemon/journal/watch.hpp"
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/model/wires.hpp"
 
 namespace qw {
@@ -158,7 +159,7 @@ class Printer {
     }
     claimants_ = leaders.size();
     if (leaders.empty()) {
-      const auto known = judged_.find("quorumwatch_leaders");
+      const auto known = judged_.find(metric::kLeaders);
       if (known && *known == 0) return "  leader: " + paint("NOBODY leads", Tone::bad, color_) + "\n";
       note("? leader: nobody of those who answered says that it leads");
       return "  leader: " + paint(kUnknown, Tone::bad, color_) + "\n";
@@ -192,7 +193,7 @@ class Printer {
       out += fmt::format("  {}\n", paint(heading + subject + condition.text, Tone::bad, color_));
     }
     if (out.empty() && claimants_ > 1) {
-      const auto leaders = judged_.find("quorumwatch_leaders");
+      const auto leaders = judged_.find(metric::kLeaders);
       const auto text =
           leaders && *leaders > 1
               ? fmt::format("{:.0f} members led at the same instant, as yet within what a fail-over takes",
@@ -204,8 +205,8 @@ class Printer {
   }
 
   std::string quorum_line() const {
-    const auto voters = judged_.find("quorumwatch_quorum_members");
-    const auto tolerated = judged_.find("quorumwatch_quorum_failures_tolerated");
+    const auto voters = judged_.find(metric::kQuorumMembers);
+    const auto tolerated = judged_.find(metric::kQuorumFailuresTolerated);
     if (!voters || !tolerated) return "";
     const auto text =
         *tolerated < 0 ? std::string("QUORUM LOST") : fmt::format("{:.0f} more may fail", *tolerated);
@@ -346,7 +347,7 @@ class Printer {
             position_cell(member),
             behind_cell(name, member),
             link_cell(member),
-            sample_cell("quorumwatch_rtt_seconds", name, member),
+            sample_cell(metric::kRttSeconds, name, member),
             clock_cell(name, member)};
   }
 
@@ -378,14 +379,13 @@ class Printer {
   Cell behind_cell(const std::string& name, const Member& member) {
     if (member.position && member.position->role == Role::leader) return {kNone, Tone::faint};
     std::string out;
-    if (const auto bytes = judged_.find("quorumwatch_replication_lag_bytes", "member", name))
+    if (const auto bytes = judged_.find(metric::kReplicationLagBytes, "member", name))
       out = count(*bytes) + " B";
-    if (const auto entries = judged_.find("quorumwatch_replication_lag_entries", "member", name))
+    if (const auto entries = judged_.find(metric::kReplicationLagEntries, "member", name))
       out = count(*entries) + " entries";
-    if (const auto lag = judged_.find("quorumwatch_replication_lag_seconds", "member", name);
-        lag && !out.empty()) {
+    if (const auto lag = judged_.find(metric::kReplicationLagSeconds, "member", name); lag && !out.empty()) {
       const bool at_least =
-          judged_.find("quorumwatch_replication_lag_is_lower_bound", "member", name).value_or(0) == 1;
+          judged_.find(metric::kReplicationLagIsLowerBound, "member", name).value_or(0) == 1;
       if (at_least) note(">= behind: it began before this round; a running daemon knows from its history");
       out += fmt::format(", {}{}", at_least ? ">= " : "", *lag == 0 ? "0 s" : small_time(*lag));
     }
@@ -416,8 +416,8 @@ class Printer {
 
   /// "+250.0 ms +- 12 us by ntp, in sync".
   Cell clock_cell(const std::string& name, const Member& member) {
-    const auto offset = judged_.find("quorumwatch_clock_offset_seconds", "member", name);
-    const auto bound = judged_.find("quorumwatch_clock_bound_seconds", "member", name);
+    const auto offset = judged_.find(metric::kClockOffsetSeconds, "member", name);
+    const auto bound = judged_.find(metric::kClockBoundSeconds, "member", name);
     if (!offset || !bound) return claimed_clock_cell(name, member);
     const auto text = fmt::format("{}{}", interval_text(*offset, *bound), narrowest_source(name));
     const auto state = clock_state(name);
@@ -431,10 +431,10 @@ class Printer {
 
   /// Of a member that only says what it thinks of its clock (chrony).
   Cell claimed_clock_cell(const std::string& name, const Member& member) {
-    const auto offset = judged_.find("quorumwatch_clock_claimed_offset_seconds", "member", name);
-    const auto bound = judged_.find("quorumwatch_clock_claimed_bound_seconds", "member", name);
+    const auto offset = judged_.find(metric::kClockClaimedOffsetSeconds, "member", name);
+    const auto bound = judged_.find(metric::kClockClaimedBoundSeconds, "member", name);
     if (offset && bound) return interval_text(*offset, *bound) + " from true time, as it says";
-    const auto synchronised = judged_.find("quorumwatch_clock_synchronised", "member", name);
+    const auto synchronised = judged_.find(metric::kClockSynchronised, "member", name);
     if (synchronised && *synchronised == 0) return {"not synchronised, as it says", Tone::bad};
     return missing(member);
   }
@@ -447,8 +447,7 @@ class Printer {
     const Sample* narrowest = nullptr;
     for (const auto& sample : round_.samples) {
       const auto& series = *sample.series;
-      if (series.family->name != "quorumwatch_clock_bound_seconds" || series.labels.get("member") != name)
-        continue;
+      if (series.family->name != metric::kClockBoundSeconds || series.labels.get("member") != name) continue;
       if (series.labels.get("source") == "all") continue;
       if (narrowest == nullptr || sample.value < narrowest->value) narrowest = &sample;
     }
@@ -458,7 +457,7 @@ class Printer {
   std::string_view clock_state(const std::string& name) const {
     for (const auto& sample : round_.samples) {
       const auto& series = *sample.series;
-      if (series.family->name != "quorumwatch_clock_state" || sample.value != 1) continue;
+      if (series.family->name != metric::kClockState || sample.value != 1) continue;
       if (series.labels.get("member") == name) return series.labels.get("state");
     }
     return {};

@@ -5,6 +5,7 @@
 #include "daemon/base/stable_sort.hpp"
 #include "daemon/commands/text_table.hpp"
 #include "daemon/model/leaders.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw {
 namespace {
@@ -31,7 +32,7 @@ std::string print_scopes(std::span<const Sample> samples, bool color) {
         {row.scope, name_leaders(row), row.epoch ? fmt::format("{:.0f}", *row.epoch) : "-", state_cell(row)});
   auto out = table.print(color);
   for (const auto& [series, value] : samples) {
-    if (series->family->name == "quorumwatch_scopes_left_out" && value > 0)
+    if (series->family->name == metric::kScopesLeftOut && value > 0)
       out += fmt::format("  and {:.0f} more\n", value);
   }
   return out;

@@ -13,6 +13,7 @@
 #include "daemon/export/page.hpp"
 #include "daemon/export/page_stream.hpp"
 #include "daemon/export/shared_builds.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/store/track.hpp"
@@ -30,8 +31,7 @@ constexpr Nanoseconds kSendAllEvery = std::chrono::seconds(5);
 /// Who hears nothing for longer thinks that we are gone (the script: 25 s).
 constexpr Nanoseconds kBeatEvery = std::chrono::seconds(10);
 constexpr Nanoseconds kTrendLength = std::chrono::minutes(10);
-constexpr std::string_view kTrendFamilies[] = {"quorumwatch_replication_lag_seconds",
-                                               "quorumwatch_consumer_lag_seconds"};
+constexpr std::string_view kTrendFamilies[] = {metric::kReplicationLagSeconds, metric::kConsumerLagSeconds};
 
 /// What a worker has built.
 struct Built {

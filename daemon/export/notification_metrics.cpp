@@ -4,6 +4,7 @@
 #include <map>
 
 #include "daemon/export/own_registry.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -15,7 +16,7 @@ constexpr MetricFamily kDiscovered{"quorumwatch_notifications_alertmanagers_disc
 constexpr MetricFamily kDropped{
     "quorumwatch_notifications_dropped_total", counter,
     "Alerts that the Alertmanager refused for good, or that there was no room for.", "alertmanager"};
-constexpr MetricFamily kErrors{"quorumwatch_notifications_errors_total", counter,
+constexpr MetricFamily kErrors{metric::kNotificationsErrorsTotal, counter,
                                "Requests to the Alertmanager that failed; what they carried is sent again.",
                                "alertmanager"};
 constexpr MetricFamily kLastSuccess{"quorumwatch_notifications_last_success_timestamp_seconds", gauge,
@@ -25,9 +26,9 @@ constexpr MetricFamily kLatency{"quorumwatch_notifications_latency_seconds", gau
                                 "How long the last request took that the Alertmanager answered with success.",
                                 "alertmanager"};
 constexpr MetricFamily kQueue{
-    "quorumwatch_notifications_queue_length", gauge,
+    metric::kNotificationsQueueLength, gauge,
     "Alerts of which the Alertmanager has yet to acknowledge that they fire or have ended.", "alertmanager"};
-constexpr MetricFamily kSent{"quorumwatch_notifications_sent_total", counter,
+constexpr MetricFamily kSent{metric::kNotificationsSentTotal, counter,
                              "Alerts that the Alertmanager acknowledged, repetitions among them.",
                              "alertmanager"};
 constexpr MetricFamily kSilent{

@@ -3,15 +3,16 @@
 #include "daemon/base/duration.hpp"
 #include "daemon/journal/finders.hpp"
 #include "daemon/model/member_clocks.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
 namespace {
 
 Evidence evidence_of(const ClockRow& row, const ClocksRow& all) {
   Evidence out;
-  add_evidence(out, "quorumwatch_clock_offset_seconds", row.offset_seconds);
-  add_evidence(out, "quorumwatch_clock_bound_seconds", row.bound_seconds);
-  add_evidence(out, "quorumwatch_clock_limit_seconds", all.limit_seconds);
+  add_evidence(out, metric::kClockOffsetSeconds, row.offset_seconds);
+  add_evidence(out, metric::kClockBoundSeconds, row.bound_seconds);
+  add_evidence(out, metric::kClockLimitSeconds, all.limit_seconds);
   return out;
 }
 
@@ -58,15 +59,15 @@ std::string step_words(const ClocksRow& all, const std::string& member, const Me
 
 void find_steps(const Picked& samples, const ClocksRow& all, Memory& memory, Findings& out) {
   for (const auto& sample : samples.clocks) {
-    if (sample.series->family->name != "quorumwatch_clock_steps_total") continue;
+    if (sample.series->family->name != metric::kClockStepsTotal) continue;
     if (memory.counters.rise(sample) <= 0) continue;
     const auto member = subject_of(sample.series->labels.get("member"));
     const auto direction = sample.series->labels.get("direction");
-    Evidence evidence{{fmt::format("quorumwatch_clock_steps_total{{direction=\"{}\"}}", direction),
-                       print_number(sample.value)}};
+    Evidence evidence{
+        {series_name(metric::kClockStepsTotal, "direction", direction), print_number(sample.value)}};
     for (const auto& row : all.members) {
       if (subject_of(row.member) == member)
-        add_evidence(evidence, "quorumwatch_clock_offset_seconds", row.offset_seconds);
+        add_evidence(evidence, metric::kClockOffsetSeconds, row.offset_seconds);
     }
     out.happened({.kind = Kind::clock,
                   .severity = Severity::warning,
@@ -80,7 +81,7 @@ void find_steps(const Picked& samples, const ClocksRow& all, Memory& memory, Fin
 /// Every target tells of it: it is said of none.
 void find_own_steps(const Picked& samples, Memory& memory, Findings& out) {
   for (const auto& sample : samples.clocks) {
-    if (sample.series->family->name != "quorumwatch_clock_own_steps_total") continue;
+    if (sample.series->family->name != metric::kClockOwnStepsTotal) continue;
     if (memory.counters.rise(sample) <= 0) continue;
     out.happened(
         {.kind = Kind::clock,
@@ -90,22 +91,22 @@ void find_own_steps(const Picked& samples, Memory& memory, Findings& out) {
          .text = fmt::format("the clock of the daemon's own machine was set {}: times here before and after "
                              "it do not fit together",
                              sample.series->labels.get("direction")),
-         .evidence = {{"quorumwatch_clock_own_steps_total", print_number(sample.value)}}});
+         .evidence = {{std::string(metric::kClockOwnStepsTotal), print_number(sample.value)}}});
   }
 }
 
 void find_apart(const Picked& samples, const ClocksRow& all, Findings& out) {
   std::optional<double> apart, together;
   for (const auto& sample : samples.clocks) {
-    if (sample.series->family->name != "quorumwatch_clock_skew_state") continue;
+    if (sample.series->family->name != metric::kClockSkewState) continue;
     const auto state = sample.series->labels.get("state");
     if (state == "proved_skewed") apart = sample.value;
     if (state == "proved_in_sync") together = sample.value;
   }
   if (apart != 1.0 && !out.is_open("apart", "")) return;
   Evidence evidence;
-  add_evidence(evidence, "quorumwatch_clock_skew_seconds{bound=\"lower\"}", all.skew_lower_seconds);
-  add_evidence(evidence, "quorumwatch_clock_skew_seconds{bound=\"upper\"}", all.skew_upper_seconds);
+  add_evidence(evidence, series_name(metric::kClockSkewSeconds, "bound", "lower"), all.skew_lower_seconds);
+  add_evidence(evidence, series_name(metric::kClockSkewSeconds, "bound", "upper"), all.skew_upper_seconds);
   if (together == 1.0) return out.fine(Kind::clock, "apart", "", "all are proved to agree again", evidence);
   if (apart != 1.0) return;
   out.holds({.kind = Kind::clock,

@@ -8,6 +8,7 @@
 #include "daemon/journal/finders.hpp"
 #include "daemon/journal/watch.hpp"
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
 namespace {
@@ -51,13 +52,13 @@ std::optional<Severity> severity_of(ConsumerStatus status) {
 }
 
 Evidence evidence_of(const ConsumerRow& row) {
-  Evidence out{{"quorumwatch_consumer_status", std::string(name(row.status))}};
-  add_evidence(out, "quorumwatch_consumer_lag_messages", row.messages);
-  add_evidence(out, "quorumwatch_consumer_lag_seconds", row.seconds);
-  add_evidence(out, "quorumwatch_consumer_members", row.members);
-  add_evidence(out, "quorumwatch_consumer_lag_blocked_messages", row.blocked);
-  add_evidence(out, "quorumwatch_consumer_beyond_end_messages", row.beyond_end);
-  add_evidence(out, "quorumwatch_consumer_retention_seconds", row.retention_seconds);
+  Evidence out{{std::string(metric::kConsumerStatus), std::string(name(row.status))}};
+  add_evidence(out, metric::kConsumerLagMessages, row.messages);
+  add_evidence(out, metric::kConsumerLagSeconds, row.seconds);
+  add_evidence(out, metric::kConsumerMembers, row.members);
+  add_evidence(out, metric::kConsumerLagBlockedMessages, row.blocked);
+  add_evidence(out, metric::kConsumerBeyondEndMessages, row.beyond_end);
+  add_evidence(out, metric::kConsumerRetentionSeconds, row.retention_seconds);
   return out;
 }
 
@@ -119,13 +120,14 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
   for (const auto* sample : samples.rebalances) {
     const double count = counters.rise(*sample);
     if (count <= 0) continue;
-    out.happened({.kind = Kind::consumer,
-                  .severity = Severity::info,
-                  .what = "rebalanced",
-                  .subject = subject_of(pair_of(*sample).first),
-                  .text = fmt::format("the group has shared out its partitions again{}",
-                                      count == 1 ? "" : fmt::format(", {:.0f} times", count)),
-                  .evidence = {{"quorumwatch_consumer_rebalances_total", print_number(sample->value)}}});
+    out.happened(
+        {.kind = Kind::consumer,
+         .severity = Severity::info,
+         .what = "rebalanced",
+         .subject = subject_of(pair_of(*sample).first),
+         .text = fmt::format("the group has shared out its partitions again{}",
+                             count == 1 ? "" : fmt::format(", {:.0f} times", count)),
+         .evidence = {{std::string(metric::kConsumerRebalancesTotal), print_number(sample->value)}}});
   }
   for (const auto* sample : samples.lost) {
     const double count = counters.rise(*sample);
@@ -137,7 +139,7 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
          .subject = name_of(pair_of(*sample)),
          .text = fmt::format("{:.0f} {} deleted before the group read {}", count,
                              plural(count, "message was", "messages were"), plural(count, "it", "them")),
-         .evidence = {{"quorumwatch_consumer_lost_messages_total", print_number(sample->value)}}});
+         .evidence = {{std::string(metric::kConsumerLostMessagesTotal), print_number(sample->value)}}});
   }
 }
 

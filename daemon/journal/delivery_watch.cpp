@@ -7,6 +7,7 @@
 #include "daemon/base/duration.hpp"
 #include "daemon/journal/event_json.hpp"
 #include "daemon/journal/findings.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
 namespace {
@@ -29,9 +30,9 @@ Event event_of(std::string_view subject, std::string_view what, Change change, S
 }
 
 Evidence evidence_of(const Delivery& delivery) {
-  return {{"quorumwatch_notifications_sent_total", std::to_string(delivery.sent)},
-          {"quorumwatch_notifications_errors_total", std::to_string(delivery.errors)},
-          {"quorumwatch_notifications_queue_length", std::to_string(delivery.waiting)}};
+  return {{std::string(metric::kNotificationsSentTotal), std::to_string(delivery.sent)},
+          {std::string(metric::kNotificationsErrorsTotal), std::to_string(delivery.errors)},
+          {std::string(metric::kNotificationsQueueLength), std::to_string(delivery.waiting)}};
 }
 
 std::string alerts(std::uint64_t count) {

@@ -15,6 +15,10 @@ std::string print_number(double value) {
   return fmt::format("{:.6g}", value);
 }
 
+std::string series_name(std::string_view family, std::string_view label, std::string_view value) {
+  return fmt::format("{}{{{}=\"{}\"}}", family, label, value);
+}
+
 void add_evidence(Evidence& evidence, std::string_view name, const std::optional<double>& value) {
   if (value) evidence.emplace_back(name, print_number(*value));
 }

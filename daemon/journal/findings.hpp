@@ -16,6 +16,8 @@ using Evidence = std::vector<std::pair<std::string, std::string>>;
 
 /// "12", "0.25": as short as it is exact enough for a person.
 std::string print_number(double value);
+/// `family{label="value"}`, to name one series in evidence.
+std::string series_name(std::string_view family, std::string_view label, std::string_view value);
 /// Adds the pair where the value is known.
 void add_evidence(Evidence& evidence, std::string_view name, const std::optional<double>& value);
 

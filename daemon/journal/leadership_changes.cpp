@@ -6,6 +6,7 @@
 #include "daemon/base/duration.hpp"
 #include "daemon/journal/finders.hpp"
 #include "daemon/model/leaders.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
 namespace {
@@ -33,8 +34,8 @@ std::vector<std::string> leaders_of(const LeadershipRow& row) {
 Evidence evidence_of(const LeadershipRow& row) {
   Evidence out;
   if (!row.scope.empty()) out.emplace_back("scope", row.scope);
-  add_evidence(out, "quorumwatch_leaders", row.leaders);
-  add_evidence(out, "quorumwatch_leader_epoch", row.epoch);
+  add_evidence(out, metric::kLeaders, row.leaders);
+  add_evidence(out, metric::kLeaderEpoch, row.epoch);
   return out;
 }
 
@@ -62,8 +63,8 @@ class Finder {
   void elections(const std::vector<const Sample*>& counters) {
     for (const auto* sample : counters) {
       const auto family = sample->series->family->name;
-      if (family == "quorumwatch_leader_elections_total") election(*sample);
-      if (family == "quorumwatch_leader_epoch_regressions_total") regression(*sample);
+      if (family == metric::kLeaderElectionsTotal) election(*sample);
+      if (family == metric::kLeaderEpochRegressionsTotal) regression(*sample);
     }
     if (!leaders_.empty()) before_ = leaders_;
   }
@@ -77,7 +78,7 @@ class Finder {
       return;
     }
     auto evidence = evidence_of(row_);
-    add_evidence(evidence, "quorumwatch_leader_absent_seconds", row_.absent_seconds);
+    add_evidence(evidence, metric::kLeaderAbsentSeconds, row_.absent_seconds);
     out_.holds(
         {.kind = Kind::election,
          .severity = *row_.absent_seconds > row_.absent_limit_seconds.value_or(kAbsentTooLong)
@@ -96,7 +97,7 @@ class Finder {
       return out_.fine(Kind::election, "views_disagree", scope_, "all name the same leader, or nobody",
                        evidence_of(row_));
     Evidence evidence = evidence_of(row_);
-    add_evidence(evidence, "quorumwatch_leader_views", row_.views);
+    add_evidence(evidence, metric::kLeaderViews, row_.views);
     out_.holds({.kind = Kind::election,
                 .severity = Severity::warning,
                 .what = "views_disagree",
@@ -120,8 +121,8 @@ class Finder {
     if (!row_.failures_tolerated || !row_.voters) return;
     const double spare = *row_.failures_tolerated, voters = *row_.voters;
     Evidence evidence;
-    add_evidence(evidence, "quorumwatch_quorum_members", voters);
-    add_evidence(evidence, "quorumwatch_quorum_failures_tolerated", spare);
+    add_evidence(evidence, metric::kQuorumMembers, voters);
+    add_evidence(evidence, metric::kQuorumFailuresTolerated, spare);
     const double majority = static_cast<double>(static_cast<std::uint64_t>(voters) / 2 + 1);
     const auto together = fmt::format("{:.0f} of {:.0f} voters can act together",
                                       row_.needed.value_or(majority) + spare, voters);
@@ -159,7 +160,7 @@ class Finder {
     if (count <= 0) return;
     const auto cause = sample.series->labels.get("cause");
     auto evidence = evidence_of(row_);
-    evidence.emplace_back(fmt::format("quorumwatch_leader_elections_total{{cause=\"{}\"}}", cause),
+    evidence.emplace_back(series_name(metric::kLeaderElectionsTotal, "cause", cause),
                           print_number(sample.value));
     if (cause == "failed") {
       out_.happened({.kind = Kind::election,
@@ -199,7 +200,7 @@ class Finder {
     const double count = counters_.rise(sample);
     if (count <= 0) return;
     auto evidence = evidence_of(row_);
-    evidence.emplace_back("quorumwatch_leader_epoch_regressions_total", print_number(sample.value));
+    evidence.emplace_back(metric::kLeaderEpochRegressionsTotal, print_number(sample.value));
     out_.happened(
         {.kind = Kind::election,
          .severity = Severity::critical,
@@ -228,12 +229,12 @@ class Finder {
                  std::string text) {
     if (!flag) return;
     auto evidence = evidence_of(row_);
-    for (const auto& leader : leaders_) evidence.emplace_back("quorumwatch_leader_claim", leader);
-    add_evidence(evidence, "quorumwatch_split_brain_overlap_seconds{bound=\"lower\"}",
+    for (const auto& leader : leaders_) evidence.emplace_back(metric::kLeaderClaim, leader);
+    add_evidence(evidence, series_name(metric::kSplitBrainOverlapSeconds, "bound", "lower"),
                  row_.overlap_lower_seconds);
-    add_evidence(evidence, "quorumwatch_split_brain_overlap_seconds{bound=\"upper\"}",
+    add_evidence(evidence, series_name(metric::kSplitBrainOverlapSeconds, "bound", "upper"),
                  row_.overlap_upper_seconds);
-    add_evidence(evidence, "quorumwatch_split_brain_diverged_bytes", row_.diverged_bytes);
+    add_evidence(evidence, metric::kSplitBrainDivergedBytes, row_.diverged_bytes);
     if (*flag != 1) {
       const auto now = leaders_.empty() ? "" : join(leaders_) + leads(leaders_) + " now";
       const auto lasted = what == "identity" ? "" : overlap();

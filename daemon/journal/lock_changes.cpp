@@ -2,6 +2,7 @@
 
 #include "daemon/base/duration.hpp"
 #include "daemon/journal/finders.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/model/replicas.hpp"
 
 namespace qw::journal {
@@ -23,8 +24,7 @@ Findings::Finding finding_of(const Sample& sample, Kind kind, Severity severity,
 
 std::string_view true_holder(const Picked& samples) {
   for (const auto& sample : samples.leadership) {
-    if (sample.series->family->name == "quorumwatch_leader_lock_holder")
-      return sample.series->labels.get("holder");
+    if (sample.series->family->name == metric::kLeaderLockHolder) return sample.series->labels.get("holder");
   }
   return "nobody";
 }
@@ -43,14 +43,14 @@ void find_locks(const Picked& samples, Findings& out) {
   std::set<std::string> stalled;
   for (const auto& sample : samples.leadership) {
     const auto family = sample.series->family->name;
-    if (family == "quorumwatch_leader_without_lock") {
+    if (family == metric::kLeaderWithoutLock) {
       out.judge(sample.value,
                 finding_of(sample, Kind::split_brain, Severity::critical, "without_lock",
                            fmt::format("it leads without the lock, which {} holds", true_holder(samples))));
-    } else if (family == "quorumwatch_lock_risk") {
+    } else if (family == metric::kLockRisk) {
       const auto reason = sample.series->labels.get("reason");
       out.judge(sample.value, finding_of(sample, Kind::target, Severity::info, reason, risk_of(reason)));
-    } else if (family == "quorumwatch_leader_stalled_seconds" && sample.value > kStalledTooLong) {
+    } else if (family == metric::kLeaderStalledSeconds && sample.value > kStalledTooLong) {
       auto finding = finding_of(
           sample, Kind::election, Severity::critical, "leader_stalled",
           "it leads only in name: its progress has stood still for " + spoken_duration(sample.value));

@@ -4,13 +4,14 @@
 #include <array>
 
 #include "daemon/journal/finders.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
 namespace {
 
-constexpr std::array<std::string_view, 6> kOfWires{
-    "quorumwatch_rtt_seconds",        "quorumwatch_rtt_loss_samples", "quorumwatch_rtt_loss_ratio",
-    "quorumwatch_rtt_loss_confirmed", "quorumwatch_rtt_slow",         "quorumwatch_rtt_peer_held_seconds"};
+constexpr std::array<std::string_view, 6> kOfWires{metric::kRttSeconds,   metric::kRttLossSamples,
+                                                   metric::kRttLossRatio, metric::kRttLossConfirmed,
+                                                   metric::kRttSlow,      metric::kRttPeerHeldSeconds};
 /// Rounds without a counter until it is forgotten.
 constexpr std::uint64_t kForgetAfter = 256;
 
@@ -18,18 +19,18 @@ constexpr std::uint64_t kForgetAfter = 256;
 
 Picker::Topic Picker::topic_of(std::string_view family) {
   if (is_state_family(family)) return Topic::state;
-  if (family.starts_with("quorumwatch_leader") || family.starts_with("quorumwatch_quorum_") ||
-      family.starts_with("quorumwatch_split_brain") || family.starts_with("quorumwatch_lock_"))
+  if (family.starts_with(metric::kLeaderPrefix) || family.starts_with(metric::kQuorumPrefix) ||
+      family.starts_with(metric::kSplitBrainPrefix) || family.starts_with(metric::kLockPrefix))
     return Topic::leadership;
-  if (family.starts_with("quorumwatch_replication_")) return Topic::replication;
-  if (family.starts_with("quorumwatch_clock_")) return Topic::clock;
+  if (family.starts_with(metric::kReplicationPrefix)) return Topic::replication;
+  if (family.starts_with(metric::kClockPrefix)) return Topic::clock;
   if (std::ranges::find(kOfWires, family) != kOfWires.end()) return Topic::wire;
-  if (family == "quorumwatch_consumer_status") return Topic::consumer_status;
-  if (family == "quorumwatch_consumer_rebalances_total") return Topic::rebalances;
-  if (family == "quorumwatch_consumer_lost_messages_total") return Topic::lost;
+  if (family == metric::kConsumerStatus) return Topic::consumer_status;
+  if (family == metric::kConsumerRebalancesTotal) return Topic::rebalances;
+  if (family == metric::kConsumerLostMessagesTotal) return Topic::lost;
   // Of single partitions nothing is told: a topic has thousands.
-  if (family.starts_with("quorumwatch_consumer_partition_")) return Topic::none;
-  return family.starts_with("quorumwatch_consumer_") ? Topic::consumer : Topic::none;
+  if (family.starts_with(metric::kConsumerPartitionPrefix)) return Topic::none;
+  return family.starts_with(metric::kConsumerPrefix) ? Topic::consumer : Topic::none;
 }
 
 Picked Picker::pick(const Round& round) {

@@ -2,6 +2,7 @@
 
 #include "daemon/base/duration.hpp"
 #include "daemon/journal/finders.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/model/replicas.hpp"
 
 namespace qw::journal {
@@ -18,10 +19,10 @@ constexpr double kShortAgain = 20;
 
 Evidence evidence_of(const ReplicaRow& row) {
   Evidence out;
-  add_evidence(out, "quorumwatch_replication_link_up", row.link_up);
-  add_evidence(out, "quorumwatch_replication_lag_seconds", row.seconds);
-  add_evidence(out, "quorumwatch_replication_lag_bytes", row.bytes);
-  add_evidence(out, "quorumwatch_replication_lag_entries", row.entries);
+  add_evidence(out, metric::kReplicationLinkUp, row.link_up);
+  add_evidence(out, metric::kReplicationLagSeconds, row.seconds);
+  add_evidence(out, metric::kReplicationLagBytes, row.bytes);
+  add_evidence(out, metric::kReplicationLagEntries, row.entries);
   return out;
 }
 
@@ -59,7 +60,7 @@ void find_lag(const ReplicaRow& row, const std::string& member, Findings& out) {
 void find_replication(const Picked& samples, Findings& out) {
   // A replica that leads now has no link to lose, and nobody says anything of one any more.
   for (const auto& sample : samples.leadership) {
-    if (sample.series->family->name != "quorumwatch_leader_claim" || sample.value != 1) continue;
+    if (sample.series->family->name != metric::kLeaderClaim || sample.value != 1) continue;
     const auto& labels = sample.series->labels;
     const auto member = subject_of(name_in_scope(labels.get("member"), labels.get("scope")));
     for (const auto* what : {"link_down", "lag"}) out.fine(Kind::replication, what, member, "it leads now");

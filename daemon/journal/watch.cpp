@@ -14,6 +14,7 @@
 #include "daemon/journal/finders.hpp"
 #include "daemon/journal/open_events.hpp"
 #include "daemon/journal/pace.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
 namespace {
@@ -200,7 +201,7 @@ std::vector<Event> Watch::on_round(const Round& round) {
                               .what = std::string(kSilent),
                               .subject = "",
                               .text = "nobody answers: " + sanitize(round.reason, kMaxText),
-                              .evidence = {{"quorumwatch_probe_success", "0"}}};
+                              .evidence = {{std::string(metric::kProbeSuccess), "0"}}};
     const auto open = state.open.find({std::string(kSilent), ""});
     open == state.open.end() ? tell.began(std::move(finding))
                              : tell.goes_on(open->second, std::move(finding));
@@ -212,7 +213,7 @@ std::vector<Event> Watch::on_round(const Round& round) {
 
 void Watch::judge(State& state, const Round& round, Tell& tell) {
   if (const auto silent = state.open.find({std::string(kSilent), ""}); silent != state.open.end())
-    tell.ended(silent, "it answers again", {{"quorumwatch_probe_success", "1"}});
+    tell.ended(silent, "it answers again", {{std::string(metric::kProbeSuccess), "1"}});
   state.memory.counters.begin();
   const auto picked = picker_.pick(round);
   Findings findings(state.keys);

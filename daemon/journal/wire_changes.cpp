@@ -6,6 +6,7 @@
 
 #include "daemon/base/duration.hpp"
 #include "daemon/journal/finders.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
 namespace {
@@ -19,17 +20,17 @@ using Ways = std::map<std::pair<std::string_view, std::string_view>, Way>;
 void take(const Sample& sample, Way& into) {
   const auto family = sample.series->family->name;
   const auto& labels = sample.series->labels;
-  if (family == "quorumwatch_rtt_seconds") into.seconds = sample.value;
-  if (family == "quorumwatch_rtt_peer_held_seconds") into.held = sample.value;
-  if (family == "quorumwatch_rtt_loss_samples") into.samples = sample.value;
-  if (family == "quorumwatch_rtt_loss_ratio") into.loss = sample.value;
-  if (family == "quorumwatch_rtt_loss_confirmed") {
+  if (family == metric::kRttSeconds) into.seconds = sample.value;
+  if (family == metric::kRttPeerHeldSeconds) into.held = sample.value;
+  if (family == metric::kRttLossSamples) into.samples = sample.value;
+  if (family == metric::kRttLossRatio) into.loss = sample.value;
+  if (family == metric::kRttLossConfirmed) {
     const auto direction = labels.get("direction");
     (direction == "forward"    ? into.forward
      : direction == "backward" ? into.backward
                                : into.any) = sample.value;
   }
-  if (family == "quorumwatch_rtt_slow") {
+  if (family == metric::kRttSlow) {
     const auto part = labels.get("part");
     (part == "wire" ? into.wire : part == "peer" ? into.peer : into.self) = sample.value;
   }
@@ -37,10 +38,10 @@ void take(const Sample& sample, Way& into) {
 
 Evidence evidence_of(const Way& way) {
   Evidence out;
-  add_evidence(out, "quorumwatch_rtt_seconds", way.seconds);
-  add_evidence(out, "quorumwatch_rtt_peer_held_seconds", way.held);
-  add_evidence(out, "quorumwatch_rtt_loss_ratio", way.loss);
-  add_evidence(out, "quorumwatch_rtt_loss_samples", way.samples);
+  add_evidence(out, metric::kRttSeconds, way.seconds);
+  add_evidence(out, metric::kRttPeerHeldSeconds, way.held);
+  add_evidence(out, metric::kRttLossRatio, way.loss);
+  add_evidence(out, metric::kRttLossSamples, way.samples);
   return out;
 }
 
@@ -117,13 +118,14 @@ void judge_self(const Ways& ways, Findings& out) {
     any = std::max(any.value_or(0), *way.self);
     slow += *way.self == 1 ? 1 : 0;
   }
-  out.judge(any, {.kind = Kind::round_trip,
-                  .severity = Severity::warning,
-                  .what = "slow_self",
-                  .subject = "",
-                  .text = "we send late: this machine is short of CPU",
-                  .evidence = {{"ways of quorumwatch_rtt_slow{part=\"self\"}", std::to_string(slow)}},
-                  .flickers = true});
+  out.judge(any,
+            {.kind = Kind::round_trip,
+             .severity = Severity::warning,
+             .what = "slow_self",
+             .subject = "",
+             .text = "we send late: this machine is short of CPU",
+             .evidence = {{"ways of " + series_name(metric::kRttSlow, "part", "self"), std::to_string(slow)}},
+             .flickers = true});
 }
 
 }  // namespace

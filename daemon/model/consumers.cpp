@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/model/metric_names.hpp"
+
 namespace qw {
 namespace {
 
@@ -17,17 +19,17 @@ constexpr std::array<std::string_view, kConsumerStatuses> kNames{
 
 using Field = std::optional<double> ConsumerRow::*;
 constexpr std::pair<std::string_view, Field> kOfTopic[] = {
-    {"quorumwatch_consumer_lag_messages", &ConsumerRow::messages},
-    {"quorumwatch_consumer_lag_seconds", &ConsumerRow::seconds},
-    {"quorumwatch_consumer_lag_error_seconds", &ConsumerRow::error_seconds},
-    {"quorumwatch_consumer_lag_blocked_messages", &ConsumerRow::blocked},
-    {"quorumwatch_consumer_lost_messages_total", &ConsumerRow::lost},
-    {"quorumwatch_consumer_beyond_end_messages", &ConsumerRow::beyond_end},
-    {"quorumwatch_consumer_partitions_unknown", &ConsumerRow::unknown_partitions},
-    {"quorumwatch_consumer_catch_up_seconds", &ConsumerRow::catch_up_seconds},
-    {"quorumwatch_consumer_retention_seconds", &ConsumerRow::retention_seconds},
-    {"quorumwatch_consumer_members", &ConsumerRow::members},
-    {"quorumwatch_consumer_unacknowledged_messages", &ConsumerRow::unacknowledged},
+    {metric::kConsumerLagMessages, &ConsumerRow::messages},
+    {metric::kConsumerLagSeconds, &ConsumerRow::seconds},
+    {metric::kConsumerLagErrorSeconds, &ConsumerRow::error_seconds},
+    {metric::kConsumerLagBlockedMessages, &ConsumerRow::blocked},
+    {metric::kConsumerLostMessagesTotal, &ConsumerRow::lost},
+    {metric::kConsumerBeyondEndMessages, &ConsumerRow::beyond_end},
+    {metric::kConsumerPartitionsUnknown, &ConsumerRow::unknown_partitions},
+    {metric::kConsumerCatchUpSeconds, &ConsumerRow::catch_up_seconds},
+    {metric::kConsumerRetentionSeconds, &ConsumerRow::retention_seconds},
+    {metric::kConsumerMembers, &ConsumerRow::members},
+    {metric::kConsumerUnacknowledgedMessages, &ConsumerRow::unacknowledged},
 };
 
 std::string messages(double count) {
@@ -72,11 +74,11 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
   std::map<std::string_view, double> members;
   for (const auto& [series, value] : samples) {
     const auto family = series->family->name;
-    if (!family.starts_with("quorumwatch_consumer_")) continue;
+    if (!family.starts_with(metric::kConsumerPrefix)) continue;
     const auto group = series->labels.get("consumer_group"), topic = series->labels.get("topic");
-    if (family == "quorumwatch_consumer_members" && topic.empty()) members[group] = value;
+    if (family == metric::kConsumerMembers && topic.empty()) members[group] = value;
     if (topic.empty() || !series->labels.get("partition").empty()) continue;
-    if (family == "quorumwatch_consumer_status") {
+    if (family == metric::kConsumerStatus) {
       if (value == 1) {
         rows[{group, topic}].status =
             consumer_status(series->labels.get("status")).value_or(ConsumerStatus::unknown);

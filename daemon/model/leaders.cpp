@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "daemon/base/duration.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/model/row_words.hpp"
 
 namespace qw {
@@ -20,38 +21,36 @@ struct Source {
   Field field;
 };
 constexpr Source kSources[] = {
-    {"quorumwatch_leaders", "", "", &LeadershipRow::leaders},
-    {"quorumwatch_leader_views", "", "", &LeadershipRow::views},
-    {"quorumwatch_leader_epoch", "", "", &LeadershipRow::epoch},
-    {"quorumwatch_leader_absent_seconds", "", "", &LeadershipRow::absent_seconds},
-    {"quorumwatch_leader_absent_limit_seconds", "", "", &LeadershipRow::absent_limit_seconds},
-    {"quorumwatch_lock_held", "", "", &LeadershipRow::held},
-    {"quorumwatch_lock_in_use", "", "", &LeadershipRow::in_use},
-    {"quorumwatch_lock_delayed", "", "", &LeadershipRow::delayed},
-    {"quorumwatch_quorum_members", "", "", &LeadershipRow::voters},
-    {"quorumwatch_quorum_needed_members", "", "", &LeadershipRow::needed},
-    {"quorumwatch_quorum_failures_tolerated", "", "", &LeadershipRow::failures_tolerated},
-    {"quorumwatch_leader_elections_total", "cause", "planned", &LeadershipRow::planned},
-    {"quorumwatch_leader_elections_total", "cause", "unplanned", &LeadershipRow::unplanned},
-    {"quorumwatch_leader_elections_total", "cause", "unknown", &LeadershipRow::unknown_cause},
-    {"quorumwatch_leader_elections_total", "cause", "failed", &LeadershipRow::failed},
-    {"quorumwatch_leader_epoch_regressions_total", "", "", &LeadershipRow::epoch_regressions},
-    {"quorumwatch_split_brain", "kind", "fenced", &LeadershipRow::fenced},
-    {"quorumwatch_split_brain", "kind", "unfenced", &LeadershipRow::unfenced},
-    {"quorumwatch_split_brain", "kind", "identity", &LeadershipRow::identity},
-    {"quorumwatch_members_of_another_cluster", "", "", &LeadershipRow::left_behind},
-    {"quorumwatch_split_brain_overlap_seconds", "bound", "lower", &LeadershipRow::overlap_lower_seconds},
-    {"quorumwatch_split_brain_overlap_seconds", "bound", "upper", &LeadershipRow::overlap_upper_seconds},
-    {"quorumwatch_split_brain_diverged_bytes", "", "", &LeadershipRow::diverged_bytes},
+    {metric::kLeaders, "", "", &LeadershipRow::leaders},
+    {metric::kLeaderViews, "", "", &LeadershipRow::views},
+    {metric::kLeaderEpoch, "", "", &LeadershipRow::epoch},
+    {metric::kLeaderAbsentSeconds, "", "", &LeadershipRow::absent_seconds},
+    {metric::kLeaderAbsentLimitSeconds, "", "", &LeadershipRow::absent_limit_seconds},
+    {metric::kLockHeld, "", "", &LeadershipRow::held},
+    {metric::kLockInUse, "", "", &LeadershipRow::in_use},
+    {metric::kLockDelayed, "", "", &LeadershipRow::delayed},
+    {metric::kQuorumMembers, "", "", &LeadershipRow::voters},
+    {metric::kQuorumNeededMembers, "", "", &LeadershipRow::needed},
+    {metric::kQuorumFailuresTolerated, "", "", &LeadershipRow::failures_tolerated},
+    {metric::kLeaderElectionsTotal, "cause", "planned", &LeadershipRow::planned},
+    {metric::kLeaderElectionsTotal, "cause", "unplanned", &LeadershipRow::unplanned},
+    {metric::kLeaderElectionsTotal, "cause", "unknown", &LeadershipRow::unknown_cause},
+    {metric::kLeaderElectionsTotal, "cause", "failed", &LeadershipRow::failed},
+    {metric::kLeaderEpochRegressionsTotal, "", "", &LeadershipRow::epoch_regressions},
+    {metric::kSplitBrain, "kind", "fenced", &LeadershipRow::fenced},
+    {metric::kSplitBrain, "kind", "unfenced", &LeadershipRow::unfenced},
+    {metric::kSplitBrain, "kind", "identity", &LeadershipRow::identity},
+    {metric::kMembersOfAnotherCluster, "", "", &LeadershipRow::left_behind},
+    {metric::kSplitBrainOverlapSeconds, "bound", "lower", &LeadershipRow::overlap_lower_seconds},
+    {metric::kSplitBrainOverlapSeconds, "bound", "upper", &LeadershipRow::overlap_upper_seconds},
+    {metric::kSplitBrainDivergedBytes, "", "", &LeadershipRow::diverged_bytes},
 };
 
 /// Most of a round's samples are about something else.
 bool concerns_leading(std::string_view family) {
-  constexpr std::string_view kOurs = "quorumwatch_";
-  if (!family.starts_with(kOurs)) return false;
-  family.remove_prefix(kOurs.size());
-  return family.starts_with("leader") || family.starts_with("split_brain") || family.starts_with("quorum_") ||
-         family.starts_with("members_of_") || family.starts_with("lock_");
+  return family.starts_with(metric::kLeaderPrefix) || family.starts_with(metric::kSplitBrainPrefix) ||
+         family.starts_with(metric::kQuorumPrefix) || family == metric::kMembersOfAnotherCluster ||
+         family.starts_with(metric::kLockPrefix);
 }
 
 void add_words(std::string& out, std::string_view words) {
@@ -93,8 +92,8 @@ std::vector<LeadershipRow> leaderships_of(std::span<const Sample> samples) {
     const auto family = series->family->name;
     if (!concerns_leading(family)) continue;
     const auto& labels = series->labels;
-    const bool holder = family == "quorumwatch_lock_holder";
-    if (holder || family == "quorumwatch_leader_claim") {
+    const bool holder = family == metric::kLockHolder;
+    if (holder || family == metric::kLeaderClaim) {
       rows[labels.get("scope")].claims.push_back(
           {std::string(labels.get(holder ? "holder" : "member")), value == 1});
       continue;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "daemon/base/duration.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/model/row_words.hpp"
 
 namespace qw {
@@ -36,13 +37,13 @@ void add(std::optional<double>& sum, double value) {
 
 bool Reader::take_common(const Series& series, double value) {
   const auto family = series.family->name;
-  if (family == "quorumwatch_clock_limit_seconds") {
+  if (family == metric::kClockLimitSeconds) {
     (series.labels.get("severity") == "critical" ? critical : warning) = value;
-  } else if (family == "quorumwatch_clock_skew_seconds") {
+  } else if (family == metric::kClockSkewSeconds) {
     (series.labels.get("bound") == "upper" ? all.skew_upper_seconds : all.skew_lower_seconds) = value;
-  } else if (family == "quorumwatch_clock_own_outlier") {
+  } else if (family == metric::kClockOwnOutlier) {
     all.own_outlier = value;
-  } else if (family == "quorumwatch_clock_own_steps_total") {
+  } else if (family == metric::kClockOwnStepsTotal) {
     add(all.own_steps, value);
   } else {
     return series.labels.get("member").empty();
@@ -54,22 +55,22 @@ void Reader::take_member(const Series& series, double value) {
   const auto family = series.family->name;
   auto& row = members[series.labels.get("member")];
   const bool of_all_sources = series.labels.get("source") == "all";
-  if (family == "quorumwatch_clock_state") {
+  if (family == metric::kClockState) {
     if (value != 1) return;
     const auto found = std::ranges::find(kProofs, series.labels.get("state"),
                                          &std::pair<std::string_view, ClockProof>::first);
     if (found != std::end(kProofs)) row.proof = found->second;
-  } else if (family == "quorumwatch_clock_offset_seconds") {
+  } else if (family == metric::kClockOffsetSeconds) {
     if (of_all_sources) row.offset_seconds = value;
-  } else if (family == "quorumwatch_clock_bound_seconds") {
+  } else if (family == metric::kClockBoundSeconds) {
     if (of_all_sources) row.bound_seconds = value;
-  } else if (family == "quorumwatch_clock_outlier") {
+  } else if (family == metric::kClockOutlier) {
     row.outlier = value;
-  } else if (family == "quorumwatch_clock_slewing") {
+  } else if (family == metric::kClockSlewing) {
     row.slewing = value;
-  } else if (family == "quorumwatch_clock_synchronised") {
+  } else if (family == metric::kClockSynchronised) {
     row.synchronised = std::max(row.synchronised.value_or(0), value);
-  } else if (family == "quorumwatch_clock_steps_total") {
+  } else if (family == metric::kClockStepsTotal) {
     add(row.steps, value);
   }
 }
@@ -88,7 +89,7 @@ std::string limit_of(const ClocksRow& all) {
 std::optional<ClocksRow> clocks_of(std::span<const Sample> samples) {
   Reader reader;
   for (const auto& [series, value] : samples) {
-    if (!series->family->name.starts_with("quorumwatch_clock_")) continue;
+    if (!series->family->name.starts_with(metric::kClockPrefix)) continue;
     if (!reader.take_common(*series, value)) reader.take_member(*series, value);
   }
   // Every target tells how our own clock fared meanwhile; that alone is no clock that is read.

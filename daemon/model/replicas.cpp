@@ -9,17 +9,18 @@
 #include <utility>
 
 #include "daemon/base/duration.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw {
 namespace {
 
 using Field = std::optional<double> ReplicaRow::*;
 constexpr std::pair<std::string_view, Field> kOfReplica[] = {
-    {"quorumwatch_replication_lag_seconds", &ReplicaRow::seconds},
-    {"quorumwatch_replication_lag_bytes", &ReplicaRow::bytes},
-    {"quorumwatch_replication_lag_entries", &ReplicaRow::entries},
-    {"quorumwatch_replication_link_up", &ReplicaRow::link_up},
-    {"quorumwatch_replication_lag_is_lower_bound", &ReplicaRow::lower_bound},
+    {metric::kReplicationLagSeconds, &ReplicaRow::seconds},
+    {metric::kReplicationLagBytes, &ReplicaRow::bytes},
+    {metric::kReplicationLagEntries, &ReplicaRow::entries},
+    {metric::kReplicationLinkUp, &ReplicaRow::link_up},
+    {metric::kReplicationLagIsLowerBound, &ReplicaRow::lower_bound},
 };
 /// A replica that applies what comes is behind by the time on the way and by the time between two looks.
 constexpr double kBehind = 1;

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/model/metric_names.hpp"
 #include "daemon/model/row_words.hpp"
 
 namespace qw {
@@ -20,23 +21,23 @@ struct Source {
   Field field;
 };
 constexpr Source kSources[] = {
-    {"quorumwatch_rtt_seconds", "", "", &WireRow::seconds},
-    {"quorumwatch_rtt_error_seconds", "", "", &WireRow::error_seconds},
-    {"quorumwatch_rtt_jitter_seconds", "", "", &WireRow::jitter_seconds},
-    {"quorumwatch_rtt_peer_held_seconds", "", "", &WireRow::held_seconds},
-    {"quorumwatch_rtt_loss_ratio", "", "", &WireRow::loss_ratio},
-    {"quorumwatch_rtt_loss_direction_ratio", "direction", "forward", &WireRow::loss_forward_ratio},
-    {"quorumwatch_rtt_loss_direction_ratio", "direction", "backward", &WireRow::loss_backward_ratio},
-    {"quorumwatch_rtt_loss_samples", "", "", &WireRow::loss_samples},
-    {"quorumwatch_rtt_loss_confirmed", "direction", "any", &WireRow::confirmed},
-    {"quorumwatch_rtt_loss_confirmed", "direction", "forward", &WireRow::confirmed_forward},
-    {"quorumwatch_rtt_loss_confirmed", "direction", "backward", &WireRow::confirmed_backward},
-    {"quorumwatch_rtt_slow", "part", "wire", &WireRow::slow_wire},
-    {"quorumwatch_rtt_slow", "part", "peer", &WireRow::slow_peer},
-    {"quorumwatch_rtt_slow", "part", "self", &WireRow::slow_self},
-    {"quorumwatch_rtt_method_degraded", "", "", &WireRow::degraded},
-    {"quorumwatch_rtt_paths", "", "", &WireRow::paths},
-    {"quorumwatch_rtt_worst_path_loss_ratio", "", "", &WireRow::worst_path_loss_ratio},
+    {metric::kRttSeconds, "", "", &WireRow::seconds},
+    {metric::kRttErrorSeconds, "", "", &WireRow::error_seconds},
+    {metric::kRttJitterSeconds, "", "", &WireRow::jitter_seconds},
+    {metric::kRttPeerHeldSeconds, "", "", &WireRow::held_seconds},
+    {metric::kRttLossRatio, "", "", &WireRow::loss_ratio},
+    {metric::kRttLossDirectionRatio, "direction", "forward", &WireRow::loss_forward_ratio},
+    {metric::kRttLossDirectionRatio, "direction", "backward", &WireRow::loss_backward_ratio},
+    {metric::kRttLossSamples, "", "", &WireRow::loss_samples},
+    {metric::kRttLossConfirmed, "direction", "any", &WireRow::confirmed},
+    {metric::kRttLossConfirmed, "direction", "forward", &WireRow::confirmed_forward},
+    {metric::kRttLossConfirmed, "direction", "backward", &WireRow::confirmed_backward},
+    {metric::kRttSlow, "part", "wire", &WireRow::slow_wire},
+    {metric::kRttSlow, "part", "peer", &WireRow::slow_peer},
+    {metric::kRttSlow, "part", "self", &WireRow::slow_self},
+    {metric::kRttMethodDegraded, "", "", &WireRow::degraded},
+    {metric::kRttPaths, "", "", &WireRow::paths},
+    {metric::kRttWorstPathLossRatio, "", "", &WireRow::worst_path_loss_ratio},
 };
 
 }  // namespace
@@ -44,7 +45,7 @@ constexpr Source kSources[] = {
 std::vector<WireRow> wires_of(std::span<const Sample> samples) {
   std::map<std::pair<std::string_view, std::string_view>, WireRow> rows;
   for (const auto& [series, value] : samples) {
-    if (!series->family->name.starts_with("quorumwatch_rtt_")) continue;
+    if (!series->family->name.starts_with(metric::kRttPrefix)) continue;
     for (const auto& source : kSources) {
       if (source.family != series->family->name) continue;
       if (!source.label.empty() && series->labels.get(source.label) != source.value) continue;

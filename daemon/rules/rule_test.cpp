@@ -7,6 +7,7 @@
 #include <map>
 
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/promql/printer.hpp"
 #include "daemon/rules/rule_group.hpp"
 #include "daemon/rules/rule_test_file.hpp"
@@ -63,7 +64,7 @@ std::vector<Labelled> sorted(const std::vector<ExpectedAlert>& alerts) {
 /// Which targets answer, from what the scripted series say of it.
 std::vector<TargetHealth> health_of(const promql::Source& source, Millis at) {
   const std::vector<store::Matcher> matchers{
-      {.label = "__name__", .type = store::MatchType::equal, .value = "quorumwatch_probe_success"}};
+      {.label = "__name__", .type = store::MatchType::equal, .value = std::string(metric::kProbeSuccess)}};
   std::vector<TargetHealth> out;
   for (const auto& series : source.select(matchers, at - 300'000, at)) {
     out.push_back({.system = std::string(series.labels->labels.get("system")),

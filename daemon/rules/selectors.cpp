@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "daemon/model/metric_names.hpp"
+
 namespace qw::rules {
 namespace {
 
@@ -132,7 +134,7 @@ bool asks_for_absence(const Expr& expr) {
   });
   for (const auto& selector : selectors_of(expr)) {
     asks = asks || selector.name() == "up" || selector.name() == "probe_success" ||
-           selector.name() == "quorumwatch_probe_success";
+           selector.name() == metric::kProbeSuccess;
   }
   return asks;
 }

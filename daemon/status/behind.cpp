@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/model/replicas.hpp"
 #include "daemon/status/drawings.hpp"
 #include "daemon/status/row_list.hpp"
@@ -15,8 +16,8 @@ namespace {
 
 constexpr RowList::Limits kReplicas{.rows = 20, .bytes = 7'000};
 constexpr RowList::Limits kConsumers{.rows = 20, .bytes = 7'000};
-constexpr std::string_view kReplicaLag = "quorumwatch_replication_lag_seconds";
-constexpr std::string_view kConsumerLag = "quorumwatch_consumer_lag_seconds";
+constexpr std::string_view kReplicaLag = metric::kReplicationLagSeconds;
+constexpr std::string_view kConsumerLag = metric::kConsumerLagSeconds;
 
 struct Replica {
   const Round* round;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include "daemon/base/duration.hpp"
 #include "daemon/model/member_clocks.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -24,12 +25,12 @@ constexpr MetricFamily kCertificateRenewal{
     "a third of its life or 30 days, less a margin.",
     "member part"};
 constexpr MetricFamily kCertificateRefused{
-    "quorumwatch_certificate_refused_seconds", MetricType::gauge,
+    metric::kCertificateRefusedSeconds, MetricType::gauge,
     "By how much this member's clock is proved to lie outside the life of a certificate of the target that "
     "is good by ours (expired, not_yet_valid); absent where no target reads that clock.",
     "member reason"};
 constexpr MetricFamily kCertificateStale{
-    "quorumwatch_certificate_file_newer", MetricType::gauge,
+    metric::kCertificateFileNewer, MetricType::gauge,
     "Whether one of `files` has a newer certificate of the same subject than the member serves.", "member"};
 constexpr const MetricFamily* kCertificateFamilies[] = {&kCertificateExpiry, &kCertificateLifetime,
                                                         &kCertificateRenewal, &kCertificateRefused,

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include "daemon/base/duration.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -10,17 +11,17 @@ namespace {
 constexpr MetricFamily kEventsRead{"quorumwatch_events_read_total", MetricType::counter,
                                    "Events that were read for the check.", "topic"};
 constexpr MetricFamily kEventsOutOfOrder{
-    "quorumwatch_events_out_of_order_total", MetricType::counter,
+    metric::kEventsOutOfOrderTotal, MetricType::counter,
     "Events whose number is below one that came before in their stream; a swapped pair counts once.",
     "topic"};
-constexpr MetricFamily kEventsMissing{"quorumwatch_events_missing_total", MetricType::counter,
+constexpr MetricFamily kEventsMissing{metric::kEventsMissingTotal, MetricType::counter,
                                       "Events that were not there missing_after a later one of their stream.",
                                       "topic"};
 constexpr MetricFamily kEventsDuplicated{
-    "quorumwatch_events_duplicated_total", MetricType::counter,
+    metric::kEventsDuplicatedTotal, MetricType::counter,
     "Events that came again within the window, with the same id and the same bytes.", "topic"};
 constexpr MetricFamily kEventsCollisions{
-    "quorumwatch_events_id_collisions_total", MetricType::counter,
+    metric::kEventsIdCollisionsTotal, MetricType::counter,
     "Events with the id of an earlier one and other bytes: a consumer that removes duplicates drops them.",
     "topic"};
 constexpr MetricFamily kEventsUnreadable{"quorumwatch_events_unreadable_total", MetricType::counter,

@@ -7,6 +7,7 @@
 #include "daemon/base/random.hpp"
 #include "daemon/base/shown_name.hpp"
 #include "daemon/base/typed_text.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::probes {
 
@@ -19,7 +20,7 @@ const MetricFamily kLockCanaryFailures{
 const MetricFamily kLockCanarySeconds{"quorumwatch_lock_canary_seconds", MetricType::gauge,
                                       "How long the last attempt of the canary took; absent when it failed.",
                                       ""};
-const MetricFamily kLockCanaryUp{"quorumwatch_lock_canary_up", MetricType::gauge,
+const MetricFamily kLockCanaryUp{metric::kLockCanaryUp, MetricType::gauge,
                                  "Whether the last attempt of the canary went well.", ""};
 
 void check_lock_names(config::Fields& fields, std::string_view key, const std::vector<std::string>& names) {

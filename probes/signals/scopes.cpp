@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/base/stable_sort.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::signals {
 namespace {
@@ -14,7 +15,7 @@ constexpr MetricFamily kScopes{
     "Shards, partitions and locks of the target that were seen in the last round; absent where it has none.",
     ""};
 constexpr MetricFamily kScopesLeftOut{
-    "quorumwatch_scopes_left_out", MetricType::gauge,
+    metric::kScopesLeftOut, MetricType::gauge,
     "Scopes that have no series, since 200 are exported at most and those in trouble go first.", ""};
 constexpr const MetricFamily* kScopeFamilies[] = {&kScopes, &kScopesLeftOut};
 

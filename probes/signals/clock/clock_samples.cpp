@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "daemon/model/metric_names.hpp"
 #include "probes/signals/clock/clock.hpp"
 
 namespace qw::signals {
@@ -9,57 +10,57 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kOffset{"quorumwatch_clock_offset_seconds", gauge,
+constexpr MetricFamily kOffset{metric::kClockOffsetSeconds, gauge,
                                "How far the member's clock is ahead of ours, give or take "
                                "quorumwatch_clock_bound_seconds; source \"all\" "
                                "is what most sources allow.",
                                "member source"};
-constexpr MetricFamily kBound{"quorumwatch_clock_bound_seconds", gauge,
+constexpr MetricFamily kBound{metric::kClockBoundSeconds, gauge,
                               "Half the width of the interval that holds the offset of the member's clock.",
                               "member source"};
 constexpr MetricFamily kState{
-    "quorumwatch_clock_state", gauge,
+    metric::kClockState, gauge,
     "Whether the member's clock is proved to be further from ours than quorumwatch_clock_limit_seconds "
     "(proved_skewed), proved to be within it (proved_in_sync), or neither (cannot_prove, also of a silent "
     "member).",
     "member state"};
-constexpr MetricFamily kLimit{"quorumwatch_clock_limit_seconds", gauge,
+constexpr MetricFamily kLimit{metric::kClockLimitSeconds, gauge,
                               "From which offset on the system is hurt, by its profile; the states go by the "
                               "critical one, or by the warning where there is no other.",
                               "profile severity"};
 constexpr MetricFamily kSkew{
-    "quorumwatch_clock_skew_seconds", gauge,
+    metric::kClockSkewSeconds, gauge,
     "The largest difference of any two members' clocks: at least lower, at most upper.", "bound"};
 constexpr MetricFamily kSkewState{
-    "quorumwatch_clock_skew_state", gauge,
+    metric::kClockSkewState, gauge,
     "Whether some two members' clocks are proved to be further apart than the limit, all proved to be within "
     "it, or neither.",
     "state"};
 constexpr MetricFamily kOutlier{
-    "quorumwatch_clock_outlier", gauge,
+    metric::kClockOutlier, gauge,
     "Whether the member's clock is proved to be out of step with every majority of the members; absent when "
     "there are fewer than three, or no majority agrees.",
     "member"};
 constexpr MetricFamily kOwnOutlier{
-    "quorumwatch_clock_own_outlier", gauge,
+    metric::kClockOwnOutlier, gauge,
     "Whether it is our own clock that is proved to be out of step with every majority of the members.", ""};
 constexpr MetricFamily kFalsetickers{"quorumwatch_clock_falsetickers", gauge,
                                      "Sources of the member's clock that contradict the others.", "member"};
-constexpr MetricFamily kSteps{"quorumwatch_clock_steps_total", counter,
+constexpr MetricFamily kSteps{metric::kClockStepsTotal, counter,
                               "How often the member's clock was set; steps of our own are not among them.",
                               "member direction"};
 constexpr MetricFamily kSlewing{
-    "quorumwatch_clock_slewing", gauge,
+    metric::kClockSlewing, gauge,
     "Whether the member's clock runs so much faster or slower than ours that it must be slewed.", "member"};
 
 constexpr MetricFamily kClaimedOffset{
-    "quorumwatch_clock_claimed_offset_seconds", gauge,
+    metric::kClockClaimedOffsetSeconds, gauge,
     "How far the member's clock is ahead of true time, as it says itself; a clock that is wrong may claim "
     "anything.",
     "member source"};
-constexpr MetricFamily kClaimedBound{"quorumwatch_clock_claimed_bound_seconds", gauge,
+constexpr MetricFamily kClaimedBound{metric::kClockClaimedBoundSeconds, gauge,
                                      "The error that the member itself gives its claim.", "member source"};
-constexpr MetricFamily kSynchronised{"quorumwatch_clock_synchronised", gauge,
+constexpr MetricFamily kSynchronised{metric::kClockSynchronised, gauge,
                                      "Whether the member says that its clock is synchronised.",
                                      "member source"};
 constexpr MetricFamily kLeap{"quorumwatch_clock_leap_pending", gauge,
@@ -72,7 +73,7 @@ constexpr MetricFamily kFrequency{
     "quorumwatch_clock_frequency_error_ratio", gauge,
     "By which part the member's oscillator runs fast, as it says (1e-6 is 1 ppm).", "member source"};
 
-constexpr MetricFamily kOwnSteps{"quorumwatch_clock_own_steps_total", counter,
+constexpr MetricFamily kOwnSteps{metric::kClockOwnStepsTotal, counter,
                                  "How often the clock of this machine was set.", "direction"};
 constexpr MetricFamily kSuspended{"quorumwatch_clock_suspended_seconds_total", counter,
                                   "How long this machine was suspended since the first round.", ""};

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/base/time.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "probes/signals/common/scope_samples.hpp"
 
 /// What the leaders of a cluster and the holders of a lock have in common: how often one follows another, and
@@ -12,28 +13,28 @@
 namespace qw::signals {
 
 inline constexpr MetricFamily kLeaders{
-    "quorumwatch_leaders", MetricType::gauge,
+    metric::kLeaders, MetricType::gauge,
     "Members proven to lead at the same instant; absent when it cannot be known whether anybody leads.",
     "scope"};
 inline constexpr MetricFamily kEpoch{
-    "quorumwatch_leader_epoch", MetricType::gauge,
+    metric::kLeaderEpoch, MetricType::gauge,
     "Newest epoch that is known to have had a leader, or the token of a lock, as far as a double carries it.",
     "scope"};
 inline constexpr MetricFamily kElections{
-    "quorumwatch_leader_elections_total", MetricType::counter,
+    metric::kLeaderElectionsTotal, MetricType::counter,
     "Elections by cause since the process started, from differences of epochs; "
     "failed: epochs in which nobody was seen to lead.",
     "cause scope"};
 inline constexpr MetricFamily kRecent{"quorumwatch_leader_elections_recent", MetricType::gauge,
                                       "Elections that gave a leader within the window.", "window scope"};
 inline constexpr MetricFamily kAbsent{
-    "quorumwatch_leader_absent_seconds", MetricType::gauge,
+    metric::kLeaderAbsentSeconds, MetricType::gauge,
     "Time since somebody was last known to lead, by its own claim or because those "
     "that follow it hear from it; absent when nobody answers, or when the leader "
     "is no member and nobody hears from it.",
     "scope"};
 inline constexpr MetricFamily kAbsentLimit{
-    "quorumwatch_leader_absent_limit_seconds", MetricType::gauge,
+    metric::kLeaderAbsentLimitSeconds, MetricType::gauge,
     "How long there may be no leader by design: what a fail-over takes (30 s where that is not known), and "
     "15 s or the time in which the loss could not be seen.",
     "scope"};

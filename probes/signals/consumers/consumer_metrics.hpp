@@ -1,5 +1,6 @@
 #pragma once
 #include "daemon/model/metric.hpp"
+#include "daemon/model/metric_names.hpp"
 
 /// The series of consumers, whether they read a log or a queue.
 namespace qw::signals::consumer_metrics {
@@ -7,38 +8,38 @@ namespace qw::signals::consumer_metrics {
 using enum MetricType;
 
 inline constexpr MetricFamily kMessages{
-    "quorumwatch_consumer_lag_messages", gauge,
+    metric::kConsumerLagMessages, gauge,
     "Messages that the group has yet to read, over all partitions; at least so many "
     "where quorumwatch_consumer_partitions_unknown is not 0.",
     "consumer_group topic"};
 inline constexpr MetricFamily kSeconds{
-    "quorumwatch_consumer_lag_seconds", gauge,
+    metric::kConsumerLagSeconds, gauge,
     "Age of the oldest message that the group has yet to read, of the worst partition; "
     "grows on while a leader cannot be asked.",
     "consumer_group topic"};
 inline constexpr MetricFamily kError{
-    "quorumwatch_consumer_lag_error_seconds", gauge,
+    metric::kConsumerLagErrorSeconds, gauge,
     "How far the lag in seconds may be off. Its method: history (our own of the log's "
     "ends), bisection (stamps of messages), told (a queue says it), at_least (it began before our history, "
     "and "
     "nobody could say when: +Inf).",
     "consumer_group topic method"};
 inline constexpr MetricFamily kBlocked{
-    "quorumwatch_consumer_lag_blocked_messages", gauge,
+    metric::kConsumerLagBlockedMessages, gauge,
     "The part of the lag that can be read only when an open transaction ends.", "consumer_group topic"};
-inline constexpr MetricFamily kUnknown{"quorumwatch_consumer_partitions_unknown", gauge,
+inline constexpr MetricFamily kUnknown{metric::kConsumerPartitionsUnknown, gauge,
                                        "Partitions whose lag in messages is not known in this round.",
                                        "consumer_group topic"};
 inline constexpr MetricFamily kBeyondEnd{
-    "quorumwatch_consumer_beyond_end_messages", gauge,
+    metric::kConsumerBeyondEndMessages, gauge,
     "How far the group has committed beyond the end of the log, which has lost "
     "messages then; absent where it has not.",
     "consumer_group topic"};
-inline constexpr MetricFamily kLost{"quorumwatch_consumer_lost_messages_total", counter,
+inline constexpr MetricFamily kLost{metric::kConsumerLostMessagesTotal, counter,
                                     "Messages that were deleted before the group read them.",
                                     "consumer_group topic"};
 inline constexpr MetricFamily kRetention{
-    "quorumwatch_consumer_retention_seconds", gauge,
+    metric::kConsumerRetentionSeconds, gauge,
     "Time until retention may delete messages that the group has not read; "
     "absent where it never will, where a "
     "limit of size is not near, and where what waits may be no messages.",
@@ -49,7 +50,7 @@ inline constexpr MetricFamily kRate{
     "window.",
     "consumer_group topic direction"};
 inline constexpr MetricFamily kCatchUp{
-    "quorumwatch_consumer_catch_up_seconds", gauge,
+    metric::kConsumerCatchUpSeconds, gauge,
     "Time until the group has read everything, at its present pace; absent where it "
     "never will.",
     "consumer_group topic"};
@@ -59,7 +60,7 @@ inline constexpr MetricFamily kSkew{
     "where nothing waits.",
     "consumer_group topic"};
 inline constexpr MetricFamily kStatus{
-    "quorumwatch_consumer_status", gauge,
+    metric::kConsumerStatus, gauge,
     "How the group fares with the topic: 1 for the present status and 0 for others; on "
     "targets with very many groups, only for those of the last hour.",
     "consumer_group topic status"};
@@ -78,10 +79,10 @@ inline constexpr MetricFamily kPartitionStatus{
     "1 for the present status of a partition, where it is not ok; only of the "
     "worst few and of those in trouble.",
     "consumer_group topic partition status"};
-inline constexpr MetricFamily kMembers{"quorumwatch_consumer_members", gauge,
+inline constexpr MetricFamily kMembers{metric::kConsumerMembers, gauge,
                                        "Living members of the group; with `topic`, the consumers of a queue.",
                                        "consumer_group topic"};
-inline constexpr MetricFamily kRebalances{"quorumwatch_consumer_rebalances_total", counter,
+inline constexpr MetricFamily kRebalances{metric::kConsumerRebalancesTotal, counter,
                                           "Rebalances of the group, those between two looks included.",
                                           "consumer_group"};
 inline constexpr MetricFamily kRebalanceSeconds{
@@ -91,7 +92,7 @@ inline constexpr MetricFamily kLeftOut{
     "quorumwatch_consumer_left_out", gauge,
     "Groups on topics, and single partitions, that have no series because of series_limit.", "what"};
 inline constexpr MetricFamily kUnacknowledged{
-    "quorumwatch_consumer_unacknowledged_messages", gauge,
+    metric::kConsumerUnacknowledgedMessages, gauge,
     "The part of a queue's lag that was handed out and is not acknowledged yet.", "consumer_group topic"};
 inline constexpr MetricFamily kRedelivered{"quorumwatch_consumer_redelivered_total", counter,
                                            "How often a message of a queue was handed out again.",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "daemon/model/metric_names.hpp"
 #include "probes/signals/leadership/elections.hpp"
 #include "probes/signals/leadership/quorum.hpp"
 #include "probes/signals/leadership/roster.hpp"
@@ -14,27 +15,27 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kClaim{"quorumwatch_leader_claim", gauge,
+constexpr MetricFamily kClaim{metric::kLeaderClaim, gauge,
                               "Whether the member says that it leads; absent when it does not say.",
                               "member scope"};
 constexpr MetricFamily kStalled{
-    "quorumwatch_leader_stalled_seconds", gauge,
+    metric::kLeaderStalledSeconds, gauge,
     "How long the progress of a member that says it leads has stood still; absent where it tells none.",
     "member scope"};
 constexpr MetricFamily kViews{
-    "quorumwatch_leader_views", gauge,
+    metric::kLeaderViews, gauge,
     "How many different leaders the members name in the newest epoch; 1 is agreement, 0 is nobody.", "scope"};
-constexpr MetricFamily kRegressions{"quorumwatch_leader_epoch_regressions_total", counter,
+constexpr MetricFamily kRegressions{metric::kLeaderEpochRegressionsTotal, counter,
                                     "How often a member's epoch went backwards, which takes a restored "
                                     "backup, a wiped disk or another cluster.",
                                     "scope"};
-constexpr MetricFamily kQuorumMembers{"quorumwatch_quorum_members", gauge,
+constexpr MetricFamily kQuorumMembers{metric::kQuorumMembers, gauge,
                                       "Members with a vote, by the leader's own configuration.", "scope"};
 constexpr MetricFamily kNeeded{
-    "quorumwatch_quorum_needed_members", gauge,
+    metric::kQuorumNeededMembers, gauge,
     "Voters that must act together, where they are set to more than a majority; else absent.", "scope"};
 constexpr MetricFamily kTolerated{
-    "quorumwatch_quorum_failures_tolerated", gauge,
+    metric::kQuorumFailuresTolerated, gauge,
     "How many more voters may fail before the quorum is lost, by what they hear from each other; negative: "
     "it "
     "is lost. Absent where it cannot be known, as when voters are not configured.",
@@ -42,17 +43,17 @@ constexpr MetricFamily kTolerated{
 constexpr MetricFamily kTwoMembers{"quorumwatch_quorum_two_members", gauge,
                                    "Whether there are two voters, of which none may fail: worse than one.",
                                    "scope"};
-constexpr MetricFamily kSplitBrain{"quorumwatch_split_brain", gauge,
+constexpr MetricFamily kSplitBrain{metric::kSplitBrain, gauge,
                                    "Whether two members are proven to lead at once (fenced: the older "
                                    "cannot commit; unfenced: both take writes), or "
                                    "members of different clusters lead or may elect (identity).",
                                    "kind scope"};
-constexpr MetricFamily kLeftBehind{"quorumwatch_members_of_another_cluster", gauge,
+constexpr MetricFamily kLeftBehind{metric::kMembersOfAnotherCluster, gauge,
                                    "Members of another cluster than the leader's that can neither lead nor "
                                    "elect, such as a standby that was "
                                    "kept from before an upgrade.",
                                    "scope"};
-constexpr MetricFamily kOverlap{"quorumwatch_split_brain_overlap_seconds", gauge,
+constexpr MetricFamily kOverlap{metric::kSplitBrainOverlapSeconds, gauge,
                                 "How long the current or last overlap of two leaders lasted, at least and at "
                                 "most; absent 15 minutes after it.",
                                 "bound scope"};
@@ -61,7 +62,7 @@ constexpr MetricFamily kOverlaps{
     "Proven overlaps of two leaders since the process started, by the worst that was known of each.",
     "kind scope"};
 constexpr MetricFamily kDiverged{
-    "quorumwatch_split_brain_diverged_bytes", gauge,
+    metric::kSplitBrainDivergedBytes, gauge,
     "What the older of two leaders has written and the newer has not, in the current or last overlap.",
     "scope"};
 

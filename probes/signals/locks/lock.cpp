@@ -2,20 +2,22 @@
 
 #include <algorithm>
 
+#include "daemon/model/metric_names.hpp"
+
 namespace qw::signals {
 namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kLockHeld{"quorumwatch_lock_held", gauge,
+constexpr MetricFamily kLockHeld{metric::kLockHeld, gauge,
                                  "Whether anybody holds the lock; absent when it cannot be read.", "scope"};
-constexpr MetricFamily kLockHolder{"quorumwatch_lock_holder", gauge, "Who holds the lock, always 1.",
+constexpr MetricFamily kLockHolder{metric::kLockHolder, gauge, "Who holds the lock, always 1.",
                                    "holder scope"};
-constexpr MetricFamily kLockInUse{"quorumwatch_lock_in_use", gauge,
+constexpr MetricFamily kLockInUse{metric::kLockInUse, gauge,
                                   "Whether a holder is expected; 0 for a Lease that had been expired for an "
                                   "hour when it was first seen, until it changes.",
                                   "scope"};
-constexpr MetricFamily kLockDelayed{"quorumwatch_lock_delayed", gauge,
+constexpr MetricFamily kLockDelayed{metric::kLockDelayed, gauge,
                                     "Whether the holder's session has ended and the lock's delay has not; "
                                     "absent where the store knows no delay.",
                                     "scope"};
@@ -28,7 +30,7 @@ constexpr MetricFamily kLockUnrenewed{
     "How long the holder has been seen not to renew the lock; absent where the store does not tell.",
     "scope"};
 constexpr MetricFamily kLockRisk{
-    "quorumwatch_lock_risk", gauge,
+    metric::kLockRisk, gauge,
     "Whether a setting makes two leaders likely (short_ttl: less than three round trips and the clock's "
     "error; no_delay: the end of a session frees the lock at once).",
     "reason scope"};

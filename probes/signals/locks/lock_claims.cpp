@@ -2,16 +2,18 @@
 
 #include <algorithm>
 
+#include "daemon/model/metric_names.hpp"
+
 namespace qw::signals {
 namespace {
 
 constexpr MetricFamily kWithoutLock{
-    "quorumwatch_leader_without_lock", MetricType::gauge,
+    metric::kLeaderWithoutLock, MetricType::gauge,
     "Whether the member leads and is not the holder of its lock, beside another leader or for longer than "
     "the lock's time-to-live; absent when the holder is not known.",
     "member scope"};
 constexpr MetricFamily kTrueHolder{
-    "quorumwatch_leader_lock_holder", MetricType::gauge,
+    metric::kLeaderLockHolder, MetricType::gauge,
     "Who holds the lock of an application, by its member's name where it is one; always 1.", "holder scope"};
 constexpr const MetricFamily* kClaimFamilies[] = {&kWithoutLock, &kTrueHolder};
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/model/metric_names.hpp"
 #include "probes/signals/common/position_history.hpp"
 
 namespace qw::signals {
@@ -11,26 +12,26 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kSeconds{"quorumwatch_replication_lag_seconds", gauge,
+constexpr MetricFamily kSeconds{metric::kReplicationLagSeconds, gauge,
                                 "How long ago the leader went beyond what the replica has, by our own "
                                 "history of the leader's positions and less the delay that it is kept "
                                 "behind by on purpose; grows while the "
                                 "replica is cut off or the leader cannot be asked.",
                                 "member scope"};
 constexpr MetricFamily kLowerBound{
-    "quorumwatch_replication_lag_is_lower_bound", gauge,
+    metric::kReplicationLagIsLowerBound, gauge,
     "Whether the lag in seconds is only known to be at least as long, because it began before our history, "
     "or while the leader could not be asked.",
     "member scope"};
 constexpr MetricFamily kBytes{
-    "quorumwatch_replication_lag_bytes", gauge,
+    metric::kReplicationLagBytes, gauge,
     "What the leader has written and the replica has not; absent while the leader cannot be asked.",
     "member scope"};
 constexpr MetricFamily kEntries{
-    "quorumwatch_replication_lag_entries", gauge,
+    metric::kReplicationLagEntries, gauge,
     "Log entries that the leader has and the replica has not; absent while the leader cannot be asked.",
     "member scope"};
-constexpr MetricFamily kLinkUp{"quorumwatch_replication_link_up", gauge,
+constexpr MetricFamily kLinkUp{metric::kReplicationLinkUp, gauge,
                                "Whether the replica's link to its leader is up; absent when nobody says.",
                                "member scope"};
 constexpr const MetricFamily* kFamilies[] = {&kSeconds, &kLowerBound, &kBytes, &kEntries, &kLinkUp};

@@ -4,14 +4,16 @@
 #include <initializer_list>
 #include <vector>
 
+#include "daemon/model/metric_names.hpp"
+
 namespace qw::signals {
 namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kSeconds{"quorumwatch_rtt_seconds", gauge,
+constexpr MetricFamily kSeconds{metric::kRttSeconds, gauge,
                                 "Round trip to the member, the median of the round.", "member method"};
-constexpr MetricFamily kError{"quorumwatch_rtt_error_seconds", gauge,
+constexpr MetricFamily kError{metric::kRttErrorSeconds, gauge,
                               "How much of the round trip may be ours or the member's rather than the "
                               "network's; absent where it is not known.",
                               "member method"};
@@ -22,11 +24,11 @@ constexpr MetricFamily kTail{"quorumwatch_rtt_p99_seconds", gauge,
 constexpr MetricFamily kDistribution{"quorumwatch_rtt_distribution_seconds", histogram,
                                      "All round trips to the member since the process began.",
                                      "member method le"};
-constexpr MetricFamily kJitter{"quorumwatch_rtt_jitter_seconds", gauge,
+constexpr MetricFamily kJitter{metric::kRttJitterSeconds, gauge,
                                "Mean difference of one round trip from the one before on the same path, "
                                "smoothed as in RFC 3550.",
                                "member method"};
-constexpr MetricFamily kHeld{"quorumwatch_rtt_peer_held_seconds", gauge,
+constexpr MetricFamily kHeld{metric::kRttPeerHeldSeconds, gauge,
                              "How long the member itself held a packet before it answered, the median of the "
                              "round; no part of the round trip.",
                              "member method"};
@@ -34,21 +36,21 @@ constexpr MetricFamily kSendLag{"quorumwatch_rtt_send_lag_seconds", gauge,
                                 "How much later than planned we sent a packet, the worst of the round.",
                                 "member method"};
 constexpr MetricFamily kSlow{
-    "quorumwatch_rtt_slow", gauge,
+    metric::kRttSlow, gauge,
     "Whether a part of the way takes half as long again, and 0.5 ms more, than at its "
     "best within the last hour: the wire, the peer that holds packets, or we "
     "ourselves (self) that send them late.",
     "member method part"};
-constexpr MetricFamily kDegraded{"quorumwatch_rtt_method_degraded", gauge,
+constexpr MetricFamily kDegraded{metric::kRttMethodDegraded, gauge,
                                  "Whether a better method was wanted than can be had.", "member method"};
-constexpr MetricFamily kPaths{"quorumwatch_rtt_paths", gauge,
+constexpr MetricFamily kPaths{metric::kRttPaths, gauge,
                               "Paths to the member that are told apart: its addresses, and source ports.",
                               "member method"};
 constexpr MetricFamily kPathSpread{"quorumwatch_rtt_path_spread_seconds", gauge,
                                    "Difference of the medians of the slowest and the fastest path; absent "
                                    "where there is one.",
                                    "member method"};
-constexpr MetricFamily kPathLoss{"quorumwatch_rtt_worst_path_loss_ratio", gauge,
+constexpr MetricFamily kPathLoss{metric::kRttWorstPathLossRatio, gauge,
                                  "Loss of the path that loses most within the last two minutes; absent where "
                                  "there is one path.",
                                  "member method"};
@@ -71,14 +73,14 @@ constexpr MetricFamily kLost{"quorumwatch_rtt_lost_total", counter,
                              "Packets that were not answered in time, by the direction in which they were "
                              "lost.",
                              "member method direction"};
-constexpr MetricFamily kLossRatio{"quorumwatch_rtt_loss_ratio", gauge,
+constexpr MetricFamily kLossRatio{metric::kRttLossRatio, gauge,
                                   "Packets of the last minute that were never answered.", "member method"};
-constexpr MetricFamily kLossSamples{"quorumwatch_rtt_loss_samples", gauge,
-                                    "Packets that the loss ratios rest on.", "member method"};
+constexpr MetricFamily kLossSamples{metric::kRttLossSamples, gauge, "Packets that the loss ratios rest on.",
+                                    "member method"};
 constexpr MetricFamily kLossDirection{
-    "quorumwatch_rtt_loss_direction_ratio", gauge,
+    metric::kRttLossDirectionRatio, gauge,
     "The loss ratio, taken apart by the direction in which packets were lost.", "member method direction"};
-constexpr MetricFamily kConfirmed{"quorumwatch_rtt_loss_confirmed", gauge,
+constexpr MetricFamily kConfirmed{metric::kRttLossConfirmed, gauge,
                                   "1 when it is certain that about one packet in a hundred or more is lost "
                                   "(any), and in which direction where that can be told.",
                                   "member method direction"};

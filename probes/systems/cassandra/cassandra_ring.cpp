@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
@@ -12,7 +13,7 @@ const MetricFamily kCassandraSchemas{
     "Different schemas among the members of one release, by their own words; of the release that has most.",
     ""};
 const MetricFamily kCassandraOddSchema{
-    "quorumwatch_cassandra_schema_odd", MetricType::gauge,
+    metric::kCassandraSchemaOdd, MetricType::gauge,
     "Whether another schema than the member's is held by as many members of its release, or more.", "member"};
 const MetricFamily kCassandraReleases{
     "quorumwatch_cassandra_releases", MetricType::gauge,
@@ -22,7 +23,7 @@ const MetricFamily kCassandraGhosts{
     "Rows of the member's system.peers_v2 of nodes that have left, were replaced or have another address.",
     "member"};
 const MetricFamily kCassandraReplacements{
-    "quorumwatch_cassandra_failed_replacements", MetricType::gauge,
+    metric::kCassandraFailedReplacements, MetricType::gauge,
     "Nodes that began to replace another and fell silent, as this member sees it.", "member"};
 
 namespace {

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <cmath>
 #include <set>
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/balancers.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/http_member.hpp"
@@ -22,7 +23,7 @@ constexpr MetricFamily kCockroachOffset{"quorumwatch_cockroachdb_clock_offset_ra
                                         "The mean offset of the node's clock from the others, as it measures "
                                         "it, to `max_offset`; at 0.8 it stops itself.",
                                         "member"};
-constexpr MetricFamily kCockroachUnavailable{"quorumwatch_cockroachdb_unavailable_ranges", MetricType::gauge,
+constexpr MetricFamily kCockroachUnavailable{metric::kCockroachdbUnavailableRanges, MetricType::gauge,
                                              "Ranges that have no quorum or cannot get a lease, at least: "
                                              "the largest of three counts that the node has of them.",
                                              "member"};

@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <iterator>
 
+#include "daemon/model/metric_names.hpp"
+
 namespace qw::probes {
 
 const MetricFamily kGossipMembers{
     "quorumwatch_gossip_members", MetricType::gauge,
     "Nodes by their state in the gossip of this server; those that failed or left stay for three days.",
     "member state"};
-const MetricFamily kGossipDisputed{"quorumwatch_gossip_disputed_members", MetricType::gauge,
+const MetricFamily kGossipDisputed{metric::kGossipDisputedMembers, MetricType::gauge,
                                    "Nodes that were alive for another server and not for this one, in both "
                                    "of the last two looks at the gossip.",
                                    "member"};

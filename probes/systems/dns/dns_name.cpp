@@ -4,12 +4,13 @@
 #include <algorithm>
 #include "daemon/base/duration.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::probes {
 namespace {
 
 constexpr MetricFamily kDnsBehind{
-    "quorumwatch_dns_behind_seconds", MetricType::gauge,
+    metric::kDnsBehindSeconds, MetricType::gauge,
     "How long the server is known to have given an old answer: not the leader's address, or none of those "
     "that the authoritative servers, else most resolvers, give. 0 where it is right.",
     "member name"};
@@ -22,7 +23,7 @@ constexpr MetricFamily kDnsBudget{"quorumwatch_dns_failover_budget_seconds", Met
 constexpr MetricFamily kDnsAnswers{"quorumwatch_dns_different_answers", MetricType::gauge,
                                    "Different sets of addresses that the resolvers give.", "name"};
 constexpr MetricFamily kDnsStale{
-    "quorumwatch_dns_stale_answers_total", MetricType::counter,
+    metric::kDnsStaleAnswersTotal, MetricType::counter,
     "Old answers with a time-to-live of 0, as a cache gives them after their end.", "member name"};
 constexpr const MetricFamily* kDnsFamilies[] = {&kDnsBehind, &kDnsTtl, &kDnsBudget, &kDnsAnswers, &kDnsStale};
 

@@ -9,13 +9,14 @@
 
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/http_timing.hpp"
 #include "probes/common/raft.hpp"
 #include "probes/systems/etcd/etcd_refusals.hpp"
 
 namespace qw::probes {
 
-const MetricFamily kAlarmActive{.name = "quorumwatch_alarm_active",
+const MetricFamily kAlarmActive{.name = metric::kAlarmActive,
                                 .type = MetricType::gauge,
                                 .help = "Whether the system itself has raised this alarm about the member.",
                                 .labels = "member alarm"};

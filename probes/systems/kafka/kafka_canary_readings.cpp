@@ -1,6 +1,7 @@
 // What the canary found out, as metric families; what keeps it from that, in words.
 #include <utility>
 
+#include "daemon/model/metric_names.hpp"
 #include "probes/systems/kafka/kafka_canary.hpp"
 
 namespace qw::probes {
@@ -17,7 +18,7 @@ const MetricFamily kFailed{"quorumwatch_kafka_canary_failed_total", MetricType::
                            "Messages of the canary that were refused or not acknowledged in time.", ""};
 const MetricFamily kReceived{"quorumwatch_kafka_canary_received_total", MetricType::counter,
                              "Messages of the canary that were consumed, each counted once.", ""};
-const MetricFamily kLost{"quorumwatch_kafka_canary_lost_total", MetricType::counter,
+const MetricFamily kLost{metric::kKafkaCanaryLostTotal, MetricType::counter,
                          "Messages of the canary that were acknowledged and not consumed in time.", ""};
 const MetricFamily kLate{"quorumwatch_kafka_canary_late_total", MetricType::counter,
                          "Messages of the canary that were counted as lost and then consumed after all.", ""};

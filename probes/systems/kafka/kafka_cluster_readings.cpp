@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "daemon/model/metric_names.hpp"
 #include "probes/systems/kafka/kafka_cluster.hpp"
 
 namespace qw::probes {
@@ -25,19 +26,19 @@ constexpr MetricFamily kKafkaPartitions{.name = "quorumwatch_kafka_partitions",
                                         .help = "Partitions of all topics that the user may see.",
                                         .labels = ""};
 constexpr MetricFamily kKafkaLeaderless{
-    .name = "quorumwatch_kafka_partitions_leaderless",
+    .name = metric::kKafkaPartitionsLeaderless,
     .type = MetricType::gauge,
     .help = "Partitions that no living broker leads: nobody can write or read them.",
     .labels = ""};
 constexpr MetricFamily kKafkaUnderReplicated{
-    .name = "quorumwatch_kafka_partitions_under_replicated",
+    .name = metric::kKafkaPartitionsUnderReplicated,
     .type = MetricType::gauge,
     .help =
         "Partitions with fewer replicas in sync than they should have; replicas on their way to another "
         "broker are not missed.",
     .labels = ""};
 constexpr MetricFamily kKafkaUnderMinIsr{
-    .name = "quorumwatch_kafka_partitions_under_min_isr",
+    .name = metric::kKafkaPartitionsUnderMinIsr,
     .type = MetricType::gauge,
     .help =
         "Partitions with fewer replicas in sync than min.insync.replicas asks for: writes with acks=all "

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/large_reply.hpp"
 #include "probes/common/local.hpp"
 #include "probes/common/readings.hpp"
@@ -26,10 +27,10 @@ constexpr MetricFamily kPathsExpected{"quorumwatch_multipath_expected_paths", Me
 constexpr MetricFamily kPathFaults{"quorumwatch_multipath_path_faults_total", MetricType::counter,
                                    "How often one of its paths has failed.", "map"};
 constexpr MetricFamily kPathsQueueing{
-    "quorumwatch_multipath_io_waits", MetricType::gauge,
+    metric::kMultipathIoWaits, MetricType::gauge,
     "Whether the device has no usable path and queues: programs hang without an error.", "map"};
 constexpr MetricFamily kPathsLeftover{
-    "quorumwatch_multipath_leftover", MetricType::gauge,
+    metric::kMultipathLeftover, MetricType::gauge,
     "Whether the device has no usable path and nobody uses it: its volume was taken away.", "map"};
 constexpr const MetricFamily* kMultipathFamilies[] = {&kMultipathMaps, &kPathsUsable, &kPathsStandby,
                                                       &kPathsExpected, &kPathFaults,  &kPathsQueueing,

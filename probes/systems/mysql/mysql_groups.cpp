@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <set>
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
@@ -13,7 +14,7 @@ const MetricFamily kMysqlGroupSize{
     "Nodes of Galera or of a replication group that this member reaches, itself and arbitrators among them.",
     "member"};
 const MetricFamily kMysqlComponents{
-    "quorumwatch_mysql_primary_components", MetricType::gauge,
+    metric::kMysqlPrimaryComponents, MetricType::gauge,
     "Where all members write: the parts of the cluster that say they have a majority. One is right.", ""};
 const MetricFamily kGaleraState{"quorumwatch_galera_state", MetricType::gauge,
                                 "1 for the state of the node: joining, donor, joined, synced or unknown.",

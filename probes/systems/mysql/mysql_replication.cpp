@@ -2,17 +2,18 @@
 
 #include <fmt/format.h>
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
 
 namespace qw::probes {
 
 const MetricFamily kDivergedTransactions{
-    "quorumwatch_split_brain_diverged_transactions", MetricType::gauge,
+    metric::kSplitBrainDivergedTransactions, MetricType::gauge,
     "Transactions that the member wrote itself and that the leader, or the other of two leaders, does not "
     "have; in MariaDB at least so many.",
     "member"};
-const MetricFamily kMysqlStopped{"quorumwatch_mysql_replication_stopped", MetricType::gauge,
+const MetricFamily kMysqlStopped{metric::kMysqlReplicationStopped, MetricType::gauge,
                                  "Channels of the replica whose receiver or applier does not run; the status "
                                  "page has the server's reason.",
                                  "member"};

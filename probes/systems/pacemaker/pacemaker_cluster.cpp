@@ -1,5 +1,6 @@
 #include "probes/systems/pacemaker/pacemaker_cluster.hpp"
 
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
@@ -7,25 +8,25 @@ namespace qw::probes {
 namespace {
 
 constexpr MetricFamily kPacemakerQuorate{
-    "quorumwatch_pacemaker_quorate", MetricType::gauge,
+    metric::kPacemakerQuorate, MetricType::gauge,
     "Whether the node's part of the cluster has the quorum; of two nodes both sides keep it.", "member"};
-constexpr MetricFamily kPacemakerUnclean{"quorumwatch_pacemaker_unclean_nodes", MetricType::gauge,
+constexpr MetricFamily kPacemakerUnclean{metric::kPacemakerUncleanNodes, MetricType::gauge,
                                          "Nodes that are lost and not fenced yet: their resources wait.",
                                          "member"};
-constexpr MetricFamily kPacemakerStandby{"quorumwatch_pacemaker_standby_nodes", MetricType::gauge,
+constexpr MetricFamily kPacemakerStandby{metric::kPacemakerStandbyNodes, MetricType::gauge,
                                          "Nodes that were told to run nothing.", "member"};
 constexpr MetricFamily kPacemakerMaintenance{
-    "quorumwatch_pacemaker_maintenance_nodes", MetricType::gauge,
+    metric::kPacemakerMaintenanceNodes, MetricType::gauge,
     "Nodes in maintenance, all where the cluster is: nothing on them is monitored.", "member"};
-constexpr MetricFamily kPacemakerFencing{"quorumwatch_pacemaker_fencing_ready", MetricType::gauge,
+constexpr MetricFamily kPacemakerFencing{metric::kPacemakerFencingReady, MetricType::gauge,
                                          "0 where fencing is off, none of its devices runs, or it has failed "
                                          "for a node that is still unclean; absent for a single node.",
                                          "member"};
-constexpr MetricFamily kPacemakerFenced{"quorumwatch_pacemaker_fenced_total", MetricType::counter,
+constexpr MetricFamily kPacemakerFenced{metric::kPacemakerFencedTotal, MetricType::counter,
                                         "Nodes that were fenced, by the history that the cluster keeps.",
                                         "member"};
 constexpr MetricFamily kPacemakerTakeover{
-    "quorumwatch_pacemaker_unfenced_takeover", MetricType::gauge,
+    metric::kPacemakerUnfencedTakeover, MetricType::gauge,
     "Where fencing is off: whether this node has started a resource that a lost node ran, and may still run.",
     "member scope"};
 constexpr const MetricFamily* kPacemakerFamilies[] = {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/model/metric_names.hpp"
+
 namespace qw::probes {
 
 const MetricFamily kPostgresReadOnly{
@@ -10,12 +12,12 @@ const MetricFamily kPostgresReadOnly{
     "Whether a primary is kept from writing by default_transaction_read_only "
     "in the server's configuration.",
     "member"};
-const MetricFamily kPostgresReplayPaused{"quorumwatch_postgres_replay_paused", MetricType::gauge,
+const MetricFamily kPostgresReplayPaused{metric::kPostgresReplayPaused, MetricType::gauge,
                                          "Whether a standby was told to pause its replay.", "member"};
 const MetricFamily kPostgresSynchronous{
     "quorumwatch_postgres_synchronous_standbys", MetricType::gauge,
     "Streaming standbys that count as synchronous. Absent where none are asked for.", "member"};
-const MetricFamily kPostgresCommitsHanging{"quorumwatch_postgres_commits_hanging", MetricType::gauge,
+const MetricFamily kPostgresCommitsHanging{metric::kPostgresCommitsHanging, MetricType::gauge,
                                            "Commits that wait for synchronous standbys in vain: fewer than "
                                            "asked for are there, or the commit waited "
                                            "already when we looked before. Absent where none are asked for.",
@@ -29,7 +31,7 @@ const MetricFamily kPostgresSlotRetained{"quorumwatch_postgres_slot_retained_byt
                                          "Write-ahead log that the server keeps for the replication slot.",
                                          "member slot"};
 const MetricFamily kPostgresSlotLost{
-    "quorumwatch_postgres_slot_lost", MetricType::gauge,
+    metric::kPostgresSlotLost, MetricType::gauge,
     "Whether log that the replication slot needs is gone (max_slot_wal_keep_size).", "member slot"};
 const MetricFamily kPostgresHidden{"quorumwatch_postgres_hidden", MetricType::gauge,
                                    "A part that the role may not see: identity, receiver, senders, slots, "

@@ -1,6 +1,7 @@
 // Measures the backlog of each queue of RabbitMQ, who leads its quorum queues, and whether its nodes see each
 // other. Asks every node for its view, and one of the largest part for the queues (permissions:
 // kRabbitmq.asks). Cannot see messages: none is ever taken out.
+#include "daemon/model/metric_names.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/member_metrics.hpp"
@@ -13,7 +14,7 @@ namespace qw::probes {
 namespace {
 
 constexpr MetricFamily kRabbitmqSplit{
-    "quorumwatch_rabbitmq_metadata_split", MetricType::gauge,
+    metric::kRabbitmqMetadataSplit, MetricType::gauge,
     "Whether the node keeps its metadata in Mnesia and runs apart from another that runs too.", "member"};
 constexpr const MetricFamily* kRabbitmqFamilies[] = {&kRabbitmqSplit, &kRabbitmqDropped, &kRabbitmqHidden,
                                                      &kMembersDown, &kMembersUnseen};

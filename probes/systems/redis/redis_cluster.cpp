@@ -4,10 +4,11 @@
 #include <tuple>
 
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw::probes {
 
-const MetricFamily kSlotsUnserved{"quorumwatch_slots_unserved", MetricType::gauge,
+const MetricFamily kSlotsUnserved{metric::kSlotsUnserved, MetricType::gauge,
                                   "Slots of a Redis Cluster that have no master, or one that is not heard "
                                   "from, as half of the nodes that answer see it.",
                                   ""};

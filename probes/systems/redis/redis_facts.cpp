@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemon/model/metric_names.hpp"
 #include "probes/systems/redis/redis_following.hpp"
 
 namespace qw::probes {
@@ -11,13 +12,13 @@ namespace qw::probes {
 using wire::RedisRole;
 
 const MetricFamily kSentinelTilt{
-    "quorumwatch_sentinel_tilt", MetricType::gauge,
+    metric::kSentinelTilt, MetricType::gauge,
     "Whether the Sentinel is in tilt mode, in which it watches but does not act.", "member"};
 const MetricFamily kSentinelQuorum{
     "quorumwatch_sentinel_quorum", MetricType::gauge,
     "Sentinels that must agree that the master is down, as this Sentinel is configured.", "member"};
 const MetricFamily kSentinelQuorumReachable{
-    "quorumwatch_sentinel_quorum_reachable", MetricType::gauge,
+    metric::kSentinelQuorumReachable, MetricType::gauge,
     "Whether this Sentinel reaches enough others that watch the master "
     "to agree on a failure and to authorize a fail-over.",
     "member"};
