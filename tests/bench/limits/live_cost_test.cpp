@@ -1,5 +1,4 @@
-// What 200 open live pages cost the loop, on which every probe waits: 2 ms each second, or where the kernel
-// is slow one wake-up a page.
+// What 200 open live pages cost the loop, on which every probe waits: 2 ms each second, and no more.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <poll.h>
@@ -65,7 +64,7 @@ class Readers {
   std::jthread thread_;
 };
 
-class LiveCost : public testing::Test {
+class LiveCost : public ::testing::Test {
  protected:
   LiveCost() {
     for (int i = 0; i < 200; ++i) {
@@ -127,18 +126,15 @@ TEST_F(LiveCost, TwoHundredPagesInWhichSomethingGoesOn) {
   const auto listening = server_.listen({"127.0.0.1", 0});
   ASSERT_TRUE(listening) << listening.error().message();
   tasks_.spawn("page", site_.keep_page_live());
+  const auto slowness = test::slowness();
   const auto alone = cost_of_a_second(false, 0s, 1s);
-  // The cost is mostly system calls, which slowness() does not weigh. Alone, the loop wakes 50 times a
-  // second.
-  const auto limit =
-      std::max(std::chrono::duration_cast<Nanoseconds>(kLimit * test::slowness()), alone * int{kPages / 50});
   readers_.emplace(listening->port);
   const auto until = std::chrono::steady_clock::now() + 20s;
   while (readers_->news() < kPages && std::chrono::steady_clock::now() < until) io_.run_one_for(10ms);
   ASSERT_GE(readers_->news(), kPages) << readers_->open() << " connections";
 
-  const auto busy = cost_of_a_second(true, alone + limit) - alone;
-  const auto quiet = cost_of_a_second(false, alone + limit) - alone;
+  const auto busy = cost_of_a_second(true, alone + kLimit) - alone;
+  const auto quiet = cost_of_a_second(false, alone + kLimit) - alone;
   RecordProperty("busy_us", static_cast<int>(busy / 1us));
   RecordProperty("quiet_us", static_cast<int>(quiet / 1us));
   fmt::print("the loop: {} us alone, {} us more with news for all, {} us without\n", alone / 1us, busy / 1us,
@@ -147,8 +143,8 @@ TEST_F(LiveCost, TwoHundredPagesInWhichSomethingGoesOn) {
   io_.restart();
   io_.run_for(100ms);
   if (!test::kOptimised) return;
-  EXPECT_LT(quiet, limit);
-  EXPECT_LT(busy, limit);
+  EXPECT_LT(quiet, kLimit * slowness);
+  EXPECT_LT(busy, kLimit * slowness);
 }
 
 }  // namespace

@@ -1,5 +1,8 @@
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <array>
+
 #include "tests/unit/cost/cost.hpp"
 #include "tests/unit/signals/story.hpp"
 
@@ -36,12 +39,13 @@ Nanoseconds cost_of_groups(std::size_t targets) {
 }
 
 TEST(ScopesCost, AThousandCostNoMoreThanAThousandTargets) {
-  double least = 1e9;
-  // The speed of a shared core changes from one moment to the next.
-  for (int turn = 0; turn < (test::kOptimised ? 5 : 1); ++turn)
-    least = std::min(least, seconds(cost_of_groups(1)) / seconds(cost_of_groups(1000)));
-  std::cout << "1,000 scopes cost " << least << " of 1,000 targets\n";
-  if (test::kOptimised) EXPECT_LE(least, 1);
+  // The speed of a shared core changes from one moment to the next, in either direction: take the median.
+  std::array<double, 5> ratios{};
+  for (auto& ratio : ratios) ratio = seconds(cost_of_groups(1)) / seconds(cost_of_groups(1000));
+  std::ranges::sort(ratios);
+  const double median = ratios[ratios.size() / 2];
+  std::cout << "1,000 scopes cost " << median << " of 1,000 targets\n";
+  if (test::kOptimised) EXPECT_LE(median, 1);
 }
 
 }  // namespace

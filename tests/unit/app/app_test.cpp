@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/patience.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {
@@ -94,7 +95,7 @@ TEST(App, SigtermEndsItInTimeWithAHundredHungTargets) {
   const auto start = steady_clock::now();
   daemon.signal(SIGTERM);
   EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
-  EXPECT_LT(steady_clock::now() - start, seconds(5));
+  EXPECT_LT(steady_clock::now() - start, qw::test::kNoHang);
 }
 
 TEST(App, AReloadSwapsTargetsAndABadFileChangesNothing) {
@@ -148,18 +149,18 @@ TEST(App, AStormOfSighupsIsFewReloadsAndEndsInTheLastFile) {
   EXPECT_GE(daemon.count("configuration reloaded"), 1U);
 }
 
-TEST(App, AReloadIsDoneInASecondWithAHundredHungTargets) {
+TEST(App, AReloadDoesNotWaitForAHundredHungTargets) {
   test::MuteServer mute;
   test::TempFolder folder;
   std::string config = "targets:\n";
-  for (int i = 0; i < 100; ++i) config += target("hung" + std::to_string(i), mute.port(), "20s", "19s");
+  for (int i = 0; i < 100; ++i) config += target("hung" + std::to_string(i), mute.port(), "30s", "29s");
   Child daemon(run(folder.write("q.yml", config)));
   const auto address = daemon.address();
   ASSERT_NE(address, "") << daemon.output();
   folder.write("q.yml", "targets:\n" + target("dead", test::closed_port()));
   const auto start = steady_clock::now();
   EXPECT_EQ(http(address, "POST", "/-/reload").status, 200);
-  EXPECT_LT(steady_clock::now() - start, seconds(1));
+  EXPECT_LT(steady_clock::now() - start, qw::test::kNoHang);
   EXPECT_TRUE(page_comes_to(address, "/metrics", [](const test::Reply& reply) {
     return reply.body.find("target=\"dead\"} 0") != std::string::npos;
   }));

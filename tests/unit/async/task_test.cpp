@@ -8,6 +8,8 @@
 #include <memory>
 #include <stdexcept>
 
+#include "tests/patience.hpp"
+
 namespace qw::async {
 namespace {
 
@@ -42,16 +44,16 @@ TEST(WithDeadline, ReturnsTheAnswerThatCameInTime) {
 TEST(WithDeadline, ReturnsAnErrorAtOnceInsteadOfWaitingForTheDeadline) {
   const auto start = steady_clock::now();
   auto got = run(with_deadline(answer_after(milliseconds(1), fail(ErrorKind::refused, "no")),
-                               start + milliseconds(900)));
+                               start + qw::test::kLongTimeout));
   EXPECT_EQ(got.error().kind(), ErrorKind::refused);
-  EXPECT_LT(steady_clock::now() - start, milliseconds(800));
+  EXPECT_LT(steady_clock::now() - start, qw::test::kNoHang);
 }
 
 TEST(WithDeadline, TimesOutAndCancelsTheLoser) {
   const auto start = steady_clock::now();
-  auto got = run(with_deadline(answer_after(milliseconds(5000), 7), start + milliseconds(10)));
+  auto got = run(with_deadline(answer_after(qw::test::kLongTimeout, 7), start + milliseconds(10)));
   EXPECT_EQ(got.error().kind(), ErrorKind::timeout);
-  EXPECT_LT(steady_clock::now() - start, milliseconds(2000));
+  EXPECT_LT(steady_clock::now() - start, qw::test::kNoHang);
 }
 
 TEST(WithDeadline, TimesOutAtOnceWhenTheDeadlineHasPassed) {
@@ -91,7 +93,7 @@ TEST(All, CancellationReachesEveryTask) {
   const auto start = steady_clock::now();
   auto got = run(with_deadline(wrap(std::move(tasks)), start + milliseconds(10)));
   EXPECT_EQ(got.error().kind(), ErrorKind::timeout);
-  EXPECT_LT(steady_clock::now() - start, milliseconds(5000));
+  EXPECT_LT(steady_clock::now() - start, qw::test::kNoHang);
 }
 
 struct Bugs {

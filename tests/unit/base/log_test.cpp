@@ -10,6 +10,8 @@
 #include <thread>
 #include <vector>
 
+#include "tests/patience.hpp"
+
 namespace qw::log {
 namespace {
 
@@ -132,12 +134,12 @@ TEST(Log, AReaderThatDoesNotReadNeverHoldsUpTheCaller) {
   }
   // Queue 1024; a few more are in the pipe and in the sink's hand. Sanitizers and a loaded machine make one
   // call slow, a blocked one would never return.
-  EXPECT_LT(slowest, std::chrono::milliseconds(500));
+  EXPECT_LT(slowest, qw::test::kNoHang);
   EXPECT_GT(dropped() - dropped_before, static_cast<std::uint64_t>(kLines - 1024 - 200));
 
   const auto stopping = SteadyClock::now();
   stop();
-  EXPECT_LT(SteadyClock::now() - stopping, std::chrono::milliseconds(2500));
+  EXPECT_LT(SteadyClock::now() - stopping, qw::test::kNoHang);
   // Every line was either written or counted as dropped, also those that the stop gave up.
   const auto written = count(standard_error.rest(), "msg=line");
   EXPECT_LE(kLines - written, dropped() - dropped_before);

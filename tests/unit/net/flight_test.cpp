@@ -111,7 +111,10 @@ TEST(Flight, ClocksAreReadWithinOneInstant) {
   const auto second = read_clocks();
   EXPECT_GE(second.steady, first.steady);
   EXPECT_GE(second.raw, first.raw);
-  EXPECT_LT(first.width, milliseconds(1));
+  // The thread can be preempted in any one reading.
+  auto narrowest = first.width;
+  for (int i = 0; i < 100; ++i) narrowest = std::min(narrowest, read_clocks().width);
+  EXPECT_LT(narrowest, milliseconds(1));
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "daemon/net/http_server.hpp"
+#include "tests/patience.hpp"
 
 namespace qw::net {
 namespace {
@@ -128,9 +129,9 @@ class HttpServerStream : public testing::Test {
       return ended_;
     });
   }
-  void stop() {
+  void stop(Nanoseconds drain = std::chrono::seconds(5)) {
     if (std::exchange(stopped_, true)) return;
-    tasks_.spawn("stop", server_.stop(steady_clock::now() + std::chrono::seconds(5)));
+    tasks_.spawn("stop", server_.stop(steady_clock::now() + drain));
     EXPECT_TRUE(until([&] { return tasks_.size() == 0; }));
   }
 
@@ -204,10 +205,10 @@ TEST_F(HttpServerStream, EndsAtOnceWhenTheServerStops) {
   const int client = ask("GET /");
   ASSERT_TRUE(reads(client, "\r\n\r\n"));
   const auto began = steady_clock::now();
-  stop();
+  stop(qw::test::kLongTimeout);
   EXPECT_TRUE(newest_->closed);
   EXPECT_TRUE(ends(client));
-  EXPECT_LT(steady_clock::now() - began, std::chrono::seconds(3));
+  EXPECT_LT(steady_clock::now() - began, qw::test::kNoHang);
 }
 
 TEST_F(HttpServerStream, TheHeadOfAStreamIsAllThatHeadGets) {

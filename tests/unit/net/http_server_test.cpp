@@ -22,6 +22,7 @@
 #include <thread>
 
 #include "daemon/base/http_date.hpp"
+#include "tests/patience.hpp"
 #include "tests/sanitized.hpp"
 
 namespace qw::net {
@@ -385,12 +386,12 @@ TEST(HttpServer, AnAnswerThatIsTooLargeForTheMachineIsRefusedAndNoBug) {
 
 TEST(HttpServer, TricklingDoesNotExtendTheHeaderDeadline) {
   Running running(quick_limits());
-  RawClient client(running.port);
   const auto start = steady_clock::now();
+  RawClient client(running.port);
   client.send("GET / HTTP/1.1\r\nX: ");
   while (!client.closed(milliseconds(10)) && steady_clock::now() - start < kPatience) client.send("x");
   EXPECT_GE(steady_clock::now() - start, milliseconds(140));
-  EXPECT_LT(steady_clock::now() - start, std::chrono::seconds(5));
+  EXPECT_LT(steady_clock::now() - start, qw::test::kNoHang);
   EXPECT_EQ(running.stats().timeouts, 1U);
 }
 
@@ -593,7 +594,7 @@ TEST(HttpServer, AnswersFromItsReserveWhenDescriptorsRunOutAndDoesNotSpin) {
 
 class ManyClients : public testing::Test {
  protected:
-  static constexpr int kMany = test::repeated(1000);
+  static constexpr int kMany = qw::test::repeated(1000);
 
   static void SetUpTestSuite() {
     // Both ends of 3,000 connections are in this process.
@@ -606,40 +607,50 @@ class ManyClients : public testing::Test {
 
   void open(std::string_view text, int receive_buffer = 0) {
     for (int i = 0; i < kMany; ++i) {
-      clients_.emplace_back(running_.port, receive_buffer);
+      clients_.emplace_back(running_->port, receive_buffer);
       ASSERT_TRUE(clients_.back().connected());
       if (!text.empty()) {
         ASSERT_TRUE(clients_.back().send(text));
       }
     }
   }
-  /// A new client gets its answer within `limit`.
-  void expect_scrape(steady_clock::duration limit, std::string_view beside) {
+  /// A new client gets its answer.
+  void expect_scrape(std::string_view beside) {
     const auto start = steady_clock::now();
-    RawClient client(running_.port);
+    RawClient client(running_->port);
     client.send("GET /metrics HTTP/1.1\r\nHost: h\r\n\r\n");
     EXPECT_EQ(status_of(client.read_reply()), "200") << beside;
-    if (!test::kSanitized) EXPECT_LT(steady_clock::now() - start, limit) << beside;
+    EXPECT_LT(steady_clock::now() - start, qw::test::kNoHang) << beside;
   }
 
-  Running running_;
+  std::optional<Running> running_;
   std::vector<RawClient> clients_;
 };
 
 TEST_F(ManyClients, IdleHalfSentAndSlowReadingOnesDoNotKeepAScrapeWaiting) {
+  HttpServer::Limits limits;
+  limits.header_timeout = limits.write_timeout = limits.idle_timeout = qw::test::kLongTimeout;
+  running_.emplace(limits);
   open("");
-  expect_scrape(std::chrono::seconds(1), "beside idle clients");
+  expect_scrape("beside idle clients");
   open("GET / HTTP/1.1\r\nHost:");
-  expect_scrape(std::chrono::seconds(1), "beside half requests");
+  expect_scrape("beside half requests");
   open("GET /big HTTP/1.1\r\n\r\n", 4096);
-  expect_scrape(std::chrono::seconds(3), "beside slow readers");
-  EXPECT_TRUE(running_.eventually([](const auto& stats) { return stats.requests >= kMany + 3; }));
-  expect_scrape(std::chrono::seconds(3), "when all have asked");
-  EXPECT_EQ(running_.stats().evicted, 0U);
-  // All of them are gone when their deadlines have passed: 5 s, 5 s and 10 s.
-  const auto start = steady_clock::now();
-  EXPECT_TRUE(running_.eventually([](const auto& stats) { return stats.connections == 0; }));
-  EXPECT_LT(steady_clock::now() - start, std::chrono::seconds(15));
+  expect_scrape("beside slow readers");
+  EXPECT_TRUE(running_->eventually([](const auto& stats) { return stats.requests >= kMany + 3; }));
+  expect_scrape("when all have asked");
+  EXPECT_GE(running_->stats().connections, clients_.size());
+  EXPECT_EQ(running_->stats().evicted, 0U);
+}
+
+TEST_F(ManyClients, IdleHalfSentAndSlowReadingOnesAreClosedAtTheirDeadlines) {
+  running_.emplace(quick_limits());
+  open("");
+  open("GET / HTTP/1.1\r\nHost:");
+  open("GET /big HTTP/1.1\r\n\r\n", 4096);
+  expect_scrape("after the others were accepted");
+  EXPECT_TRUE(running_->eventually([](const auto& stats) { return stats.connections == 0; }));
+  EXPECT_EQ(running_->stats().evicted, 0U);
 }
 
 }  // namespace

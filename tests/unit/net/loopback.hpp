@@ -37,7 +37,7 @@ class Loop {
   void spawn(Task<void> task) { tasks_.spawn("peer", std::move(task)); }
   /// Turns the loop until `condition` holds, at most ten seconds.
   bool until(const std::function<bool()>& condition);
-  /// Turns the loop until the task has ended.
+  /// Turns the loop until the task has ended. A task that hangs for ten seconds fails the test.
   template <class T>
   T run(Task<T> task) {
     auto out = std::make_shared<std::optional<T>>();

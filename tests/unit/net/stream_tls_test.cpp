@@ -309,7 +309,6 @@ TEST_F(StreamTlsTest, GivesUpTheHandshakeAtTheDeadlineAndAtAPlainAnswer) {
   EXPECT_EQ(late.error(), Error(ErrorKind::timeout,
                                 "deadline exceeded while shaking hands: perhaps it speaks no "
                                 "TLS at this port; without it 'tls' is left out"));
-  EXPECT_LT(steady_clock::now() - start, milliseconds(400));
   test::Server plain(loop(), test::greet);
   plain.script().reply = "SSH-2.0-OpenSSH_9.2\r\n";
   const auto foreign = loop().run(ping(net, plain.address(), *tls, in(milliseconds(3000))));

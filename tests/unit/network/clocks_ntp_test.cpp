@@ -98,14 +98,16 @@ TEST_F(NtpMemberTest, ALostPacketIsSentAgain) {
   serve([](std::size_t n, auto request) {
     return n == 0 ? std::vector<Packet>() : std::vector<Packet>{reply_to(request, 3s)};
   });
-  const auto facts = ask(300ms);
+  const auto begun = std::chrono::steady_clock::now();
+  const auto facts = ask(3s);
+  const auto took = std::chrono::steady_clock::now() - begun;
   EXPECT_EQ(requests_, 2u);
   ASSERT_EQ(facts.clocks.size(), 1u);
   EXPECT_TRUE(holds(facts.clocks[0], 3s));
   ASSERT_EQ(facts.clock_states.size(), 1u);
   EXPECT_EQ(facts.clock_states[0].stratum, 2u);
   ASSERT_EQ(facts.round_trips.size(), 1u);
-  EXPECT_LT(facts.round_trips[0].value, 300ms);
+  EXPECT_LT(facts.round_trips[0].value, took);
 }
 
 TEST_F(NtpMemberTest, AForgedAnswerThatComesFirstDoesNoHarm) {

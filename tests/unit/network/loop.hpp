@@ -42,6 +42,7 @@ class Loop {
     }
     return true;
   }
+  /// A task that hangs for ten seconds fails the test.
   template <class T>
   T run(Task<T> task) {
     auto out = std::make_shared<std::optional<T>>();

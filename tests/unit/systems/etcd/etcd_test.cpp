@@ -13,6 +13,7 @@
 
 #include "config/config.hpp"
 #include "probes/probe.hpp"
+#include "tests/patience.hpp"
 #include "tests/unit/systems/scripted_http.hpp"
 
 namespace qw::probes {
@@ -297,14 +298,14 @@ TEST_F(EtcdProbe, DatesAClaimByTheExchangeThatItCameIn) {
 
 TEST_F(EtcdProbe, MeasuresTheRoundTripAndTheClockByTheShortestExchange) {
   auto replies = member("leader");
-  at(replies, kVars).delay = 50ms;
+  at(replies, kVars).delay = 2s;
   at(replies, kVars).date = "Sat, 21 Nov 2026 09:33:00 GMT";
   serve(always(replies));
   make();
   const Facts facts = ask();
   ASSERT_THAT(facts.round_trips, SizeIs(1));
   EXPECT_EQ(facts.round_trips[0].method, "http");
-  EXPECT_LT(facts.round_trips[0].value, 50ms);
+  EXPECT_LT(facts.round_trips[0].value, at(replies, kVars).delay);
   EXPECT_EQ(facts.round_trips[0].error, std::nullopt);
   ASSERT_THAT(facts.clocks, SizeIs(1));
   EXPECT_EQ(facts.clocks[0].source, "http_date");
@@ -382,8 +383,8 @@ TEST_F(EtcdProbe, OneMemberThatFailsSpoilsNoOther) {
     serve(always(member("follower")));
     make();
     const auto begun = clock_.steady();
-    const Facts facts = ask({}, 300ms);
-    EXPECT_LT(clock_.steady() - begun, 2s);
+    const Facts facts = ask({}, one.kind == ErrorKind::timeout ? 2s : qw::test::kLongTimeout);
+    EXPECT_LT(clock_.steady() - begun, qw::test::kNoHang);
     ASSERT_THAT(facts.unanswered, SizeIs(1));
     EXPECT_EQ(facts.unanswered[0].member, name(0));
     EXPECT_EQ(facts.unanswered[0].error.kind(), one.kind) << facts.unanswered[0].error.message();

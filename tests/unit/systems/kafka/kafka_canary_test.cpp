@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "probes/systems/kafka/kafka_canary_client.hpp"
+#include "tests/patience.hpp"
 #include "tests/unit/systems/kafka/kafka_fixture.hpp"
 
 namespace qw::probes {
@@ -165,6 +166,7 @@ TEST_F(KafkaCanaryInACluster, ToleratesWhatAnotherOneWrites) {
 }
 
 TEST_F(KafkaCanaryInACluster, EndsCleanlyAtAnyMoment) {
+  bool returned_first = false;
   for (int i = 0; i < 6; ++i) {
     KafkaCanary canary(cluster_->options());
     canary.start();
@@ -172,8 +174,10 @@ TEST_F(KafkaCanaryInACluster, EndsCleanlyAtAnyMoment) {
     ASSERT_TRUE(eventually(canary, [until](const auto& said) { return said.counts.sent >= until; }));
     const auto before = std::chrono::steady_clock::now();
     canary.stop();
-    EXPECT_LT(std::chrono::steady_clock::now() - before, 200ms);
+    returned_first |= !wait_for_kafka_canaries(0s);
+    EXPECT_LT(std::chrono::steady_clock::now() - before, qw::test::kNoHang);
   }
+  EXPECT_TRUE(returned_first) << "stop() must not wait for librdkafka";
 }
 
 TEST_F(KafkaCanaryAlone, SaysWhyItDoesNotRun) {

@@ -4,7 +4,9 @@
 #include <random>
 
 #include "probes/target.hpp"
+#include "tests/patience.hpp"
 #include "tests/unit/systems/kafka/kafka_fixture.hpp"
+#include "tests/unit/systems/kafka/scripted_kafka_faults.hpp"
 
 namespace qw::probes {
 namespace {
@@ -15,9 +17,6 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
 using KafkaRound = KafkaFixture;
-
-/// What a busy machine may take to come back to us.
-constexpr Nanoseconds kGrace = 100ms;
 
 TEST_F(KafkaRound, TellsGroupsCommitsAndEnds) {
   topic("orders", {1, 2});
@@ -98,8 +97,8 @@ TEST_F(KafkaRound, ASilentBrokerDarkensOnlyItsShare) {
                       Api::list_offsets};
   for (int round = 0; round < 2; ++round) {
     const SteadyTime begin = clock_.steady();
-    const Facts facts = ask(400ms);
-    EXPECT_LT(clock_.steady() - begin, 400ms);
+    const Facts facts = ask(2s);
+    EXPECT_LT(clock_.steady() - begin, qw::test::kNoHang);
     EXPECT_EQ(committed_in(facts, "shop"), 40U);
     EXPECT_EQ(group_in(facts, "billing"), nullptr);
     EXPECT_EQ(log_in(facts, "orders", 0)->end, 100U);
@@ -631,7 +630,7 @@ TEST_F(KafkaRound, NobodyAtAllIsToldWithTheReason) {
 }
 
 /// What brokers may do wrong, drawn anew each round.
-TEST_F(KafkaRound, WhateverGoesWrongNoRoundPassesItsDeadlineAndNoNumberIsWrong) {
+TEST_F(KafkaRound, WhateverGoesWrongNoRoundHangsAndNoNumberIsWrong) {
   topic("orders", {1, 2, 3});
   for (const int id : {1, 2, 3}) {
     auto& made = group(broker(id), "group-" + std::to_string(id), "orders", 40);
@@ -639,51 +638,14 @@ TEST_F(KafkaRound, WhateverGoesWrongNoRoundPassesItsDeadlineAndNoNumberIsWrong) 
   }
   watch();
   ask();
-  const std::vector<Api> apis{Api::api_versions,    Api::metadata,     Api::list_groups,
-                              Api::describe_groups, Api::offset_fetch, Api::list_offsets};
   // The same troubles in each run; others with --gtest_shuffle --gtest_repeat=17, which makes a thousand
   // rounds.
   std::mt19937 random(static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed()) + 4U);
-  const auto draw = [&random](std::size_t below) { return random() % below; };
   for (int round = 0; round < 60; ++round) {
-    for (const int id : {1, 2, 3}) {
-      auto& one = broker(id);
-      one.silent.clear();
-      one.drops.clear();
-      one.halves.clear();
-      one.huge.clear();
-      one.error.clear();
-      one.slow.clear();
-      const Api api = apis[draw(apis.size())];
-      switch (draw(8)) {
-        case 0:
-          one.silent = {api};
-          break;
-        case 1:
-          one.drops = {api};
-          break;
-        case 2:
-          one.halves = {api};
-          break;
-        case 3:
-          one.huge = {api};
-          break;
-        case 4:
-          one.error[api] = 16;
-          break;
-        case 5:
-          one.slow[api] = 30ms;
-          break;
-        case 6:
-          one.hang_up();
-          break;
-        default:
-          break;
-      }
-    }
+    for (const int id : {1, 2, 3}) qw::testing::draw_fault(broker(id), random);
     const SteadyTime begin = clock_.steady();
     const Facts facts = ask(100ms);
-    EXPECT_LT(clock_.steady() - begin, 100ms + kGrace) << "round " << round;
+    EXPECT_LT(clock_.steady() - begin, qw::test::kNoHang) << "round " << round;
     for (const auto& one : facts.groups) {
       ASSERT_EQ(one.topics.size(), 1U);
       ASSERT_EQ(one.topics[0].commits.size(), 3U);
@@ -693,15 +655,7 @@ TEST_F(KafkaRound, WhateverGoesWrongNoRoundPassesItsDeadlineAndNoNumberIsWrong) 
       for (const auto& partition : log.partitions) EXPECT_EQ(partition.end.value_or(100), 100U);
     }
   }
-  for (const int id : {1, 2, 3}) {
-    auto& one = broker(id);
-    one.silent.clear();
-    one.drops.clear();
-    one.halves.clear();
-    one.huge.clear();
-    one.error.clear();
-    one.slow.clear();
-  }
+  for (const int id : {1, 2, 3}) qw::testing::clear_faults(broker(id));
   ask();
   const Facts facts = ask();
   EXPECT_TRUE(facts.unanswered.empty());

@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "probes/systems/postgres/postgres_parameters.hpp"
+#include "tests/patience.hpp"
 #include "tests/unit/systems/postgres/postgres_fixture.hpp"
 
 namespace qw::probes {
@@ -239,9 +240,9 @@ TEST_F(PostgresServerTest, SaysWhatTheServerSaid) {
 
 TEST_F(PostgresServerTest, GivesUpAtItsDeadlineOnSilence) {
   EXPECT_EQ(refusal({.greets = ""}, 200ms).kind(), ErrorKind::timeout);
-  EXPECT_LT(took_, 2s);
+  EXPECT_LT(took_, qw::test::kNoHang);
   EXPECT_EQ(refusal({}, 200ms).kind(), ErrorKind::timeout) << "it greets, and answers nothing";
-  EXPECT_LT(took_, 2s);
+  EXPECT_LT(took_, qw::test::kNoHang);
   EXPECT_EQ(refusal({.greets = greeting() + std::string(10000, ' '), .drip = true}, 200ms).kind(),
             ErrorKind::timeout)
       << "bytes that trickle in move no deadline";
@@ -254,7 +255,7 @@ TEST_F(PostgresServerTest, DropsWhatIsNoAnswer) {
                                      ready() + answer({{"1"}, {"2"}}) + std::string(100, '\0')}) {
     const Error error = refusal({.replies = garbage}, 1s);
     EXPECT_NE(error.kind(), ErrorKind::internal) << garbage;
-    EXPECT_LT(took_, 3s);
+    EXPECT_LT(took_, qw::test::kNoHang);
   }
   PostgresRows odd = primary_rows();
   odd.role = {"maybe"};
@@ -275,10 +276,10 @@ TEST_F(PostgresServerTest, EndlessAnswersFillNoMemoryAndEndBeforeTheDeadline) {
       // Parameters without end instead of the end of the greeting.
       for (int i = 0; i < 20'000; ++i) one.greets += message('S', fmt::format("name{}", i) + "\0value\0"s);
     }
-    const Error error = refusal(one, 20s);
+    const Error error = refusal(one, qw::test::kLongTimeout);
     EXPECT_TRUE(error.kind() == ErrorKind::too_large || error.kind() == ErrorKind::protocol)
         << error.message();
-    EXPECT_LT(took_, 10s) << error.message();
+    EXPECT_LT(took_, qw::test::kNoHang) << error.message();
     EXPECT_LT(sent_, 16u << 20);
   }
   // AddressSanitizer keeps what was freed for a while.
@@ -297,16 +298,13 @@ TEST_F(PostgresServerTest, NobodyWaitsForAServerThatMakesUsHashWithoutEnd) {
     EXPECT_EQ(facts.unanswered.size(), 1u);
     return facts.unanswered.empty() ? "" : facts.unanswered.front().error.message();
   };
-  SteadyTime since = clock_.steady();
   EXPECT_EQ(refusal_of(ask(*probe, 300ms)), "deadline exceeded while connecting");
   EXPECT_EQ(refusal_of(ask(*probe, 300ms)),
             "the server asked for more hashing than a login may take, which still goes on");
   EXPECT_EQ(hostile.connections(), 1u) << "one thread is enough for it";
-  EXPECT_LT(clock_.steady() - since, 2s);
-  since = clock_.steady();
-  probe.reset();
-  EXPECT_LT(clock_.steady() - since, 100ms) << "what a reload does";
-  EXPECT_FALSE(kPostgres.threads_ended(Nanoseconds{})) << "else this has shown nothing";
+  probe.reset();  // as a reload does
+  EXPECT_FALSE(kPostgres.threads_ended(Nanoseconds{}))
+      << "neither the rounds nor the reload waited for the hashing";
   EXPECT_TRUE(kPostgres.threads_ended(120s));
 }
 

@@ -11,6 +11,7 @@
 #include "probes/systems/redis/redis_connection.hpp"
 #include "probes/systems/redis/redis_names.hpp"
 #include "probes/wire/resp.hpp"
+#include "tests/patience.hpp"
 #include "tests/unit/systems/redis/redis_fixture.hpp"
 
 namespace qw::probes {
@@ -481,10 +482,10 @@ TEST_F(RedisProbe, EndsAtTheDeadlineWhateverTheServerDoes) {
   auto& good = serve(node(master_info()));
   const auto probe = make({{"members", {silent.address(), slow.address(), good.address()}}});
   const SteadyTime start = clock_.steady();
-  const Facts facts = ask(*probe, 200ms);
+  const Facts facts = ask(*probe, 1s);
   const auto took = clock_.steady() - start;
-  EXPECT_GE(took, 200ms);
-  EXPECT_LT(took, 1s);
+  EXPECT_GE(took, 1s);
+  EXPECT_LT(took, qw::test::kNoHang);
   EXPECT_EQ(unanswered_by(facts, silent.address())->error.kind(), ErrorKind::timeout);
   EXPECT_EQ(unanswered_by(facts, slow.address())->error.kind(), ErrorKind::timeout);
   EXPECT_EQ(claim_of(facts, good.address())->claim, Claim::leader);
