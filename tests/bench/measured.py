@@ -33,6 +33,12 @@ class Program:
         with open(f"/proc/{self.pid}/smaps_rollup", encoding="ascii") as file:
             return int(re.search(r"^Pss:\s+(\d+)", file.read(), re.M).group(1)) / 1024
 
+    def memory(self):
+        """RSS and private memory (RssAnon) in MB. The rest of RSS is mapped files, mostly code, which the kernel can reclaim."""
+        with open(f"/proc/{self.pid}/status", encoding="ascii") as file:
+            status = file.read()
+        return tuple(int(re.search(rf"^{name}:\s+(\d+)", status, re.M).group(1)) / 1024 for name in ("VmRSS", "RssAnon"))
+
     def files(self):
         return len(os.listdir(f"/proc/{self.pid}/fd"))
 
