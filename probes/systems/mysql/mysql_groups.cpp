@@ -79,7 +79,9 @@ MysqlGroupView view_of_group(const wire::SqlRows& members, std::string_view self
 void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into) {
   std::set<std::string> parts;
   std::size_t told = 0;
+  bool hidden = false;
   for (const auto& [member, asked, said] : answers) {
+    hidden = hidden || (said.is_grouped() && !said.group);
     if (!said.is_galera() && !said.group) continue;
     const auto out = Readings(into).of("member", member);
     const auto part = said.is_galera() ? add_galera(said, out) : add_grouped(*said.group, said.origin(), out);
@@ -87,8 +89,15 @@ void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members,
     ++told;
     if (!part.empty()) parts.insert(part);
   }
-  // Those that do not answer may have a majority.
-  if (!parts.empty() || told > members / 2) Readings(into).add(kMysqlComponents, parts.size());
+  // The usual outage is that most nodes have crashed, so those that answer decide.
+  if (parts.empty() && (told == 0 || hidden)) return;
+  const auto silent = parts.empty() ? members - answers.size() : 0;
+  Readings(into).add(
+      kMysqlComponents, parts.size(),
+      silent > 0
+          ? fmt::format("{} of {} members are unreachable; if they are running, they may have a majority",
+                        silent, members)
+          : "");
 }
 
 }  // namespace qw::probes

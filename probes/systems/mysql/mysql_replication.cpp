@@ -75,6 +75,10 @@ void MysqlReplication::add(std::span<const MysqlAnswer> answers, Facts& into) {
     out.add(kMysqlWritable, said.is_writable());
     // A leader may keep the channel that it had as a replica.
     if (said.channels) add_stopped(server.leads ? std::vector<MysqlChannel>() : *said.channels, out);
+    if (!leaderless && !server.leads && is_detached_replica(server))
+      into.warnings.push_back(
+          {member,
+           "this former replica is writable and has no source: set read_only, or restart replication"});
     if (said.is_grouped() || said.is_aurora()) into.traits.fencing = Fencing::fenced;
   }
 }
@@ -92,7 +96,15 @@ void MysqlReplication::hear(const MysqlAnswer& answer) {
   const bool fed = std::exchange(server.received, received) < received;
   if (fed) server.starves_since.reset();
   server.opened = said.is_writable() && (was_closed || (server.opened && !fed));
-  if (!free && !server.opened && said.gtids) server.own = said.gtids->count_beyond({}, said.origin());
+  if (said.gtids) {
+    const auto own = said.gtids->count_beyond({}, said.origin());
+    const bool follows = !free && !server.opened;
+    server.writes_as_replica = said.is_writable() && !server.leads &&
+                               (server.writes_as_replica || (follows && server.own && own > *server.own));
+    // Transactions from before the first probe are no evidence. The count falls at RESET MASTER.
+    server.own = follows ? own : std::min(own, server.own.value_or(own));
+  }
+  server.was_replica = !server.leads && (server.was_replica || has_source(said));
   server.name = answer.member;
   server.said = said;
   server.heard = answer.asked.sent;
@@ -154,9 +166,22 @@ bool MysqlReplication::writes_in_a_ring(const Server& server) const {
 bool MysqlReplication::writes_apart(const Server& server) const {
   const auto& gtids = server.said.gtids;
   const auto origin = server.said.origin();
-  const auto* other = server.said.channels ? source_of(server) : other_leader(server);
+  const auto* other = has_source(server.said) ? source_of(server) : other_leader(server);
   return gtids && other != nullptr && other->said.gtids && gtids->count_beyond({}, origin) > server.own &&
          gtids->count_beyond(*other->said.gtids, origin) > 0;
+}
+
+/// A writable former replica without a source, as during a rebuild, while the primary is still there. Only
+/// its own transactions or a replica of its own would make it a second primary.
+bool MysqlReplication::is_detached_replica(const Server& server) const {
+  const auto& said = server.said;
+  const auto* const primary = other_leader(server);
+  const bool primary_answers = primary != nullptr && primary->said.is_writable() && primary->said.gtids &&
+                               server.heard - primary->heard < std::chrono::seconds(10);
+  return server.was_replica && primary_answers && said.is_writable() && said.gtids && said.channels &&
+         said.channels->empty() && std::ranges::none_of(servers_, [&](const auto& one) {
+           return source_of(one.second) == &server && is_following(one.second.said);
+         });
 }
 
 Claim MysqlReplication::claim_of(const Server& server) const {
@@ -174,7 +199,14 @@ Claim MysqlReplication::claim_of(const Server& server) const {
   if (source != nullptr && source_of(*source) == &server && !source->said.is_writable()) return Claim::leader;
   const bool starved = server.heard - server.starves_since.value_or(server.heard) >= kMysqlStarved;
   if (is_following(said)) return if_so(server.opened && starved && writes_apart(server));
-  if (server.promoted || writes_apart(server)) return Claim::leader;
+  if (server.promoted) return Claim::leader;
+  // A reporting replica with its own schema keeps writing while a backup stops its applier.
+  const bool paused = server.writes_as_replica && has_source(said) &&
+                      std::ranges::all_of(*said.channels, [](const MysqlChannel& one) {
+                        return one.receives && one.reason.empty();
+                      });
+  if (!paused && writes_apart(server)) return Claim::leader;
+  if (is_detached_replica(server)) return Claim::not_leader;
   if (!said.channels) {
     const bool rival =
         any_other([](const Server& other) { return other.said.is_writable() && !is_following(other.said); });
@@ -248,6 +280,7 @@ void MysqlReplication::add_position(const Server& server, Asked asked, Facts& in
     // While it connects it says 0.
     if (is_following(said)) position.told_lag = worst.behind;
   }
+  if (!server.leads && is_detached_replica(server)) position.link = Link::down;
   if (!said.gtids) return;
   const auto* const other = other_leader(server);
   const bool compares = other != nullptr && other->said.gtids && !said.has_no_leader();

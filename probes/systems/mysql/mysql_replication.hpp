@@ -23,8 +23,10 @@ class MysqlReplication {
     std::optional<std::uint64_t> own =
         std::nullopt;  ///< transactions that it had written when it last followed
     bool leads = false;
-    bool opened = false;         ///< it was made writable, and has received nothing since
-    std::uint64_t received = 0;  ///< transactions of its source that it has
+    bool was_replica = false;        ///< it has had a source since it last led
+    bool writes_as_replica = false;  ///< it has logged its own transactions while it replicated
+    bool opened = false;             ///< it was made writable, and has received nothing since
+    std::uint64_t received = 0;      ///< transactions of its source that it has
     std::optional<SteadyTime> starves_since =
         std::nullopt;  ///< its source has more, of which it knows nothing
   };
@@ -35,6 +37,7 @@ class MysqlReplication {
   const Server* other_leader(const Server& server) const;
   bool writes_in_a_ring(const Server& server) const;
   bool writes_apart(const Server& server) const;
+  bool is_detached_replica(const Server& server) const;
   Claim claim_of(const Server& server) const;
   void add_claim(const Server& server, Asked asked, Facts& into) const;
   void add_position(const Server& server, Asked asked, Facts& into) const;

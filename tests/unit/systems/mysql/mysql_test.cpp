@@ -26,12 +26,13 @@ class MysqlServers : public ::testing::Test {
       for (const auto& [name, said] : servers_) answers.push_back({name, seen_.asked(), said});
       Facts facts;
       replication_.add(answers, facts);
-      add_mysql_groups(answers, answers.size(), facts);
+      add_mysql_groups(answers, answers.size() + unreachable_, facts);
       seen_.round(facts);
     }
   }
 
   std::map<std::string, MysqlSaid> servers_;
+  std::size_t unreachable_ = 0;
   MysqlReplication replication_;
   Judged seen_;
 };
@@ -70,6 +71,60 @@ TEST_F(MysqlServers, AWritableReplicaLeadsOnlyOnceItWritesApart) {
   look();
   EXPECT_EQ(seen_("split_brain"), 0);
   servers_["b"].gtids = wire::Gtids::of_mysql("a:1-9,b:1-2").value();
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
+TEST_F(MysqlServers, TheLastGaleraNodeReportsThatThereIsNoMajority) {
+  add("a", true).values.values.insert({{"wsrep_on", "ON"}, {"wsrep_cluster_status", "non-Primary"}});
+  unreachable_ = 2;
+  look();
+  EXPECT_EQ(seen_("mysql_primary_components"), 0);
+}
+
+TEST_F(MysqlServers, TransactionsFromBeforeTheFirstProbeMakeNoSecondPrimary) {
+  add("a", true);
+  add("b", true, "a:1-9,b:1", "a");
+  channel("b").applies = false;
+  look();
+  EXPECT_EQ(seen_("leaders"), 1);
+  servers_["b"].gtids = wire::Gtids::of_mysql("a:1-9,b:1-2").value();
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
+TEST_F(MysqlServers, ADetachedReplicaIsASecondPrimaryOnlyOnceItWrites) {
+  add("a", true);
+  add("b", true, "a:1-9", "a");
+  look();
+  add("b", true);
+  look();
+  EXPECT_EQ(seen_("leaders"), 1);
+  EXPECT_EQ(seen_("replication_link_up", "member", "b"), 0);
+  add("b", true, "a:1-9,b:1");
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
+TEST_F(MysqlServers, ADetachedReplicaTakesOverFromAPrimaryThatIsGone) {
+  add("a", true);
+  add("b", true, "a:1-9", "a");
+  look();
+  servers_.erase("a");
+  add("b", true);
+  look(4);
+  EXPECT_EQ(seen_("leader_claim", "member", "b"), 1);
+}
+
+TEST_F(MysqlServers, AReportingReplicaMayWriteWhileABackupStopsItsApplier) {
+  add("a", true);
+  for (int own = 1; own < 6; ++own) {
+    add("b", true, "a:1-9,b:1-" + std::to_string(own), "a");
+    channel("b").applies = own < 3;
+    look(1);
+    EXPECT_EQ(seen_("leaders"), 1);
+  }
+  channel("b").receives = false;
   look();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
