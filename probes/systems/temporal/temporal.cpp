@@ -65,20 +65,25 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
     if (counted.empty()) ++failures_;
     // Those that have no turn now are still due in the next round.
     const auto enough = half_way(deadline);
-    for (auto* const queue : counted) {
-      if (clock().steady() < enough) {
-        const auto told = co_await queue->ask_workflows(server, deadline);
+    auto longest_waiting = counted;
+    std::ranges::sort(longest_waiting, {},
+                      [](const TemporalQueue* queue) { return std::pair(queue->last_listed(), queue); });
+    for (auto* const queue : longest_waiting) {
+      auto& budget = budgets_[queue->space()];
+      if (queue->are_workflows_due() && budget.allows(clock().steady()) && clock().steady() < enough) {
+        const auto told = co_await queue->ask_workflows(server, budget, deadline);
         if (!told)
           into.warnings.push_back(
               {"", "the workflows of " + queue->topic() + " are not seen: " + told.error().message()});
       }
-      queue->add_backlogs(server.name(), into);
     }
+    for (const auto* const queue : counted) queue->add_backlogs(server.name(), into);
   }
 
   Traits traits_;
   std::vector<TemporalQueue> queues_;
-  std::size_t failures_ = 0;  ///< after each, another front end is asked
+  std::map<std::string, TemporalListBudget> budgets_;  ///< by namespace
+  std::size_t failures_ = 0;                           ///< after each, another front end is asked
 };
 
 ProbeMaker read_temporal(config::Fields& fields) {

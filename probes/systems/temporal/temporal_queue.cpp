@@ -22,7 +22,8 @@ Nanoseconds true_task_age(Nanoseconds told, Nanoseconds before, Nanoseconds sinc
 }
 
 TemporalQueue::TemporalQueue(const std::string& space, std::string name, const QueueOptions& options)
-    : path_("/api/v1/namespaces/" + net::encode_part(space)),
+    : space_(space),
+      path_("/api/v1/namespaces/" + net::encode_part(space)),
       name_(std::move(name)),
       topic_(space == "default" ? name_ : space + "/" + name_),
       window_(options.detail.window),
@@ -58,12 +59,17 @@ bool TemporalQueue::is_in_doubt() const {
          });
 }
 
-Task<Result<void>> TemporalQueue::ask_workflows(HttpMember& server, SteadyTime deadline) {
-  if (sampled_ && asked_.received - *sampled_ < window_ / 2) co_return Result<void>();
+Task<Result<void>> TemporalQueue::ask_workflows(HttpMember& server, TemporalListBudget& budget,
+                                                SteadyTime deadline) {
+  listed_ = asked_.received;
+  budget.spend(listed_);
   // Servers before 1.30 do not know this attribute.
   auto sample = co_await take_sample(server, " AND TemporalReportedProblems IS NOT NULL", deadline);
   const auto troubled = sample.value_or(Sample()).tasks[kWorkflowTasks];
-  if (!sample || is_in_doubt()) sample = co_await take_sample(server, "", deadline);
+  if (!sample || is_in_doubt()) {
+    budget.spend(listed_);
+    sample = co_await take_sample(server, "", deadline);
+  }
   sample_ = sample.value_or(Sample());
   if (auto& tasks = sample_.tasks[kWorkflowTasks]; troubled.attempts > tasks.attempts) {
     tasks.attempts = troubled.attempts;

@@ -6,6 +6,18 @@
 
 namespace qw::probes {
 
+/// A token bucket for the list requests to one namespace. By default the server allows 10 a second for all
+/// clients together (frontend.namespaceRPS.visibility), so we use at most 2 a second, and 5 in a burst.
+class TemporalListBudget {
+ public:
+  bool allows(SteadyTime now) const { return full_at_ - now <= 3 * kCost; }
+  void spend(SteadyTime now) { full_at_ = std::max(full_at_, now) + kCost; }
+
+ private:
+  static constexpr Nanoseconds kCost = std::chrono::milliseconds(500);
+  SteadyTime full_at_;
+};
+
 /// One task queue, whose workflow tasks and activity tasks are a backlog each. The server's count falls to 0
 /// where nobody polls, and stays up after workflows were cancelled: so the workflows themselves are asked
 /// where it is in doubt.
@@ -13,11 +25,15 @@ class TemporalQueue {
  public:
   TemporalQueue(const std::string& space, std::string name, const QueueOptions& options);
 
+  const std::string& space() const { return space_; }
   const std::string& topic() const { return topic_; }
   /// A look is these three. `now` is by the server's clock.
   Task<Result<void>> ask_counts(HttpMember& server, WallTime now, SteadyTime deadline);
-  /// Nothing where they were asked lately.
-  Task<Result<void>> ask_workflows(HttpMember& server, SteadyTime deadline);
+  bool are_workflows_due() const { return !sampled_ || asked_.received - *sampled_ >= window_ / 2; }
+  /// Sends one or two list requests and charges them to `budget`.
+  Task<Result<void>> ask_workflows(HttpMember& server, TemporalListBudget& budget, SteadyTime deadline);
+  /// When ask_workflows() was last called, whether or not it succeeded.
+  SteadyTime last_listed() const { return listed_; }
   void add_backlogs(const std::string& member, Facts& into) const;
 
  private:
@@ -36,7 +52,7 @@ class TemporalQueue {
   Task<Result<Sample>> take_sample(HttpMember& server, std::string condition, SteadyTime deadline) const;
   std::optional<Backlog> backlog_of(std::size_t kind) const;
 
-  std::string path_, name_, topic_;
+  std::string space_, path_, name_, topic_;
   Nanoseconds window_;
   bool parked_;
   std::array<wire::TemporalQueue, 2> counts_;  ///< of workflow tasks, and of activity tasks
@@ -44,6 +60,7 @@ class TemporalQueue {
   WallTime now_;
   Sample sample_;
   std::optional<SteadyTime> sampled_;
+  SteadyTime listed_;
 };
 
 /// The age of the oldest task, of which the server tells `told` now, and which was `before` a time `since`
