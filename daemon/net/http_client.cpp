@@ -8,6 +8,7 @@
 
 #include "daemon/base/ascii.hpp"
 #include "daemon/net/http_reply.hpp"
+#include "daemon/net/limited_http_client.hpp"
 
 namespace qw::net {
 namespace {
@@ -64,15 +65,17 @@ Result<std::string> compose(const HttpRequest& request, const HostPort& to) {
   return out;
 }
 
-}  // namespace
-
-struct HttpClient::Impl {
-  Impl(Net& net_, const Clock& clock_, HostPort to_, std::shared_ptr<TlsContext> tls_, Options options_)
+/// The implementation of both clients.
+struct HttpSession {
+  HttpSession(Net& net_, const Clock& clock_, HostPort to_, std::shared_ptr<TlsContext> tls_,
+              HttpClient::Options options_)
       : net(net_), clock(clock_), to(std::move(to_)), tls(std::move(tls_)) {
     limits.max_body = options_.max_body;
     limits.max_header = options_.max_header;
     keep = std::move(options_.keep);
   }
+
+  Task<Result<HttpReply>> exchange(HttpRequest request, SteadyTime deadline);
 
   /// How one attempt over one connection ended; `kept` is the connection if it may carry another.
   struct Attempt {
@@ -92,48 +95,44 @@ struct HttpClient::Impl {
   std::string keep;
   std::unique_ptr<Stream> kept;
   std::shared_ptr<bool> busy = std::make_shared<bool>(false);
+  std::shared_ptr<LimitedRequest> limited;  ///< null: no limit
 };
 
-HttpClient::HttpClient(Net& net, const Clock& clock, HostPort to, std::shared_ptr<TlsContext> tls,
-                       Options options)
-    : impl_(std::make_unique<Impl>(net, clock, std::move(to), std::move(tls), options)) {}
-HttpClient::~HttpClient() = default;
-
-void HttpClient::close() {
-  impl_->kept.reset();
-}
-
-Task<Result<HttpReply>> HttpClient::exchange(HttpRequest request, SteadyTime deadline) {
-  auto& self = *impl_;
-  const Busy busy(self.busy);
+Task<Result<HttpReply>> HttpSession::exchange(HttpRequest request, SteadyTime deadline) {
+  const Busy exchanging(busy);
   const bool head = request.method == "HEAD";
-  auto bytes = compose(request, self.to);
+  auto bytes = compose(request, to);
   if (!bytes) co_return std::unexpected(bytes.error());
+  if (limited) limited->name = endpoint_of(request);
+  if (limited && kept) {
+    const auto peer = HostPort::parse(kept->peer());
+    const auto admitted = co_await limited->limit->admit(peer ? peer->host : "", limited->name, deadline);
+    if (!admitted) co_return std::unexpected(admitted.error());
+  }
   // While an exchange is under way its connection belongs to it: whatever ends the exchange early also closes
   // it.
-  auto stream = std::move(self.kept);
+  auto stream = std::move(kept);
   if (stream && stream->quiet()) {
-    auto attempted = co_await self.attempt(std::move(stream), *bytes, head, deadline);
+    auto attempted = co_await attempt(std::move(stream), *bytes, head, deadline);
     // The peer may close an idle connection in the very moment in which we use it; that says nothing about
     // its health.
     const bool stale =
         !attempted.reply && !attempted.reply_started && attempted.reply.error().kind() == ErrorKind::refused;
     if (!stale) {
-      self.kept = std::move(attempted.kept);
+      kept = std::move(attempted.kept);
       co_return std::move(attempted.reply);
     }
   }
   stream.reset();
-  auto connected = co_await Stream::connect(self.net, self.to, self.tls, deadline);
+  auto connected = co_await connect_within(limited, net, to, tls, deadline);
   if (!connected) co_return std::unexpected(connected.error());
-  auto attempted = co_await self.attempt(std::move(*connected), *bytes, head, deadline);
-  self.kept = std::move(attempted.kept);
+  auto attempted = co_await attempt(std::move(*connected), *bytes, head, deadline);
+  kept = std::move(attempted.kept);
   co_return std::move(attempted.reply);
 }
 
-Task<HttpClient::Impl::Attempt> HttpClient::Impl::attempt(std::unique_ptr<Stream> stream,
-                                                          std::string_view bytes, bool head,
-                                                          SteadyTime deadline) const {
+Task<HttpSession::Attempt> HttpSession::attempt(std::unique_ptr<Stream> stream, std::string_view bytes,
+                                                bool head, SteadyTime deadline) const {
   HttpReply reply;
   reply.wall_sent = clock.wall();
   reply.sent = clock.steady();
@@ -168,6 +167,51 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::attempt(std::unique_ptr<Stream
   Attempt done(std::move(reply));
   if (reader.reusable()) done.kept = std::move(stream);
   co_return done;
+}
+
+}  // namespace
+
+struct HttpClient::Impl {
+  HttpSession session;
+};
+
+HttpClient::HttpClient(Net& net, const Clock& clock, HostPort to, std::shared_ptr<TlsContext> tls,
+                       Options options)
+    : impl_(std::make_unique<Impl>(
+          HttpSession(net, clock, std::move(to), std::move(tls), std::move(options)))) {}
+HttpClient::~HttpClient() = default;
+
+Task<Result<HttpReply>> HttpClient::exchange(HttpRequest request, SteadyTime deadline) {
+  return impl_->session.exchange(std::move(request), deadline);
+}
+
+void HttpClient::close() {
+  impl_->session.kept.reset();
+}
+
+struct LimitedHttpClient::Impl {
+  HttpSession session;
+};
+
+LimitedHttpClient::LimitedHttpClient(Net& net, const Clock& clock, HostPort to,
+                                     std::shared_ptr<TlsContext> tls, HttpClient::Options options)
+    : impl_(std::make_unique<Impl>(
+          HttpSession(net, clock, std::move(to), std::move(tls), std::move(options)))) {
+  impl_->session.limited = std::make_shared<LimitedRequest>(
+      std::make_shared<ConnectionLimit>(clock, ConnectionLimit::Mode::may_be_balanced));
+}
+LimitedHttpClient::~LimitedHttpClient() = default;
+
+Task<Result<HttpReply>> LimitedHttpClient::exchange(HttpRequest request, SteadyTime deadline) {
+  return impl_->session.exchange(std::move(request), deadline);
+}
+
+void LimitedHttpClient::close() {
+  impl_->session.kept.reset();
+}
+
+std::string endpoint_of(const HttpRequest& request) {
+  return request.method + " " + request.target.substr(0, request.target.find('?'));
 }
 
 }  // namespace qw::net

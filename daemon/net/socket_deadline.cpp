@@ -33,6 +33,7 @@ bool SocketDeadline::expired() const {
 
 void SocketDeadline::expire(Watch& watch) {
   watch.expired = true;
+  if (watch.before_close) watch.before_close();
   boost::system::error_code ignored;
   watch.socket->close(ignored);
 }

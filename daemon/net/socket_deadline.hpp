@@ -2,6 +2,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "daemon/base/time.hpp"
@@ -26,10 +27,13 @@ class SocketDeadline {
   void disarm();
   /// Whether the socket was closed by a deadline; it stays so.
   bool expired() const;
+  /// Called at expiry. It may release the descriptor, which is then not closed.
+  void before_close(std::function<void()> callback) { watch_->before_close = std::move(callback); }
 
  private:
   /// Shared with the timer's handler, which may be queued still when everything else is gone.
   struct Watch {
+    std::function<void()> before_close;
     asio::ip::tcp::socket* socket = nullptr;
     std::uint64_t turn = 0;
     bool expired = false;

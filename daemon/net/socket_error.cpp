@@ -141,6 +141,10 @@ Error said_nothing(const Error& error, bool tls) {
   return {error.kind(), fmt::format("{}: {}", error.message(), what)};
 }
 
+void clear_tls_errors() {
+  ERR_clear_error();
+}
+
 Error deadline_error(std::string_view while_what) {
   return {ErrorKind::timeout, fmt::format("deadline exceeded while {}", while_what)};
 }

@@ -25,4 +25,8 @@ Error said_nothing(const Error& error, bool tls);
 /// "deadline exceeded while connecting".
 Error deadline_error(std::string_view while_what);
 
+/// Empties this thread's OpenSSL error queue. A library that does not do so before it reads takes another
+/// connection's error for its own.
+void clear_tls_errors();
+
 }  // namespace qw::net

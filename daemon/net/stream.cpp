@@ -16,6 +16,7 @@
 #include <cassert>
 #include <cerrno>
 
+#include "daemon/net/connection_limit.hpp"
 #include "daemon/net/socket_deadline.hpp"
 #include "daemon/net/socket_error.hpp"
 #include "daemon/net/tcp_socket.hpp"
@@ -35,8 +36,11 @@ constexpr auto kToken = asio::as_tuple(asio::use_awaitable);
 
 class Connection final : public Stream {
  public:
-  Connection(const asio::any_io_executor& executor, std::shared_ptr<TlsContext> context)
-      : socket_(executor), deadline_(socket_), context_(std::move(context)) {}
+  Connection(const asio::any_io_executor& executor, std::shared_ptr<TlsContext> context,
+             std::shared_ptr<const LimitedRequest> limited)
+      : socket_(executor), deadline_(socket_), context_(std::move(context)), limited_(std::move(limited)) {
+    if (limited_) deadline_.before_close([this] { abandon(); });
+  }
   ~Connection() override { close(); }
 
   Task<Result<void>> open(tcp::endpoint to, SteadyTime deadline);
@@ -52,11 +56,15 @@ class Connection final : public Stream {
  private:
   Error failed(const error_code& error, std::string_view while_what);
   OwnCertificate own_certificate();
+  bool arm(SteadyTime deadline, std::string_view activity);
+  void abandon();
   void close();
 
   tcp::socket socket_;
   SocketDeadline deadline_;
   std::shared_ptr<TlsContext> context_;
+  std::shared_ptr<const LimitedRequest> limited_;
+  std::string_view activity_;  ///< a literal: "reading"
   std::optional<asio::ssl::stream<tcp::socket&>> tls_;
   std::string peer_;
   bool heard_ = false;  ///< the peer has said something
@@ -68,7 +76,7 @@ Task<Result<void>> Connection::open(tcp::endpoint to, SteadyTime deadline) {
   if (!opened) co_return opened;
   error_code ignored;
   socket_.set_option(tcp::no_delay(true), ignored);
-  if (!deadline_.arm(deadline)) co_return std::unexpected(deadline_error("connecting"));
+  if (!arm(deadline, "connecting")) co_return std::unexpected(deadline_error(activity_));
   auto done = co_await socket_.async_connect(to, kToken);
   const auto& [error] = done;
   deadline_.disarm();
@@ -88,7 +96,7 @@ Task<Result<void>> Connection::shake_hands(std::string host, SteadyTime deadline
   tls_.emplace(socket_, context.context);
   auto prepared = context.prepare(tls_->native_handle(), host);
   if (!prepared) co_return prepared;
-  if (!deadline_.arm(deadline)) co_return std::unexpected(deadline_error("shaking hands"));
+  if (!arm(deadline, "shaking hands")) co_return std::unexpected(deadline_error(activity_));
   auto done = co_await tls_->async_handshake(asio::ssl::stream_base::client, kToken);
   const auto& [error] = done;
   deadline_.disarm();
@@ -120,7 +128,7 @@ Task<Result<std::vector<Certificate>>> Connection::see_chain(std::shared_ptr<Tls
 
 Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime deadline) {
   assert(!into.empty());
-  if (!deadline_.arm(deadline)) co_return std::unexpected(deadline_error("reading"));
+  if (!arm(deadline, "reading")) co_return std::unexpected(deadline_error(activity_));
   error_code error;
   std::size_t count = 0;
   const auto buffer = asio::buffer(into.data(), into.size());
@@ -140,7 +148,8 @@ Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime
 }
 
 Task<Result<void>> Connection::write(std::string_view bytes, SteadyTime deadline) {
-  if (!deadline_.arm(deadline)) co_return std::unexpected(deadline_error("writing"));
+  if (limited_) limited_->limit->forget_closed();
+  if (!arm(deadline, "writing")) co_return std::unexpected(deadline_error(activity_));
   error_code error;
   std::size_t count = 0;
   const auto buffer = asio::buffer(bytes.data(), bytes.size());
@@ -183,6 +192,18 @@ OwnCertificate Connection::own_certificate() {
   return X509_cmp_current_time(X509_get0_notAfter(own)) < 0 ? OwnCertificate::expired : OwnCertificate::valid;
 }
 
+bool Connection::arm(SteadyTime deadline, std::string_view activity) {
+  activity_ = activity;
+  return deadline_.arm(deadline);
+}
+
+void Connection::abandon() {
+  if (!limited_->counts_timeout) return;
+  error_code error;
+  const int socket = socket_.release(error);
+  if (!error) limited_->limit->abandon(socket, limited_->name, deadline_error(activity_));
+}
+
 void Connection::close() {
   error_code ignored;
   socket_.close(ignored);
@@ -191,8 +212,13 @@ void Connection::close() {
 /// One attempt at one address.
 Task<Result<std::unique_ptr<Stream>>> attempt(asio::any_io_executor executor, tcp::endpoint to,
                                               std::string host, std::shared_ptr<TlsContext> tls,
+                                              std::shared_ptr<const LimitedRequest> limited,
                                               SteadyTime deadline) {
-  auto connection = std::make_unique<Connection>(executor, tls);
+  if (limited) {
+    const auto admitted = co_await limited->limit->admit(to.address().to_string(), limited->name, deadline);
+    if (!admitted) co_return std::unexpected(admitted.error());
+  }
+  auto connection = std::make_unique<Connection>(executor, tls, std::move(limited));
   auto opened = co_await connection->open(to, deadline);
   if (!opened) co_return std::unexpected(opened.error());
   if (tls) {
@@ -206,6 +232,12 @@ Task<Result<std::unique_ptr<Stream>>> attempt(asio::any_io_executor executor, tc
 
 Task<Result<std::unique_ptr<Stream>>> Stream::connect(Net& net, HostPort to, std::shared_ptr<TlsContext> tls,
                                                       SteadyTime deadline) {
+  return connect_within(nullptr, net, std::move(to), std::move(tls), deadline);
+}
+
+Task<Result<std::unique_ptr<Stream>>> connect_within(std::shared_ptr<const LimitedRequest> limited, Net& net,
+                                                     HostPort to, std::shared_ptr<TlsContext> tls,
+                                                     SteadyTime deadline) {
   auto executor = net.executor();
   auto resolved = co_await net.resolver().resolve(to.host, deadline);
   if (!resolved) co_return std::unexpected(resolved.error());
@@ -217,7 +249,8 @@ Task<Result<std::unique_ptr<Stream>>> Stream::connect(Net& net, HostPort to, std
     // A mute address must leave time for those after it.
     const SteadyTime share = now + (deadline - now) / static_cast<long>(count - i);
     const tcp::endpoint endpoint(addresses[i], to.port);
-    auto connected = co_await attempt(executor, endpoint, to.host, tls, i + 1 == count ? deadline : share);
+    auto connected =
+        co_await attempt(executor, endpoint, to.host, tls, limited, i + 1 == count ? deadline : share);
     if (connected) co_return connected;
     const std::string address = addresses[i].to_string();
     last = address == to.host ? connected.error() : connected.error().within(address);

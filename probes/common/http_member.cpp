@@ -16,24 +16,44 @@ net::HttpClient::Options large_replies() {
   return options;
 }
 
+std::vector<Secret> secrets_of(const HttpMember::Token& token) {
+  return token.parts.empty() ? std::vector{token.value} : token.parts;
+}
+
+Error describe_status(std::span<const Secret> secrets, const net::HttpReply& reply) {
+  const bool refused = reply.status == 401 || reply.status == 403;
+  const auto words = mask_secrets(trim(reply.body), secrets);
+  return {refused ? ErrorKind::rejected : ErrorKind::protocol,
+          fmt::format("HTTP status {}{}{}", reply.status, words.empty() ? "" : ": ", words)};
+}
+
+/// Status 403 normally means a missing permission, but Consul also uses it for an unknown token.
+bool is_failed_http_login(const net::HttpReply& reply) {
+  return reply.status == 401 || (reply.status == 403 && reply.body.contains("ACL not found"));
+}
+
 }  // namespace
 
 HttpMember::Token HttpMember::Token::bearer(const Secret& token) {
   if (token.empty()) return {};
-  return {"Authorization", Secret(fmt::format("Bearer {}", token.reveal()))};
+  return {"Authorization", Secret(fmt::format("Bearer {}", token.reveal())), {token}};
 }
 
 HttpMember::Token HttpMember::Token::basic(std::string_view username, const Secret& password) {
   if (username.empty()) return {};
-  return {"Authorization", Secret(net::basic_login(username, password.reveal()))};
+  const Secret value(net::basic_login(username, password.reveal()));
+  const Secret encoded(std::string(value.reveal().substr(value.reveal().find(' ') + 1)));
+  return {"Authorization", value, {password, encoded}};
 }
 
 HttpMember::HttpMember(const ProbeContext& context, const net::HostPort& to,
                        std::shared_ptr<net::TlsContext> tls, Token token)
     : pool_(context.pool),
       name_(to.print()),
-      client_(
-          std::make_unique<net::HttpClient>(context.net, context.clock, to, std::move(tls), large_replies())),
+      secrets_(secrets_of(token)),
+      client_(std::make_unique<BackoffHttpClient>(
+          context.net, context.clock, to, std::move(tls), large_replies(),
+          BackoffHttpClient::Rejections{std::bind_front(&describe_status, secrets_), &is_failed_http_login})),
       token_(std::move(token)) {}
 
 Result<std::deque<HttpMember>> HttpMember::make(const ProbeContext& context, const Access& access,
@@ -57,11 +77,8 @@ Task<Result<net::HttpReply>> HttpMember::exchange(net::HttpRequest request, Stea
   co_return reply;
 }
 
-Error HttpMember::refusal_in(const net::HttpReply& reply) {
-  const bool refused = reply.status == 401 || reply.status == 403;
-  const auto words = sanitize(trim(reply.body), 200);
-  return {refused ? ErrorKind::rejected : ErrorKind::protocol,
-          fmt::format("HTTP status {}{}{}", reply.status, words.empty() ? "" : ": ", words)};
+Error HttpMember::refusal_in(const net::HttpReply& reply) const {
+  return describe_status(secrets_, reply);
 }
 
 void HttpMember::add_timing(Facts& into) const {

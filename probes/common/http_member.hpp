@@ -3,9 +3,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
-#include "daemon/net/http_client.hpp"
+#include "daemon/base/masking.hpp"
 #include "probes/common/access.hpp"
+#include "probes/common/backoff_http_client.hpp"
 #include "probes/common/large_reply.hpp"
 #include "probes/probe.hpp"
 
@@ -16,8 +18,13 @@ class HttpMember {
  public:
   /// A header that says who we are ("X-Consul-Token"); none where the value is empty.
   struct Token {
+    Token() = default;
+    Token(std::string its_header, Secret its_value, std::vector<Secret> its_parts = {})
+        : header(std::move(its_header)), value(std::move(its_value)), parts(std::move(its_parts)) {}
+
     std::string header;
     Secret value;
+    std::vector<Secret> parts;  ///< what `value` is made of, which a reply may quote separately
 
     static Token bearer(const Secret& token);
     static Token basic(std::string_view username, const Secret& password);
@@ -45,15 +52,19 @@ class HttpMember {
     if (!value) co_return std::unexpected(value.error().within(path));
     co_return Told<T>{std::move(*value), {.sent = reply->sent, .received = reply->received}};
   }
-  /// Any status is a reply.
+  /// Any status is a reply. During the backoff after status 401 or 429, the error is its refusal_in().
   Task<Result<net::HttpReply>> exchange(net::HttpRequest request, SteadyTime deadline);
   /// A large body is read by a worker, so `parse` owns all that it touches.
   template <class T>
   Task<Result<T>> read(std::string body, std::function<Result<T>(std::string_view)> parse) {
-    return read_reply<T>(pool_, std::move(body), std::move(parse));
+    auto value = co_await read_reply<T>(pool_, std::move(body), std::move(parse));
+    if (!value) co_return fail(value.error().kind(), mask_secrets(value.error().message(), secrets_, 1024));
+    co_return value;
   }
-  /// What a status that was not expected means, with the server's words.
-  static Error refusal_in(const net::HttpReply& reply);
+  /// What a status that was not expected means, with the server's words. Credentials are masked.
+  Error refusal_in(const net::HttpReply& reply) const;
+  /// The last reply was valid despite its status, so it causes no backoff.
+  void cancel_backoff() { client_->cancel_backoff(); }
   /// The next exchange makes a fresh connection.
   void close() { client_->close(); }
 
@@ -67,7 +78,8 @@ class HttpMember {
  private:
   async::WorkerPool* pool_;
   std::string name_;
-  std::unique_ptr<net::HttpClient> client_;
+  std::vector<Secret> secrets_;
+  std::unique_ptr<BackoffHttpClient> client_;
   Token token_;
   std::optional<RoundTrip> shortest_;
   std::optional<ClockReading> clock_;  ///< of the same exchange

@@ -70,6 +70,7 @@ class MemberProbe : public Probe {
   /// The last word on the facts of a look, among which are those who did not answer.
   virtual void finish(Facts& /*facts*/, bool /*second_look*/) {}
 
+  std::deque<Client>& clients() { return clients_; }
   Client& client_of(const Answer<Said>& answer) {
     return *std::ranges::find(clients_, answer.member, &Client::name);
   }

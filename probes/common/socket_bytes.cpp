@@ -1,6 +1,7 @@
 #include "probes/common/socket_bytes.hpp"
 
 // The C library's own tcp_info ends before the byte counters, and the two headers cannot meet in one file.
+#include <fcntl.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -20,6 +21,10 @@ std::uint64_t bytes_received(int descriptor) {
 void keep_receive_buffer_small(int descriptor) {
   const int size = 32 * 1024;  // the kernel doubles it
   ::setsockopt(descriptor, SOL_SOCKET, SO_RCVBUF, &size, sizeof size);
+}
+
+int duplicate_socket(int descriptor) {
+  return ::fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
 }
 
 Cork::Cork(int descriptor) : descriptor_(descriptor) {

@@ -10,6 +10,9 @@ std::uint64_t bytes_received(int descriptor);
 /// Keeps what the kernel holds ready for one reading small: libpq reads until there is nothing left.
 void keep_receive_buffer_small(int descriptor);
 
+/// Another descriptor for a socket that a client library is about to close; -1 on failure.
+int duplicate_socket(int descriptor);
+
 /// While it lives, what is written to the TCP socket is held back to leave in full packets.
 class Cork {
  public:

@@ -5,7 +5,9 @@
 namespace qw::probes {
 
 TextClient::TextClient(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls)
-    : context_(context), to_(std::move(to)), name_(to_.print()), tls_(std::move(tls)) {}
+    : clock_(context.clock),
+      name_(to.print()),
+      connector_(context.net, context.clock, std::move(to), std::move(tls)) {}
 
 Result<std::deque<TextClient>> TextClient::make(const ProbeContext& context, const Access& access) {
   auto tls = ProbeContext::tls(access.tls);
@@ -16,20 +18,27 @@ Result<std::deque<TextClient>> TextClient::make(const ProbeContext& context, con
 }
 
 Task<Result<TextClient::Told>> TextClient::ask(std::string_view question, SteadyTime deadline) {
-  auto stream = co_await net::Stream::connect(context_.net, to_, tls_, deadline);
+  auto stream = co_await connector_.connect(deadline);
   if (!stream) co_return std::unexpected(stream.error());
-  Told told{.text = {}, .asked = {.sent = context_.clock.steady(), .received = {}}};
-  const auto written = co_await (*stream)->write(question, deadline);
+  auto told = co_await exchange(**stream, question, deadline);
+  told ? connector_.succeeded() : connector_.failed(told.error());
+  co_return told;
+}
+
+Task<Result<TextClient::Told>> TextClient::exchange(net::Stream& stream, std::string_view question,
+                                                    SteadyTime deadline) {
+  Told told{.text = {}, .asked = {.sent = clock_.steady(), .received = {}}};
+  const auto written = co_await stream.write(question, deadline);
   if (!written) co_return std::unexpected(written.error());
   std::array<char, 4096> block{};
   while (true) {
-    const auto count = co_await (*stream)->read_some(block, deadline);
+    const auto count = co_await stream.read_some(block, deadline);
     if (!count && count.error().message() != net::kClosedByPeer) co_return std::unexpected(count.error());
     if (!count) break;
     told.text.append(block.data(), *count);
     if (told.text.size() > kMostBytes) co_return fail(ErrorKind::too_large, "the answer has no end");
   }
-  told.asked.received = context_.clock.steady();
+  told.asked.received = clock_.steady();
   const auto length = [](const Asked& asked) { return asked.received - asked.sent; };
   if (!shortest_ || length(told.asked) < length(*shortest_)) shortest_ = told.asked;
   co_return told;

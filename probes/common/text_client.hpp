@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "probes/common/access.hpp"
+#include "probes/common/connector.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {
@@ -30,10 +31,11 @@ class TextClient {
  private:
   static constexpr std::size_t kMostBytes = 256U << 10U;
 
-  ProbeContext context_;
-  net::HostPort to_;
+  Task<Result<Told>> exchange(net::Stream& stream, std::string_view question, SteadyTime deadline);
+
+  const Clock& clock_;
   std::string name_;
-  std::shared_ptr<net::TlsContext> tls_;
+  Connector connector_;
   std::optional<Asked> shortest_;
 };
 

@@ -3,7 +3,7 @@
 
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
-#include "daemon/net/http_client.hpp"
+#include "daemon/net/limited_http_client.hpp"
 #include "probes/network/clocks/clocks_aim.hpp"
 #include "probes/network/clocks/clocks_member.hpp"
 
@@ -111,7 +111,7 @@ class DateMember final : public ClockMember {
   const Clock& clock_;
   std::string path_;
   Nanoseconds kept_;
-  net::HttpClient client_;
+  net::LimitedHttpClient client_;
   DateAim aim_;
   bool asked_before_ = false;
 };

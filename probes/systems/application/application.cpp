@@ -66,7 +66,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
     if (!reply && options_.silent_standbys && reply.error().kind() == ErrorKind::refused)
       co_return Answer<Said>{member.name(), {sent, clock().steady()}, {}};
     if (!reply) co_return std::unexpected(reply.error());
-    const auto refusal = HttpMember::refusal_in(*reply);
+    const auto refusal = member.refusal_in(*reply);
     const auto select = [selectors = options_.selectors](std::string_view body) {
       return wire::select_values(body, selectors);
     };
@@ -75,6 +75,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
     if (reply->status / 100 != 2 && (!parts || (*parts)[Part::leader].empty()))
       co_return std::unexpected(refusal);
     if (!parts) co_return std::unexpected(parts.error());
+    member.cancel_backoff();
     Answer<Said> answer{member.name(), {reply->sent, reply->received}, {std::move(*parts)}};
     if (is_balanced(answer))
       co_return fail(

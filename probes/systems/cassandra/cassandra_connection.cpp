@@ -8,7 +8,8 @@ struct CqlReply {
   Result<wire::SqlRows> rows;
 };
 
-Task<Result<CqlReply>> exchange_frames(net::Stream& stream, Secret frame, SteadyTime deadline) {
+Task<Result<CqlReply>> exchange_frames(net::Stream& stream, Secret frame, const Secret& password,
+                                       SteadyTime deadline) {
   const auto written = co_await stream.write(frame.reveal(), deadline);
   if (!written) co_return std::unexpected(written.error());
   const auto first = co_await net::read_exactly(stream, wire::cql::kHeadBytes, deadline);
@@ -17,31 +18,41 @@ Task<Result<CqlReply>> exchange_frames(net::Stream& stream, Secret frame, Steady
   if (!head) co_return std::unexpected(head.error());
   const auto body = co_await net::read_exactly(stream, head->bytes, deadline);
   if (!body) co_return std::unexpected(body.error());
-  co_return CqlReply{head->opcode, wire::cql::read_body(*head, *body)};
+  co_return CqlReply{head->opcode, wire::cql::read_body(*head, *body, password)};
+}
+
+/// A node also reports "bad credentials" (0x0100) when too few replicas of system_auth are available.
+bool is_wrong_cql_login(const Error& error) {
+  return error.message().ends_with("(0x0100)") &&
+         !error.message().contains("Unable to perform authentication");
 }
 
 }  // namespace
 
 CassandraConnection::CassandraConnection(const ProbeContext& context, net::HostPort to,
                                          std::shared_ptr<net::TlsContext> tls, Login login)
-    : net_(context.net),
-      clock_(context.clock),
-      to_(std::move(to)),
-      name_(to_.print()),
-      tls_(std::move(tls)),
+    : clock_(context.clock),
+      name_(to.print()),
+      connector_(context.net, context.clock, std::move(to), std::move(tls)),
       login_(std::move(login)) {}
 
 Task<Result<std::unique_ptr<net::Stream>>> CassandraConnection::open(SteadyTime deadline) {
-  auto stream = co_await net::Stream::connect(net_, to_, tls_, deadline);
+  const auto& password = login_.password.value;
+  auto stream = co_await connector_.connect(deadline);
   if (!stream) co_return stream;
-  auto reply = co_await exchange_frames(**stream, Secret(wire::cql::write_startup()), deadline);
+  auto reply = co_await exchange_frames(**stream, Secret(wire::cql::write_startup()), password, deadline);
   if (reply && reply->opcode == wire::cql::Opcode::authenticate) {
     if (login_.username.empty())
       co_return fail(ErrorKind::rejected, "the node asks for a login: set 'username' and 'password_file'");
     reply = co_await exchange_frames(
-        **stream, Secret(wire::cql::write_login(login_.username, login_.password.value.reveal())), deadline);
+        **stream, Secret(wire::cql::write_login(login_.username, password.reveal())), password, deadline);
   }
-  if (!reply || !reply->rows) co_return std::unexpected(reply ? reply->rows.error() : reply.error());
+  if (!reply || !reply->rows) {
+    const auto& error = reply ? reply->rows.error() : reply.error();
+    is_wrong_cql_login(error) ? connector_.login_rejected(error) : connector_.failed(error);
+    co_return std::unexpected(error);
+  }
+  connector_.succeeded();
   co_return stream;
 }
 
@@ -53,8 +64,8 @@ Task<Result<SqlAnswer>> CassandraConnection::query(std::string statement, Steady
   if (!stream) co_return std::unexpected(stream.error());
   SqlAnswer answer;
   answer.begin(clock_);
-  auto reply =
-      co_await exchange_frames(**stream, Secret(wire::cql::write_query(statement, consistency)), deadline);
+  auto reply = co_await exchange_frames(**stream, Secret(wire::cql::write_query(statement, consistency)),
+                                        login_.password.value, deadline);
   if (!reply) co_return std::unexpected(reply.error());
   answer.end(clock_);
   answer.rows = std::move(reply->rows);

@@ -1,5 +1,6 @@
 #pragma once
 #include "probes/common/access.hpp"
+#include "probes/common/connector.hpp"
 #include "probes/common/sql_answer.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/cassandra/wire/cql.hpp"
@@ -21,11 +22,9 @@ class CassandraConnection {
  private:
   Task<Result<std::unique_ptr<net::Stream>>> open(SteadyTime deadline);
 
-  net::Net& net_;
   const Clock& clock_;
-  net::HostPort to_;
   std::string name_;
-  std::shared_ptr<net::TlsContext> tls_;
+  Connector connector_;
   Login login_;
   std::unique_ptr<net::Stream> stream_;
 };

@@ -66,7 +66,7 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     const auto health = co_await member.exchange(net::HttpRequest("GET", "/health?ready=1"), deadline);
     if (!health) co_return std::unexpected(health.error());
     if (health->status != 200 && health->status < 500)
-      co_return std::unexpected(HttpMember::refusal_in(*health).within("/health"));
+      co_return std::unexpected(member.refusal_in(*health).within("/health"));
     Said answer{member.name(), vars->asked, {vars->value, health->status == 200}};
     if (const auto one = balancers_.hear(member, answer.said.identity()); !one)
       co_return std::unexpected(one.error());

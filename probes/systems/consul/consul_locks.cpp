@@ -29,7 +29,7 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
   const auto reply = co_await keeper_.exchange(net::HttpRequest("GET", path_of_key(name)), deadline);
   if (!reply) co_return std::unexpected(reply.error());
   if (reply->status == 403) co_return fail(ErrorKind::rejected, "the token lacks key:read");
-  if (reply->status != 200 && reply->status != 404) co_return std::unexpected(HttpMember::refusal_in(*reply));
+  if (reply->status != 200 && reply->status != 404) co_return std::unexpected(keeper_.refusal_in(*reply));
   const auto key = reply->status == 200 ? wire::parse_consul_key(reply->body) : wire::ConsulKey();
   if (!key) co_return std::unexpected(key.error());
   Grant grant{
@@ -87,7 +87,7 @@ Task<Result<std::string>> ConsulLocks::put(std::string path, std::string body, S
   auto reply = co_await keeper_.exchange(std::move(request), deadline);
   if (!reply) co_return std::unexpected(reply.error());
   if (reply->status == 403) co_return fail(ErrorKind::rejected, "the token lacks key:write or session:write");
-  if (reply->status != 200) co_return std::unexpected(HttpMember::refusal_in(*reply));
+  if (reply->status != 200) co_return std::unexpected(keeper_.refusal_in(*reply));
   co_return std::move(reply->body);
 }
 

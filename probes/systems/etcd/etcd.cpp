@@ -13,8 +13,10 @@
 #include <array>
 #include <utility>
 
+#include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "probes/common/access.hpp"
+#include "probes/common/backoff_http_client.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/raft.hpp"
@@ -65,16 +67,18 @@ class Etcd final : public Probe {
         password_(options.password_file.value),
         cluster_(members, options.access.found, options.times, options.clock_profile),
         locks_(options.locks) {
+    // Status 401 only means that the token has expired; log_in() has its own pause.
+    const BackoffHttpClient::Rejections rejections{std::bind_front(&Etcd::refusal_in, this)};
     for (auto& member : members) {
       if (options.peer_port) {
         net::HostPort peer{.host = member.host, .port = static_cast<std::uint16_t>(*options.peer_port)};
         net::HttpClient::Options reading;
         reading.keep = "X-Etcd-Cluster-Id";
-        peers_.push_back(
-            std::make_unique<net::HttpClient>(context.net, clock_, std::move(peer), tls, std::move(reading)));
+        peers_.push_back(std::make_unique<BackoffHttpClient>(context.net, clock_, std::move(peer), tls,
+                                                             std::move(reading), rejections));
       }
-      clients_.push_back(std::make_unique<net::HttpClient>(context.net, clock_, std::move(member), tls,
-                                                           net::HttpClient::Options()));
+      clients_.push_back(std::make_unique<BackoffHttpClient>(context.net, clock_, std::move(member), tls,
+                                                             net::HttpClient::Options(), rejections));
     }
   }
 
@@ -84,6 +88,7 @@ class Etcd final : public Probe {
     cluster_.inherit(other->cluster_);
     locks_ = other->locks_;
     token_ = other->token_;
+    if (password_ != other->password_) return;
     login_failure_ = other->login_failure_;
     next_login_ = other->next_login_;
   }
@@ -125,7 +130,7 @@ class Etcd final : public Probe {
         co_return fail(ErrorKind::rejected, "permission denied: grant it to a role of the user");
       if (reply->status == 404)
         co_return fail(ErrorKind::rejected, "/v3 is closed: start etcd with --enable-grpc-gateway");
-      const auto refusal = wire::read_etcd_refusal(reply->status, reply->body);
+      const auto refusal = refusal_in(*reply);
       if (logged_in || username_.empty() || refusal.kind() != ErrorKind::rejected)
         co_return std::unexpected(refusal);
       const auto token = co_await log_in(index, deadline);
@@ -270,7 +275,7 @@ class Etcd final : public Probe {
   }
 
   template <class T>
-  Task<Heard<T>> hear(net::HttpClient& client, net::HttpRequest request, Parser<T> parse,
+  Task<Heard<T>> hear(BackoffHttpClient& client, net::HttpRequest request, Parser<T> parse,
                       SteadyTime deadline) {
     auto reply = co_await client.exchange(std::move(request), deadline);
     Heard<T> heard;
@@ -280,7 +285,7 @@ class Etcd final : public Probe {
     }
     heard.replied = true;
     if (reply->status != 200) {
-      heard.error = wire::read_etcd_refusal(reply->status, reply->body);
+      heard.error = refusal_in(*reply);
     } else if (auto value = parse(reply->body)) {
       heard.value = std::move(*value);
     } else {
@@ -289,6 +294,12 @@ class Etcd final : public Probe {
     heard.reply = std::move(*reply);
     heard.reply.body = {};
     co_return heard;
+  }
+
+  Error refusal_in(const net::HttpReply& reply) const {
+    const std::array secrets{password_, Secret(token_)};
+    // Whitespace in JSON does not matter, and etcd's messages are short.
+    return wire::read_etcd_refusal(reply.status, mask_secrets(reply.body, secrets, 4096));
   }
 
   net::HttpRequest post(std::string path, std::string body) const {
@@ -314,8 +325,9 @@ class Etcd final : public Probe {
   SteadyTime next_health_;
   EtcdCluster cluster_;
   Locks locks_;
-  std::vector<std::unique_ptr<net::HttpClient>> clients_;
-  std::vector<std::unique_ptr<net::HttpClient>> peers_;  ///< at their peer addresses; empty: not asked there
+  std::vector<std::unique_ptr<BackoffHttpClient>> clients_;
+  std::vector<std::unique_ptr<BackoffHttpClient>>
+      peers_;  ///< at their peer addresses; empty: not asked there
 };
 
 ProbeMaker read(config::Fields& fields) {

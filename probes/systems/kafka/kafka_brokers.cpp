@@ -13,6 +13,13 @@ constexpr std::string_view kAdvertised = " (the broker advertises this address: 
 
 }  // namespace
 
+KafkaConnection KafkaAccess::connect(const net::HostPort& to, std::string purpose) const {
+  // Addresses come and go in a long-running daemon.
+  if (connectors->size() > 2 * kMostBrokers) connectors->clear();
+  const auto& connector = connectors->try_emplace(to, net, clock, to, tls).first->second;
+  return {clock, connector.sibling(std::move(purpose)), login};
+}
+
 void KafkaBrokers::update(const KafkaCluster& cluster) {
   const auto expected = cluster.expected();
   for (const auto& broker : brokers_) {
@@ -80,8 +87,8 @@ std::vector<KafkaBroker*> KafkaBrokers::well(std::uint64_t round) {
 
 KafkaConnection& KafkaBrokers::aside(KafkaBroker& broker) const {
   if (!broker.aside)
-    broker.aside =
-        std::make_unique<KafkaConnection>(access_.connect({broker.address.host, broker.address.port}));
+    broker.aside = std::make_unique<KafkaConnection>(
+        access_.connect({broker.address.host, broker.address.port}, "aside"));
   return *broker.aside;
 }
 

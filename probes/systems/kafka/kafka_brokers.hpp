@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,8 +17,12 @@ struct KafkaAccess {
   const Clock& clock;
   std::shared_ptr<net::TlsContext> tls;
   std::shared_ptr<const KafkaLogin> login;
+  /// By address, shared by all copies: a broker's connections have one limit and one backoff.
+  std::shared_ptr<std::map<net::HostPort, Connector>> connectors =
+      std::make_shared<std::map<net::HostPort, Connector>>();
 
-  KafkaConnection connect(net::HostPort to) const { return {net, clock, std::move(to), tls, login}; }
+  /// A connection that hangs does not block one with another `purpose`.
+  KafkaConnection connect(const net::HostPort& to, std::string purpose = {}) const;
 };
 
 /// One broker and its connection.

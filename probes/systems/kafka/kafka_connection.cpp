@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/scram.hpp"
 #include "probes/systems/kafka/wire/kafka_sasl.hpp"
@@ -57,10 +58,13 @@ struct Scram {
 
 }  // namespace
 
-KafkaConnection::KafkaConnection(net::Net& net, const Clock& clock, net::HostPort to,
-                                 std::shared_ptr<net::TlsContext> tls,
+KafkaConnection::KafkaConnection(const Clock& clock, Connector connector,
                                  std::shared_ptr<const KafkaLogin> login)
-    : net_(net), clock_(clock), to_(std::move(to)), tls_(std::move(tls)), login_(std::move(login)) {}
+    : clock_(clock), connector_(std::move(connector)), login_(std::move(login)) {}
+
+std::string KafkaConnection::masked(std::string_view reply) const {
+  return mask_secrets(reply, std::vector{login_->password, bearer_});
+}
 
 void KafkaConnection::close() {
   stream_.reset();
@@ -80,12 +84,16 @@ Task<Result<void>> KafkaConnection::open(SteadyTime deadline) {
   if (stream_ && is_stale()) close();
   if (stream_) co_return Result<void>();
   session_ends_.reset();
-  auto connected = co_await net::Stream::connect(net_, to_, tls_, deadline);
+  auto connected = co_await connector_.connect(deadline);
   if (!connected) co_return std::unexpected(connected.error());
   stream_ = std::move(*connected);
   peer_ = stream_->peer();
   auto ready = co_await learn_versions(deadline);
-  if (ready && !login_->mechanism.empty()) ready = co_await log_in(deadline);
+  if (ready && !login_->mechanism.empty()) {
+    ready = co_await log_in(deadline);
+    if (!ready && ready.error().kind() == ErrorKind::rejected) connector_.login_rejected(ready.error());
+  }
+  ready ? connector_.succeeded() : connector_.failed(ready.error());
   if (!ready) close();
   co_return ready;
 }
@@ -132,7 +140,8 @@ Task<Result<void>> KafkaConnection::log_in(SteadyTime deadline) {
   if (login_->mechanism == "OAUTHBEARER") {
     auto bearer = read_token(login_->token_file);
     if (!bearer) co_return std::unexpected(bearer.error());
-    token = kafka::make_oauthbearer_token(*bearer);
+    bearer_ = std::move(*bearer);
+    token = kafka::make_oauthbearer_token(bearer_);
   } else {
     token = kafka::make_plain_token(login_->username, login_->password);
   }
@@ -140,7 +149,7 @@ Task<Result<void>> KafkaConnection::log_in(SteadyTime deadline) {
   if (!accepted) co_return std::unexpected(accepted.error());
   // OAUTHBEARER tells a refusal in the token of a first reply without an error.
   if (login_->mechanism == "OAUTHBEARER" && !accepted->empty())
-    co_return fail(ErrorKind::rejected, "OAUTHBEARER: " + sanitize(*accepted));
+    co_return fail(ErrorKind::rejected, "OAUTHBEARER: " + masked(*accepted));
   co_return Result<void>();
 }
 
@@ -193,7 +202,7 @@ Task<Result<std::string>> KafkaConnection::authenticate(Secret token, SteadyTime
     auto read = kafka::SaslAuthenticateReply::read(reply.body, reply.version);
     if (!read) return std::unexpected(read.error());
     if (read->error != kafka::ErrorCode::none) {
-      const std::string why = sanitize(read->message);
+      const std::string why = masked(read->message);
       return fail(ErrorKind::rejected,
                   fmt::format("{}: {}", login_->mechanism, why.empty() ? kafka::describe(read->error) : why));
     }
@@ -252,6 +261,7 @@ Task<Result<void>> KafkaConnection::talk(std::vector<KafkaRequest>& requests, co
     reply.throttled = muted_until_ && reply.asked.sent < *muted_until_;
     const auto throttle = kafka::read_throttle_ms(request.api, request.version, head->body);
     if (throttle > 0) muted_until_ = reply.asked.received + std::chrono::milliseconds(throttle);
+    connector_.set_throttled(is_throttled());
     auto taken = take(answered, reply);
     if (!taken) co_return taken;
     in_flight -= request.bytes.size();

@@ -10,6 +10,7 @@
 #include "daemon/base/secret.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/net/stream.hpp"
+#include "probes/common/connector.hpp"
 #include "probes/systems/kafka/wire/kafka_api_versions.hpp"
 
 namespace qw::probes {
@@ -50,8 +51,7 @@ using KafkaTake = std::function<Result<void>(std::size_t index, const KafkaReply
 /// conversation at a time.
 class KafkaConnection {
  public:
-  KafkaConnection(net::Net& net, const Clock& clock, net::HostPort to, std::shared_ptr<net::TlsContext> tls,
-                  std::shared_ptr<const KafkaLogin> login);
+  KafkaConnection(const Clock& clock, Connector connector, std::shared_ptr<const KafkaLogin> login);
 
   /// Makes sure that there is a connection, that its versions are known and that we are logged in. A kept one
   /// that has been closed meanwhile, or whose session is about to end, is replaced.
@@ -83,7 +83,7 @@ class KafkaConnection {
   /// Whether the broker has lately left us waiting since we are beyond a quota.
   bool is_throttled() const { return muted_until_ && clock_.steady() < *muted_until_ + kThrottleMemory; }
 
-  const net::HostPort& address() const { return to_; }
+  const net::HostPort& address() const { return connector_.address(); }
   /// The address of the last connection ("10.0.0.1:9092"); empty before the first.
   const std::string& peer() const { return peer_; }
 
@@ -101,14 +101,14 @@ class KafkaConnection {
   /// The next frame, without its size; good until the next call.
   Task<Result<std::string_view>> read_frame(std::size_t max_bytes, SteadyTime deadline);
   Task<Result<void>> fill(std::size_t needed, SteadyTime deadline);
+  std::string masked(std::string_view reply) const;
   std::int32_t next_correlation();
   bool is_stale() const;
 
-  net::Net& net_;
   const Clock& clock_;
-  net::HostPort to_;
-  std::shared_ptr<net::TlsContext> tls_;
+  Connector connector_;
   std::shared_ptr<const KafkaLogin> login_;
+  Secret bearer_;  ///< the OAUTHBEARER token of the last login
   std::unique_ptr<net::Stream> stream_;
   std::string peer_;
   wire::kafka::ApiVersionsReply versions_;

@@ -54,7 +54,7 @@ class Leases final : public LockStore {
       co_return fail(ErrorKind::rejected, "the account lacks a Role with 'get' on this Lease");
     if (reply->status == 404)
       co_return fail(ErrorKind::config, "there is no such Lease: `kubectl get leases -A` lists them");
-    if (reply->status != 200) co_return std::unexpected(HttpMember::refusal_in(*reply));
+    if (reply->status != 200) co_return std::unexpected(keeper_.refusal_in(*reply));
     const auto lease = wire::parse_kubernetes_lease(reply->body);
     if (!lease) co_return std::unexpected(lease.error());
     co_return grant_of(*lease, keeper_.name(), *reply);

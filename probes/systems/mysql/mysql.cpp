@@ -20,13 +20,15 @@ namespace {
 constexpr std::string_view kMysqlVariables =
     "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version','server_uuid','server_id','hostname','port',"
     "'datadir','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_provider',"
-    "'wsrep_node_name','group_replication_group_name','group_replication_single_primary_mode')";
+    "'wsrep_node_name','wsrep_sync_wait','group_replication_group_name','group_replication_single_primary_"
+    "mode')";
 constexpr std::string_view kMysqlStatus =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime','Slave_running','wsrep_cluster_status',"
     "'wsrep_cluster_size','wsrep_cluster_state_uuid','wsrep_incoming_addresses','wsrep_local_state',"
     "'wsrep_ready','wsrep_local_recv_queue','wsrep_flow_control_paused_ns')";
 constexpr std::string_view kMysqlNow =
     "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) AS micros";
+constexpr std::string_view kMysqlGroupMembers = "SELECT * FROM performance_schema.replication_group_members";
 constexpr std::string_view kAuroraLag =
     "SELECT FLOOR(replica_lag_in_milliseconds) AS millis FROM information_schema.replica_host_status WHERE "
     "server_id = @@aurora_server_id";
@@ -34,6 +36,7 @@ constexpr std::string_view kAuroraLag =
 struct MysqlOptions {
   Access access;
   Login login;
+  std::string sslmode = "verify-full";
   std::string clock_profile = "default";
 };
 
@@ -49,14 +52,15 @@ class MysqlLook {
     if (said().values["server_id"].empty())
       co_return std::unexpected(broken_.value_or(
           last_.rows ? Error(ErrorKind::protocol, "it tells no server_id") : last_.rows.error()));
-    co_await ask_values(kMysqlStatus);
+    // In MariaDB it waits for the same lock as SHOW REPLICA STATUS. Only Galera cannot be judged without it.
+    if (said().is_galera() || !skips(kMysqlStatus, "replication")) co_await ask_values(kMysqlStatus);
     co_await ask_channels();
-    if (said().is_grouped()) {
-      said().group = co_await rows("SELECT * FROM performance_schema.replication_group_members");
+    if (said().is_grouped() && !skips(kMysqlGroupMembers, "group")) {
+      said().group = co_await rows(kMysqlGroupMembers);
       if (!said().group)
         warn("its group is not seen: GRANT SELECT ON performance_schema.replication_group_members");
     }
-    if (said().is_aurora()) {
+    if (said().is_aurora() && !skips(kAuroraLag, "replication")) {
       const auto lag = co_await rows(kAuroraLag);
       if (lag && !lag->empty())
         said().aurora_lag =
@@ -75,6 +79,17 @@ class MysqlLook {
  private:
   MysqlSaid& said() { return answer_.said; }
   void warn(std::string text) { said().besides.warnings.push_back({answer_.member, std::move(text)}); }
+
+  /// Repeating a statement that still hangs would block another server thread. The rest is still reported.
+  bool skips(std::string_view statement, std::string part) {
+    if (broken_ || !server_.is_hanging(statement)) return false;
+    said().besides.warnings.push_back(
+        {answer_.member,
+         std::string(mysql_statement_name(statement)) +
+             " hangs and is not repeated until it ends; check the server for a full disk or a lock",
+         std::move(part), GapReason::timeout});
+    return true;
+  }
 
   Task<std::optional<wire::SqlRows>> rows(std::string_view statement) {
     if (broken_) co_return std::nullopt;
@@ -95,7 +110,9 @@ class MysqlLook {
 
   Task<void> ask_channels() {
     // Without ALL, MariaDB hides channels that have a name.
-    auto told = co_await rows(said().is_mariadb() ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS");
+    const auto* const statement = said().is_mariadb() ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS";
+    if (skips(statement, "replication") || skips("SHOW SLAVE STATUS", "replication")) co_return;
+    auto told = co_await rows(statement);
     const auto refused_with = [this](std::string_view code) {
       return !last_.rows && last_.rows.error().message().ends_with(code);
     };
@@ -113,10 +130,14 @@ class MysqlLook {
   /// By SELECT, since SHOW cuts long values.
   Task<void> ask_gtids() {
     const bool mariadb = said().is_mariadb();
+    // With wsrep_sync_wait, a SELECT waits for as long as a backup keeps the Galera node paused.
+    const std::string no_wait =
+        mariadb && said().is_on("wsrep_sync_wait") ? "SET STATEMENT wsrep_sync_wait = 0 FOR " : "";
     const auto statement =
-        std::string(kMysqlNow) +
+        no_wait + std::string(kMysqlNow) +
         (mariadb ? ", @@global.gtid_binlog_state AS logged, @@global.gtid_slave_pos AS applied"
                  : ", @@global.gtid_executed AS logged");
+    if (skips(statement, "replication")) co_return;
     const auto told = co_await rows(statement);
     const auto row = told && !told->empty() ? told->front() : wire::SqlRow();
     last_.add_timing(answer_.member, "mysql", parse_uint64(row["micros"]), std::chrono::microseconds(1),
@@ -153,8 +174,14 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
       : MemberProbe(clock, std::move(members)), options_(options), same_(options.access) {}
 
   void inherit(Probe& before) override {
-    if (auto* const other = dynamic_cast<Mysql*>(&before)) replication_ = std::move(other->replication_);
+    auto* const other = dynamic_cast<Mysql*>(&before);
+    if (other == nullptr) return;
+    replication_ = std::move(other->replication_);
     replication_.keep_only(options_.access.members);
+    for (auto& member : clients()) {
+      const auto same = std::ranges::find(other->clients(), member.name(), &MysqlConnection::name);
+      if (same != other->clients().end()) member.inherit(*same);
+    }
   }
 
  private:
@@ -201,11 +228,19 @@ ProbeMaker read_mysql(config::Fields& fields) {
       "Address of every server, each its own and no router's or proxy's; the port is 3306 if not given.");
   options.login =
       read_login(fields, "A user with REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).", true);
+  fields.optional("sslmode", config::Choice{&options.sslmode, {"verify-full", "verify-ca"}},
+                  "With `tls`: verify-ca checks the certificate's CA but not its host name, as the "
+                  "certificate that MySQL generates requires.");
+  const auto& tls = options.access.tls;
+  fields.check("sslmode",
+               options.sslmode != "verify-ca" || (!tls.ca_file.value.empty() && !tls.insecure_skip_verify),
+               "verify-ca needs tls.ca_file, without tls.insecure_skip_verify");
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     std::deque<MysqlConnection> members;
     for (const auto& address : options.access.members)
-      members.emplace_back(context, address, options.access.tls, options.login);
+      members.emplace_back(context, address, options.access.tls, options.login,
+                           options.sslmode == "verify-full");
     return std::make_unique<Mysql>(context.clock, std::move(members), options);
   };
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::mysql});

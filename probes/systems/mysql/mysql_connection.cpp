@@ -6,9 +6,13 @@
 #include <mysql.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <unistd.h>
+#include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <cstring>
 #include "daemon/base/letters.hpp"
+#include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/socket_error.hpp"
 #include "probes/common/descriptor_wait.hpp"
@@ -27,19 +31,27 @@ constexpr std::size_t kMostMysqlRows = 1024, kMostMysqlColumns = 128;
 /// A name may lead elsewhere by then; and a login clears the server's count of handshakes that were broken
 /// off, as those for its certificate are.
 constexpr Nanoseconds kMysqlKept = std::chrono::minutes(10);
+/// A login that times out is an aborted handshake too, but it may be an outage whose end we want to see.
+constexpr Backoff::Policy kSlowLoginBackoff{20, std::chrono::seconds(5), std::chrono::minutes(5)};
+
+/// Wrong credentials, an account that is locked or expired, a host that is blocked or not allowed, or TLS
+/// that is required. "Too many connections" and the like are outages and are not listed.
+constexpr std::array kMysqlLoginErrors{1045U, 1129U, 1130U, 1251U, 1698U, 1862U,
+                                       3118U, 3159U, 3955U, 4150U, 4151U};
+constexpr unsigned kBadHandshake = 1043;
 
 bool is_of_the_client(unsigned code) {
   return (code >= CR_MIN_ERROR && code <= CR_MAX_ERROR) || (code >= CER_MIN_ERROR && code <= CER_MAX_ERROR);
 }
 
-Error mysql_failure(MYSQL* mysql) {
+Error mysql_failure(MYSQL* mysql, const Secret& password) {
   const auto code = mysql_errno(mysql);
   if (code == CR_CONNECTION_ERROR || code == CR_CONN_HOST_ERROR)
     return {ErrorKind::refused, "connection refused"};
   auto kind =
       is_of_the_client(code) && code != CR_SSL_CONNECTION_ERROR ? ErrorKind::protocol : ErrorKind::rejected;
   if (code == CR_SERVER_GONE_ERROR || code == CR_SERVER_LOST) kind = ErrorKind::refused;
-  return {kind, fmt::format("{} ({})", sanitize(mysql_error(mysql), 300), code)};
+  return {kind, fmt::format("{} ({})", mask_secrets(mysql_error(mysql), password, 300), code)};
 }
 
 wire::SqlRow read_mysql_row(MYSQL_RES* result, MYSQL_ROW row) {
@@ -57,6 +69,7 @@ wire::SqlRow read_mysql_row(MYSQL_RES* result, MYSQL_ROW row) {
 struct MysqlHandshake {
   std::string name;  ///< which the certificate must bear
   std::chrono::steady_clock::time_point deadline;
+  int* stalled;  ///< receives a duplicate of the socket if the deadline passes
 };
 thread_local const MysqlHandshake* mysql_handshake = nullptr;
 
@@ -66,7 +79,9 @@ int wait_in_handshake(my_socket socket, my_bool reads, int /*timeout*/) {
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(mysql_handshake->deadline -
                                                                  std::chrono::steady_clock::now());
   pollfd wanted{socket, static_cast<short>(reads != 0 ? POLLIN : POLLOUT), 0};
-  return left.count() > 0 ? ::poll(&wanted, 1, static_cast<int>(left.count())) : 0;
+  const int ready = left.count() > 0 ? ::poll(&wanted, 1, static_cast<int>(left.count())) : 0;
+  if (ready == 0 && *mysql_handshake->stalled < 0) *mysql_handshake->stalled = duplicate_socket(socket);
+  return ready;
 }
 
 /// After each read and write. The library is given an address, and has no option for the name that a
@@ -82,16 +97,22 @@ void prepare_handshake(int /*mode*/, MYSQL* mysql, const unsigned char* /*bytes*
 
 }  // namespace
 
+std::string_view mysql_statement_name(std::string_view statement) {
+  return statement.substr(0, statement.find(" WHERE"));
+}
+
 /// The library runs each call on a stack of its own, which looks at all that is here until the call ends.
 struct MysqlConnection::Handle {
   Handle() = default;
   Handle(const Handle&) = delete;
   Handle& operator=(const Handle&) = delete;
   ~Handle() {
+    if (stalled >= 0) ::close(stalled);
     if (mysql == nullptr) return;
     break_off();
     mysql_free_result(result);
     mysql_close(mysql);
+    net::clear_tls_errors();
   }
 
   /// On a socket that is shut, whatever is under way ends at once and frees what it holds.
@@ -127,38 +148,48 @@ struct MysqlConnection::Handle {
   std::string text, username;
   Secret password;  ///< with a 0 at its end
   MYSQL* connected = nullptr;
+  int stalled = -1;  ///< see MysqlHandshake
   int failed = 0;
   MYSQL_RES* result = nullptr;
   MYSQL_ROW row = nullptr;
 };
 
 MysqlConnection::MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls,
-                                 Login login)
+                                 Login login, bool verifies_name)
     : net_(context.net),
       clock_(context.clock),
       to_(std::move(to)),
       name_(to_.print()),
       tls_(std::move(tls)),
-      login_(std::move(login)) {}
+      login_(std::move(login)),
+      verifies_name_(verifies_name),
+      limit_(std::make_shared<net::ConnectionLimit>(context.clock, net::ConnectionLimit::Mode::strict)),
+      handshakes_(kMysqlHandshakeBackoff),
+      slow_logins_(kSlowLoginBackoff) {}
 
 Task<Result<SqlAnswer>> MysqlConnection::query(std::string statement, SteadyTime deadline) {
   if (handle_ && clock_.steady() - opened_ < kMysqlKept) {
+    const auto admitted = co_await limit_->admit(peer_, statement, deadline);
+    if (!admitted) co_return std::unexpected(admitted.error());
     auto answer = co_await ask(statement, deadline);
     if (answer || answer.error().kind() == ErrorKind::timeout) co_return answer;
   }
   close();
-  const auto opened = co_await open(deadline);
+  const auto opened = co_await open(statement, deadline);
   if (!opened) co_return std::unexpected(opened.error());
   co_return co_await ask(std::move(statement), deadline);
 }
 
-Task<Result<void>> MysqlConnection::open(SteadyTime deadline) {
+Task<Result<void>> MysqlConnection::open(std::string statement, SteadyTime deadline) {
+  for (const auto* backoff : {&handshakes_, &logins_, &slow_logins_}) {
+    if (const auto due = backoff->check(clock_.steady()); !due) co_return due;
+  }
   const auto addresses = co_await net_.resolver().resolve(to_.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
   Result<void> opened = fail(ErrorKind::unreachable, "the name has no address");
   for (auto left = std::ssize(*addresses); const auto& address : *addresses) {
     const auto now = clock_.steady();
-    opened = co_await open_at(address.to_string(), now + (deadline - now) / left--);
+    opened = co_await open_at(address.to_string(), statement, now + (deadline - now) / left--);
     if (opened || opened.error().kind() == ErrorKind::rejected) break;
   }
   co_return opened;
@@ -188,38 +219,80 @@ void MysqlConnection::set_options(Handle& handle) const {
   set_file(MYSQL_OPT_SSL_CERT, tls_.cert_file);
   set_file(MYSQL_OPT_SSL_KEY, tls_.key_file);
   if (tls_.insecure_skip_verify) return;
-  set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &yes);
+  // With a CA file, the library verifies the chain even without this option.
+  if (verifies_name_) set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &yes);
   set_file(MYSQL_OPT_SSL_CA, tls_.ca_file);
 }
 
-Task<Result<void>> MysqlConnection::open_at(std::string address, SteadyTime deadline) {
+Task<Result<void>> MysqlConnection::open_at(std::string address, std::string statement, SteadyTime deadline) {
+  const auto admitted = co_await limit_->admit(address, statement, deadline);
+  if (!admitted) co_return admitted;
   auto handle = std::make_shared<Handle>();
   auto& h = *handle;
   if (h.mysql == nullptr) co_return fail(ErrorKind::internal, "no memory for a connection");
   set_options(h);
-  h.text = std::move(address);
+  h.text = peer_ = std::move(address);
   h.username = login_.username;
   h.password = Secret(std::string(login_.password.value.reveal()) + '\0');
   Result<void> done;
   if (tls_.enabled) {
-    const MysqlHandshake handshake{tls_.server_name.empty() ? to_.host : tls_.server_name,
-                                   std::chrono::steady_clock::now() + (deadline - clock_.steady())};
+    const MysqlHandshake handshake{
+        server_name(), std::chrono::steady_clock::now() + (deadline - clock_.steady()), &h.stalled};
     done = co_await turns_->run(
         [handle, handshake, port = to_.port] { handle->log_in_with_tls(port, handshake); });
-    if (h.connected == nullptr && clock_.steady() >= deadline)
-      done = fail(ErrorKind::timeout, "timed out while connecting");
+    if (h.connected == nullptr && h.stalled >= 0)
+      co_return std::unexpected(login_timed_out(std::exchange(h.stalled, -1), std::move(statement),
+                                                {ErrorKind::timeout, "timed out while connecting"}));
   } else {
     h.begin_login(to_.port);
     done = co_await finish_call(h, deadline, "connecting");
+    if (!done && done.error().kind() == ErrorKind::timeout)
+      co_return std::unexpected(
+          login_timed_out(duplicate_socket(mysql_get_socket(h.mysql)), std::move(statement), done.error()));
   }
   if (!done) co_return done;
-  if (h.connected == nullptr) co_return std::unexpected(mysql_failure(h.mysql));
+  if (h.connected == nullptr) co_return std::unexpected(login_failed(h));
+  for (auto* backoff : {&handshakes_, &logins_, &slow_logins_}) backoff->succeeded();
   if (tls_.enabled && mysql_get_ssl_cipher(h.mysql) == nullptr)
     co_return fail(ErrorKind::rejected, "the server has no TLS: give it a certificate, or take 'tls' out");
   greeting_ = sanitize(mysql_get_server_info(h.mysql));
   handle_ = std::move(handle);
   opened_ = clock_.steady();
   co_return done;
+}
+
+Error MysqlConnection::login_timed_out(int socket, std::string statement, Error timeout) {
+  // Without a greeting, the host is down or the server is frozen, which the connection limit covers.
+  if (bytes_received(socket) > 0) slow_logins_.failed(timeout, clock_.steady());
+  limit_->abandon(socket, std::move(statement), timeout);
+  return timeout;
+}
+
+Error MysqlConnection::login_failed(Handle& handle) {
+  const auto code = mysql_errno(handle.mysql);
+  auto error = mysql_failure(handle.mysql, login_.password.value);
+  if (std::ranges::count(kMysqlLoginErrors, code) > 0) logins_.failed(error, clock_.steady());
+  if ((!is_of_the_client(code) && code != kBadHandshake) || error.kind() == ErrorKind::refused) return error;
+  // The handshake was aborted, over a certificate or an authentication plugin that we do not allow.
+  auto message = error.message();
+  if (message.contains("Validation of SSL server certificate failed")) {
+    message += fmt::format(
+        ": the certificate is not valid for the name {}; set tls.server_name, or 'sslmode: verify-ca'",
+        server_name());
+  }
+  error = Error(error.kind(), message +
+                                  "; retries slow down so that the server does not block this host (restart "
+                                  "quorumwatch to retry now)");
+  handshakes_.failed(error, clock_.steady());
+  return error;
+}
+
+Task<Result<void>> MysqlConnection::finish_statement(Handle& handle, SteadyTime deadline) {
+  const auto done = co_await finish_call(handle, deadline, "reading the answer");
+  if (done || done.error().kind() != ErrorKind::timeout) co_return done;
+  const auto timeout = done.error().within(mysql_statement_name(handle.text));
+  limit_->abandon(duplicate_socket(mysql_get_socket(handle.mysql)), handle.text, timeout);
+  co_return std::unexpected(timeout);
 }
 
 Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadline, std::string_view doing) {
@@ -234,6 +307,7 @@ Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadl
         net_, clock_, socket, writes ? Descriptor::wait_write : Descriptor::wait_read, deadline, doing);
     if (!ready) co_return std::unexpected(ready.error());
     if (writes) keep_receive_buffer_small(socket);
+    net::clear_tls_errors();
     handle.awaited = handle.go_on(writes ? MYSQL_WAIT_WRITE : MYSQL_WAIT_READ);
   }
 }
@@ -247,16 +321,18 @@ Task<Result<SqlAnswer>> MysqlConnection::ask(std::string statement, SteadyTime d
   h.go_on = [&h](int ready) { return mysql_real_query_cont(&h.failed, h.mysql, ready); };
   SqlAnswer answer;
   answer.begin(clock_);
+  net::clear_tls_errors();
   h.awaited = mysql_real_query_start(&h.failed, h.mysql, h.text.data(), h.text.size());
-  auto done = co_await finish_call(h, deadline, "reading the answer");
+  auto done = co_await finish_statement(h, deadline);
   if (!done) co_return std::unexpected(done.error());
   if (h.failed == 0) h.result = mysql_use_result(h.mysql);
   h.go_on = [&h](int ready) { return mysql_fetch_row_cont(&h.row, h.result, ready); };
   while (h.result != nullptr) {
     if (answer.rows->size() > kMostMysqlRows)
       co_return fail(ErrorKind::too_large, "the answer has more than 1,024 rows");
+    net::clear_tls_errors();
     h.awaited = mysql_fetch_row_start(&h.row, h.result);
-    done = co_await finish_call(h, deadline, "reading the answer");
+    done = co_await finish_statement(h, deadline);
     if (!done) co_return std::unexpected(done.error());
     if (h.row == nullptr) {
       mysql_free_result(std::exchange(h.result, nullptr));
@@ -265,8 +341,9 @@ Task<Result<SqlAnswer>> MysqlConnection::ask(std::string statement, SteadyTime d
     }
   }
   answer.end(clock_);
-  if (is_of_the_client(mysql_errno(h.mysql))) co_return std::unexpected(mysql_failure(h.mysql));
-  if (mysql_errno(h.mysql) != 0) answer.rows = std::unexpected(mysql_failure(h.mysql));
+  if (is_of_the_client(mysql_errno(h.mysql)))
+    co_return std::unexpected(mysql_failure(h.mysql, login_.password.value));
+  if (mysql_errno(h.mysql) != 0) answer.rows = std::unexpected(mysql_failure(h.mysql, login_.password.value));
   handle_ = std::move(handle);
   co_return answer;
 }

@@ -1,40 +1,62 @@
 #pragma once
 #include <memory>
+#include "daemon/net/connection_limit.hpp"
 #include "probes/common/access.hpp"
+#include "probes/common/backoff.hpp"
 #include "probes/common/handshake_turns.hpp"
 #include "probes/common/sql_answer.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {
 
+/// After max_connect_errors (100) aborted handshakes without a successful login in between, the server blocks
+/// every client on our host until an administrator flushes its host cache. This allows 16 in the first day.
+inline constexpr Backoff::Policy kMysqlHandshakeBackoff{1, std::chrono::seconds(5), std::chrono::hours(24)};
+
+/// The start of a statement, for messages: "SHOW GLOBAL STATUS".
+std::string_view mysql_statement_name(std::string_view statement);
+
 /// One kept connection to MySQL or MariaDB: the one place that knows MariaDB Connector/C. It sets nothing on
 /// its session, which a proxy may share with others.
 class MysqlConnection {
  public:
-  MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls, Login login);
+  MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls, Login login,
+                  bool verifies_name);
+
+  /// Takes over the count of hung connections from the connection that this one replaces.
+  void inherit(const MysqlConnection& before) { limit_ = before.limit_; }
 
   const std::string& name() const { return name_; }
   /// Connects where it must; a kept connection that the server has closed is replaced. Names of columns are
   /// in lower case. Errors are those of the connection, and name no secret.
   Task<Result<SqlAnswer>> query(std::string statement, SteadyTime deadline);
+  /// Whether the server is still working on this statement after it timed out.
+  bool is_hanging(std::string_view statement) { return limit_->is_hanging(statement); }
   /// The version that was announced at the login: a proxy announces one of its own.
   const std::string& greeting() const { return greeting_; }
   void close() { handle_.reset(); }
 
  private:
   struct Handle;
-  Task<Result<void>> open(SteadyTime deadline);
-  Task<Result<void>> open_at(std::string address, SteadyTime deadline);
+  Task<Result<void>> open(std::string statement, SteadyTime deadline);
+  Task<Result<void>> open_at(std::string address, std::string statement, SteadyTime deadline);
+  Error login_timed_out(int socket, std::string statement, Error timeout);
+  Error login_failed(Handle& handle);
+  std::string server_name() const { return tls_.server_name.empty() ? to_.host : tls_.server_name; }
   Task<Result<SqlAnswer>> ask(std::string statement, SteadyTime deadline);
+  Task<Result<void>> finish_statement(Handle& handle, SteadyTime deadline);
   Task<Result<void>> finish_call(Handle& handle, SteadyTime deadline, std::string_view doing);
   void set_options(Handle& handle) const;
 
   net::Net& net_;
   const Clock& clock_;
   net::HostPort to_;
-  std::string name_, greeting_;
+  std::string name_, greeting_, peer_;
   config::TlsOptions tls_;
   Login login_;
+  bool verifies_name_;
+  std::shared_ptr<net::ConnectionLimit> limit_;
+  Backoff logins_, handshakes_, slow_logins_;
   std::shared_ptr<Handle> handle_;
   SteadyTime opened_;
   std::unique_ptr<HandshakeTurns> turns_ = std::make_unique<HandshakeTurns>();

@@ -39,10 +39,7 @@ class PostgresProbe final : public Probe {
  public:
   PostgresProbe(const ProbeContext& context, const std::vector<net::HostPort>& members,
                 const PostgresLogin& login, const Options& options)
-      : context_(context),
-        login_(login),
-        clock_profile_(options.clock_profile),
-        cluster_(members, options.access.found) {
+      : context_(context), clock_profile_(options.clock_profile), cluster_(members, options.access.found) {
     for (const auto& member : members) {
       members_.push_back(
           {member, member.print(), PostgresConnection(context.net, context.clock, turns_, member, login)});
@@ -108,9 +105,7 @@ class PostgresProbe final : public Probe {
                                                               std::uint32_t timeline, SteadyTime deadline) {
     Result<PostgresTable> table = fail(ErrorKind::rejected, "no right to read it");
     if (said.may_replicate) {
-      PostgresLogin login = login_;
-      login.replication = true;
-      PostgresConnection connection(context_.net, context_.clock, turns_, member.address, login);
+      auto connection = member.connection.for_replication();
       table = co_await connection.command(fmt::format("TIMELINE_HISTORY {}", timeline), deadline);
     }
     if (!table && said.may_read_files) {
@@ -128,7 +123,6 @@ class PostgresProbe final : public Probe {
   }
 
   ProbeContext context_;
-  PostgresLogin login_;
   std::string clock_profile_;
   PostgresCluster cluster_;
   HandshakeTurns turns_;

@@ -4,21 +4,13 @@
 
 #include <algorithm>
 
+#include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 
 namespace qw::probes {
 namespace {
 
 constexpr int kMostRows = 1000;
-
-std::string hide(std::string_view words, const Secret& secret) {
-  std::string out(words);
-  if (secret.empty()) return out;
-  for (auto at = out.find(secret.reveal()); at != std::string::npos; at = out.find(secret.reveal(), at + 3)) {
-    out.replace(at, secret.reveal().size(), "***");
-  }
-  return out;
-}
 
 /// "FATAL:  28P01: password ..." as libpq writes it when it is to be verbose: where the SQLSTATE begins.
 std::size_t find_state(std::string_view said) {
@@ -35,7 +27,7 @@ std::size_t find_state(std::string_view said) {
 
 Error in_words_of_server(std::string_view state, std::string_view message, const Secret& secret) {
   return {ErrorKind::rejected,
-          fmt::format("{} (SQLSTATE {})", sanitize(hide(message, secret)), sanitize(state, 5))};
+          fmt::format("{} (SQLSTATE {})", mask_secrets(message, secret), sanitize(state, 5))};
 }
 
 }  // namespace
@@ -69,7 +61,7 @@ Error postgres_error(std::string_view said, const Secret& secret) {
             "certificate (for PostgreSQL one that another authority signed is not enough)"};
   }
   const bool refuses = has("SSL") || has("certificate") || has("password") || has("authentication method");
-  return {refuses ? ErrorKind::rejected : ErrorKind::protocol, sanitize(hide(words, secret))};
+  return {refuses ? ErrorKind::rejected : ErrorKind::protocol, mask_secrets(words, secret)};
 }
 
 Result<PostgresTable> read_postgres_table(const PGresult* result) {
@@ -131,7 +123,7 @@ void PostgresCollector::add(Result<PostgresTable> table) {
 Result<void> PostgresCollector::ended(const PGresult* result) const {
   const auto message = postgres_field(result, PG_DIAG_MESSAGE_PRIMARY);
   if (message.empty()) return std::unexpected(postgres_error(PQresultErrorMessage(result), secret_));
-  return fail(ErrorKind::refused, sanitize(hide(message, secret_)));
+  return fail(ErrorKind::refused, mask_secrets(message, secret_));
 }
 
 }  // namespace qw::probes

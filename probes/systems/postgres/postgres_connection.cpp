@@ -8,7 +8,6 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/net/socket_error.hpp"
-#include "probes/common/descriptor_wait.hpp"
 #include "probes/common/socket_bytes.hpp"
 #include "probes/systems/postgres/postgres_answers.hpp"
 #include "probes/systems/postgres/postgres_parameters.hpp"
@@ -37,6 +36,15 @@ constexpr std::string_view kProtocolViolation = "08P01";
 constexpr std::string_view kAdminShutdown = "57P01";
 constexpr std::string_view kCannotConnectNow = "57P03";
 
+/// A server that is starting, stopping or out of connections also rejects us, but that is an outage.
+bool is_failed_postgres_login(const Error& error) {
+  const auto has = [&error](std::string_view text) { return error.message().contains(text); };
+  if (error.kind() != ErrorKind::rejected) return false;
+  // Class 28 is "invalid authorization", and 42501 a missing CONNECT privilege.
+  if (has("(SQLSTATE ")) return has("(SQLSTATE 28") || has("42501") || has(kNoSuchDatabase);
+  return has("SSL") || has("certificate") || has("password") || has("authentication method");
+}
+
 }  // namespace
 
 /// A connection of libpq, and what its server said of its own accord. A thread may hold it longer than we do.
@@ -62,10 +70,22 @@ struct PostgresConnection::Handle {
 
 PostgresConnection::PostgresConnection(net::Net& net, const Clock& clock, HandshakeTurns& turns,
                                        net::HostPort to, PostgresLogin login)
-    : net_(net), clock_(clock), turns_(turns), to_(std::move(to)), login_(std::move(login)) {}
+    : net_(net),
+      clock_(clock),
+      turns_(turns),
+      to_(std::move(to)),
+      login_(std::move(login)),
+      limit_(std::make_shared<net::ConnectionLimit>(clock, net::ConnectionLimit::Mode::strict)) {}
 
 PostgresConnection::~PostgresConnection() = default;
 PostgresConnection::PostgresConnection(PostgresConnection&&) noexcept = default;
+
+PostgresConnection PostgresConnection::for_replication() const {
+  PostgresConnection other(net_, clock_, turns_, to_, login_);
+  other.login_.replication = true;
+  other.limit_ = limit_;
+  return other;
+}
 
 void PostgresConnection::close() {
   handle_.reset();
@@ -116,6 +136,17 @@ bool PostgresConnection::is_usable() {
 }
 
 Task<Result<void>> PostgresConnection::open(SteadyTime deadline) {
+  if (const auto due = logins_.check(clock_.steady()); !due) co_return due;
+  const auto opened = co_await open_any_database(deadline);
+  if (opened) {
+    logins_.succeeded();
+  } else if (is_failed_postgres_login(opened.error())) {
+    logins_.failed(opened.error(), clock_.steady());
+  }
+  co_return opened;
+}
+
+Task<Result<void>> PostgresConnection::open_any_database(SteadyTime deadline) {
   const auto first = co_await open_database(login_.database, deadline);
   if (first || !first.error().message().contains(kNoSuchDatabase)) co_return first;
   for (const auto database : kEveryServerHas) {
@@ -146,6 +177,8 @@ Task<Result<void>> PostgresConnection::open_at(std::string address, std::string 
     co_return fail(ErrorKind::rejected,
                    "the server asked for more hashing than a login may take, which still goes on");
   }
+  const auto admitted = co_await limit_->admit(address, request_name(), deadline);
+  if (!admitted) co_return admitted;
   const PostgresParameters parameters(login_, database, to_, address);
   auto* const conn = PQconnectStartParams(parameters.keys().data(), parameters.values().data(), 0);
   if (conn == nullptr) co_return fail(ErrorKind::internal, "no memory for a connection");
@@ -169,8 +202,7 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
   while (handle->polled != PGRES_POLLING_OK) {
     const auto what = handle->polled == PGRES_POLLING_READING ? stream_descriptor::wait_read
                                                               : stream_descriptor::wait_write;
-    const auto came =
-        co_await wait_for_descriptor(net_, clock_, PQsocket(handle->conn), what, deadline, "connecting");
+    const auto came = co_await wait_for(PQsocket(handle->conn), what, deadline, "connecting");
     if (!came) co_return std::unexpected(came.error());
     if (bytes_received(PQsocket(handle->conn)) > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("greeting of more than {} bytes", kMostBytes));
@@ -191,6 +223,14 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
     }
   }
   co_return Result<void>();
+}
+
+Task<Result<ReadyAt>> PostgresConnection::wait_for(int socket, stream_descriptor::wait_type what,
+                                                   SteadyTime deadline, std::string_view activity) {
+  auto ready = co_await wait_for_descriptor(net_, clock_, socket, what, deadline, activity);
+  if (!ready && ready.error().kind() == ErrorKind::timeout)
+    limit_->abandon(duplicate_socket(socket), request_name(), ready.error());
+  co_return ready;
 }
 
 /// What kept us from connecting.
@@ -251,8 +291,7 @@ Task<Result<void>> PostgresConnection::flush(SteadyTime deadline) {
   auto* const conn = handle_->conn;
   int left = PQflush(conn);
   while (left == 1) {
-    const auto came = co_await wait_for_descriptor(net_, clock_, PQsocket(conn),
-                                                   stream_descriptor::wait_write, deadline, "asking");
+    const auto came = co_await wait_for(PQsocket(conn), stream_descriptor::wait_write, deadline, "asking");
     if (!came) co_return std::unexpected(came.error());
     left = PQflush(conn);
   }
@@ -280,8 +319,8 @@ Task<Result<void>> PostgresConnection::read_answers(std::size_t wanted, Postgres
   PostgresCollector collector(into, wanted, login_.password);
   bool at_end = false;  // of what belongs to one statement
   while (true) {
-    const auto now = co_await wait_for_descriptor(net_, clock_, descriptor, stream_descriptor::wait_read,
-                                                  deadline, "reading the answer");
+    const auto now =
+        co_await wait_for(descriptor, stream_descriptor::wait_read, deadline, "reading the answer");
     if (!now) co_return std::unexpected(now.error());
     if (bytes_received(descriptor) - before > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));
@@ -311,8 +350,8 @@ Task<Result<PostgresTable>> PostgresConnection::command(std::string text, Steady
     co_return std::unexpected(failure(PQerrorMessage(conn), "could not ask"));
   }
   while (PQisBusy(conn) == 1) {
-    const auto now = co_await wait_for_descriptor(net_, clock_, PQsocket(conn), stream_descriptor::wait_read,
-                                                  deadline, "reading the answer");
+    const auto now =
+        co_await wait_for(PQsocket(conn), stream_descriptor::wait_read, deadline, "reading the answer");
     if (!now) co_return std::unexpected(now.error());
     if (bytes_received(PQsocket(conn)) - before > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));

@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "daemon/base/secret.hpp"
-#include "daemon/net/stream.hpp"
+#include "daemon/net/connection_limit.hpp"
+#include "probes/common/backoff.hpp"
+#include "probes/common/descriptor_wait.hpp"
 #include "probes/common/handshake_turns.hpp"
 
 namespace qw::probes {
@@ -61,6 +63,9 @@ class PostgresConnection {
   ~PostgresConnection();
   PostgresConnection(PostgresConnection&&) noexcept;
 
+  /// A replication connection to the same server, within the same connection limit.
+  PostgresConnection for_replication() const;
+
   /// Asks all of it in one go. A kept connection that the server has closed meanwhile is replaced once.
   /// Where the login's database is not there, one that every server has is taken. Errors name no secret.
   Task<Result<PostgresExchange>> exchange(PostgresStatements statements, SteadyTime deadline);
@@ -77,6 +82,7 @@ class PostgresConnection {
  private:
   struct Handle;
   Task<Result<void>> open(SteadyTime deadline);
+  Task<Result<void>> open_any_database(SteadyTime deadline);
   Task<Result<void>> open_database(std::string database, SteadyTime deadline);
   Task<Result<void>> open_at(std::string address, std::string database, SteadyTime deadline);
   Task<Result<void>> shake_hands(std::shared_ptr<Handle> handle, SteadyTime deadline);
@@ -84,6 +90,9 @@ class PostgresConnection {
   Task<Result<PostgresExchange>> talk(std::vector<std::string> statements, SteadyTime deadline);
   Task<Result<void>> read_answers(std::size_t wanted, PostgresExchange& into, SteadyTime deadline);
   Task<Result<void>> flush(SteadyTime deadline);
+  Task<Result<ReadyAt>> wait_for(int socket, asio::posix::stream_descriptor::wait_type what,
+                                 SteadyTime deadline, std::string_view activity);
+  std::string request_name() const { return login_.replication ? "replication" : "statements"; }
   Result<void> consume();
   bool is_usable();
   Error failure(std::string_view said, std::string_view otherwise);
@@ -93,6 +102,9 @@ class PostgresConnection {
   HandshakeTurns& turns_;
   net::HostPort to_;
   PostgresLogin login_;
+  /// statement_timeout does not end a backend that waits for a disk, or for a lock during startup.
+  std::shared_ptr<net::ConnectionLimit> limit_;
+  Backoff logins_;
   std::shared_ptr<Handle> handle_;
   std::weak_ptr<Handle> abandoned_;  ///< in a handshake that a thread has not done with
   SteadyTime opened_;

@@ -6,7 +6,7 @@
 #include <array>
 #include <boost/asio/ip/address.hpp>
 
-#include "daemon/base/text.hpp"
+#include "daemon/base/masking.hpp"
 #include "daemon/net/resolver.hpp"
 
 namespace qw::probes {
@@ -27,13 +27,6 @@ std::string lower(std::string_view word) {
   return out;
 }
 
-/// How much of `text` from `at` on is somewhere in `secret`.
-std::size_t piece_of(std::string_view secret, std::string_view text, std::size_t at) {
-  std::size_t length = 0;
-  while (at + length < text.size() && secret.contains(text.substr(at, length + 1))) ++length;
-  return length;
-}
-
 }  // namespace
 
 bool is_host_name(const std::string& host) {
@@ -43,19 +36,7 @@ bool is_host_name(const std::string& host) {
 }
 
 std::string without_secret(std::string_view words, const Secret& secret) {
-  if (secret.empty()) return std::string(words);
-  const std::size_t telling = std::min(kTellingPiece, secret.reveal().size());
-  std::string out;
-  for (std::size_t at = 0; at < words.size();) {
-    const std::size_t piece = piece_of(secret.reveal(), words, at);
-    if (piece >= telling) {
-      out += "***";
-      at += piece;
-    } else {
-      out += words[at++];
-    }
-  }
-  return out;
+  return mask_secrets(words, secret, 200, kTellingPiece);
 }
 
 void RedisPipeline::add(std::initializer_list<std::string_view> words) {
@@ -67,7 +48,10 @@ void RedisPipeline::add(std::initializer_list<std::string_view> words) {
 
 RedisConnection::RedisConnection(net::Net& net, const Clock& clock, net::HostPort to,
                                  std::shared_ptr<net::TlsContext> tls, RedisLogin login)
-    : net_(net), clock_(clock), to_(std::move(to)), tls_(std::move(tls)), login_(std::move(login)) {}
+    : net_(net),
+      clock_(clock),
+      connector_(net, clock, std::move(to), std::move(tls)),
+      login_(std::move(login)) {}
 
 Task<Result<RedisExchange>> RedisConnection::exchange(const RedisPipeline& pipeline, SteadyTime deadline) {
   co_await look_up_again(deadline);
@@ -80,8 +64,9 @@ Task<Result<RedisExchange>> RedisConnection::exchange(const RedisPipeline& pipel
 /// While nobody tells where the name leads, the connection stays: servers outlive their name servers.
 Task<void> RedisConnection::look_up_again(SteadyTime deadline) {
   const SteadyTime now = clock_.steady();
-  if (!stream_ || now - opened_ <= kLongestKept || !is_host_name(to_.host)) co_return;
-  const auto addresses = co_await net_.resolver().resolve(to_.host, now + (deadline - now) / 4);
+  if (!stream_ || now - opened_ <= kLongestKept || !is_host_name(connector_.address().host)) co_return;
+  const auto addresses =
+      co_await net_.resolver().resolve(connector_.address().host, now + (deadline - now) / 4);
   if (addresses) close();
 }
 
@@ -89,7 +74,7 @@ Task<Result<RedisExchange>> RedisConnection::exchange_once(const RedisPipeline& 
                                                            SteadyTime deadline) {
   const bool log_in = !stream_ && !login_.password.empty();
   if (!stream_) {
-    auto connected = co_await net::Stream::connect(net_, to_, tls_, deadline);
+    auto connected = co_await connector_.connect(deadline);
     if (!connected) co_return std::unexpected(connected.error());
     stream_ = std::move(*connected);
     opened_ = clock_.steady();
@@ -99,8 +84,12 @@ Task<Result<RedisExchange>> RedisConnection::exchange_once(const RedisPipeline& 
   auto done = co_await talk(request(pipeline, log_in), replies, deadline);
   if (done && log_in) {
     const auto accepted = check_login(*done);
-    if (!accepted) done = std::unexpected(accepted.error());
+    if (!accepted) {
+      connector_.login_rejected(accepted.error());
+      done = std::unexpected(accepted.error());
+    }
   }
+  done ? connector_.succeeded() : connector_.failed(done.error());
   if (!done) close();
   co_return done;
 }
@@ -161,8 +150,7 @@ Result<void> RedisConnection::check_login(RedisExchange& exchange) const {
   const wire::RespValue answer = std::move(exchange.answers.front().value);
   exchange.answers.erase(exchange.answers.begin());
   if (!answer.is(wire::RespValue::Kind::error)) return {};
-  return fail(ErrorKind::rejected,
-              fmt::format("AUTH: {}", sanitize(without_secret(answer.text, login_.password))));
+  return fail(ErrorKind::rejected, fmt::format("AUTH: {}", without_secret(answer.text, login_.password)));
 }
 
 /// A server that closes right after an error ("max number of clients reached", protected mode) has said why.
@@ -170,7 +158,7 @@ Error RedisConnection::in_words_of_server(const Error& error, const RedisExchang
   if (error.kind() != ErrorKind::refused || so_far.answers.empty()) return error;
   const wire::RespValue& last = so_far.answers.back().value;
   if (!last.is(wire::RespValue::Kind::error)) return error;
-  return {ErrorKind::rejected, sanitize(without_secret(last.text, login_.password))};
+  return {ErrorKind::rejected, without_secret(last.text, login_.password)};
 }
 
 }  // namespace qw::probes

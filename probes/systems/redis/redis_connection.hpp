@@ -9,6 +9,7 @@
 #include "daemon/base/secret.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/net/stream.hpp"
+#include "probes/common/connector.hpp"
 #include "probes/wire/resp.hpp"
 
 namespace qw::probes {
@@ -82,8 +83,7 @@ class RedisConnection {
 
   net::Net& net_;
   const Clock& clock_;
-  net::HostPort to_;
-  std::shared_ptr<net::TlsContext> tls_;
+  Connector connector_;
   RedisLogin login_;
   std::unique_ptr<net::Stream> stream_;
   SteadyTime opened_;
@@ -95,8 +95,7 @@ class RedisConnection {
 /// Whether `host` must be looked up, and may lead elsewhere tomorrow: it is no IP address.
 bool is_host_name(const std::string& host);
 
-/// `words` without any part of `secret`: a server that knows no AUTH repeats its arguments in its complaint,
-/// perhaps cut short.
+/// An error reply with the password masked. A server without AUTH repeats the arguments, possibly truncated.
 std::string without_secret(std::string_view words, const Secret& secret);
 
 }  // namespace qw::probes

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <array>
 #include <utility>
+#include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "probes/wire/kafka_reader.hpp"
 
@@ -90,13 +91,13 @@ Result<Head> read_head(std::string_view head) {
   return Head{static_cast<Opcode>(head[4]), (head[1] & kWarns) != 0, bytes};
 }
 
-Result<SqlRows> read_body(const Head& head, std::string_view body) {
+Result<SqlRows> read_body(const Head& head, std::string_view body, const Secret& password) {
   constexpr std::int32_t kRows = 2;
   BigEndian in(body, false, kMostCells);
   for (int warnings = head.warns ? in.uint16() : 0; warnings > 0; --warnings) in.skip_text();
   if (head.opcode == Opcode::error) {
     const auto code = in.int32();
-    return fail(ErrorKind::rejected, fmt::format("{} ({:#06x})", sanitize(in.text()), code));
+    return fail(ErrorKind::rejected, fmt::format("{} ({:#06x})", mask_secrets(in.text(), password), code));
   }
   if (head.opcode != Opcode::result || in.int32() != kRows) return SqlRows();
   auto rows = read_rows(in);

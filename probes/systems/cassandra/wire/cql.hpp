@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include "daemon/base/error.hpp"
+#include "daemon/base/secret.hpp"
 #include "probes/wire/sql_row.hpp"
 
 /// Version 4 of Cassandra's native protocol, as far as statements without parameters need it.
@@ -34,6 +35,6 @@ Result<Head> read_head(std::string_view head);
 
 /// Numbers, uuids and addresses come as text; other columns as their bytes. No rows where the reply has none.
 /// Errors: rejected, with the server's words; protocol.
-Result<SqlRows> read_body(const Head& head, std::string_view body);
+Result<SqlRows> read_body(const Head& head, std::string_view body, const Secret& password = {});
 
 }  // namespace qw::wire::cql

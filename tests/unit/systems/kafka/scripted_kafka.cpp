@@ -146,7 +146,13 @@ Task<void> ScriptedKafka::serve(std::shared_ptr<Connection> connection) {
       socket.close();
       co_return;
     }
-    const auto pause = silent.contains(api) ? Nanoseconds(std::chrono::hours(1)) : slow[api];
+    // Like a real broker, it works off the requests that were stuck once it recovers.
+    while (silent.contains(api)) {
+      auto waited = co_await async::sleep_until(SteadyTime(std::chrono::steady_clock::now()) +
+                                                std::chrono::milliseconds(5));
+      if (!waited || !socket.is_open()) co_return;
+    }
+    const auto pause = slow[api];
     if (pause > Nanoseconds{}) {
       auto slept = co_await async::sleep_until(SteadyTime(std::chrono::steady_clock::now()) + pause);
       if (!slept || !socket.is_open()) co_return;
