@@ -101,8 +101,14 @@ void MysqlReplication::hear(const MysqlAnswer& answer) {
     const bool follows = !free && !server.opened;
     server.writes_as_replica = said.is_writable() && !server.leads &&
                                (server.writes_as_replica || (follows && server.own && own > *server.own));
-    // Transactions from before the first probe are no evidence. The count falls at RESET MASTER.
-    server.own = follows ? own : std::min(own, server.own.value_or(own));
+    // At the first probe, old transactions are no evidence against a replica that was stopped on purpose.
+    // They are if it is cut off or has failed, so that a split brain is reported after a restart too.
+    const bool stopped = server.name.empty() && has_source(said) &&
+                         std::ranges::all_of(*said.channels, [](const MysqlChannel& one) {
+                           return !one.connecting && one.reason.empty();
+                         });
+    // The count falls at RESET MASTER.
+    if (follows || stopped || (server.own && own < *server.own)) server.own = own;
   }
   server.was_replica = !server.leads && (server.was_replica || has_source(said));
   server.name = answer.member;

@@ -93,6 +93,15 @@ TEST_F(MysqlServers, TransactionsFromBeforeTheFirstProbeMakeNoSecondPrimary) {
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
+TEST_F(MysqlServers, ASplitBrainFromBeforeTheFirstProbeIsReported) {
+  add("a", true, "a:1-12");
+  add("b", true, "a:1-9,b:1-3", "a");
+  channel("b").receives = false;
+  channel("b").connecting = true;
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
 TEST_F(MysqlServers, ADetachedReplicaIsASecondPrimaryOnlyOnceItWrites) {
   add("a", true);
   add("b", true, "a:1-9", "a");
