@@ -3,6 +3,8 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <spawn.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,6 +12,7 @@
 #include <boost/json.hpp>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
 #include <utility>
 
 namespace qw::lab {
@@ -89,6 +92,23 @@ Result<void> drop_output(const Result<std::string>& done) {
   std::abort();
 }
 
+/// The result of `lab show`, straight from the keeper's socket (qwlab/registry.py). Tests call this in their
+/// polling loops, where starting Python each time would cost more CPU than the servers do.
+boost::json::object show(const std::filesystem::path& directory) {
+  std::ifstream state(directory / "state.json");
+  if (!state) give_up(fmt::format("no lab in {}", directory.string()));
+  const auto id = text_of(boost::json::parse(state).as_object(), "id");
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  fmt::format("/run/quorumwatch-lab/{}.sock", id).copy(address.sun_path, sizeof address.sun_path - 1);
+  constexpr std::string_view kRequest = "{\"verb\": \"show\"}\n";
+  const int keeper = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (::connect(keeper, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+      ::send(keeper, kRequest.data(), kRequest.size(), MSG_NOSIGNAL) < 0) {
+    give_up("the lab's keeper does not answer");
+  }
+  return boost::json::parse(drain(keeper)).at("ok").as_object();
+}
+
 }  // namespace
 
 std::string Node::endpoint() const {
@@ -102,10 +122,9 @@ std::string Node::controller() const {
 std::string Lab::unavailable() {
   static const std::string reason = [] {
     if (::geteuid() != 0) return std::string("needs root, for network namespaces");
-    // The cheapest lab there is: one bridge and one namespace, removed again.
-    const Lab lab;
-    auto made = lab.run({"host", "probe"});
-    return made ? std::string() : made.error().message();
+    const auto ended = execute({"/usr/bin/env", "unshare", "--net", "--mount", "sh", "-c",
+                                "ip link add probe type bridge && ip link add x type veth peer name y"});
+    return ended.status == 0 ? std::string() : "cannot create a network namespace: " + ended.complaint;
   }();
   return reason;
 }
@@ -174,9 +193,7 @@ Result<void> Lab::start(const std::string& node) {
 }
 
 std::vector<Node> Lab::nodes() const {
-  auto shown = run({"show"});
-  if (!shown) give_up(shown.error().message());
-  const auto all = boost::json::parse(*shown).as_object();
+  const auto all = show(directory_);
   std::map<std::string, Node> sorted;
   for (const auto& [key, value] : all.at("nodes").as_object()) {
     const auto& facts = value.as_object();

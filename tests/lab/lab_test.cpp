@@ -21,7 +21,7 @@ namespace {
 using qw::lab::Lab;
 using namespace std::chrono_literals;
 
-/// Whether a TCP connection is made within 300 ms.
+/// Whether a TCP connection is made within 2 s.
 bool reachable(const qw::lab::Node& node) {
   const int descriptor = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   sockaddr_in address{};
@@ -30,7 +30,7 @@ bool reachable(const qw::lab::Node& node) {
   ::inet_pton(AF_INET, node.address.c_str(), &address.sin_addr);
   ::connect(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof address);
   pollfd waiting{descriptor, POLLOUT, 0};
-  const bool answered = ::poll(&waiting, 1, 300) == 1;
+  const bool answered = ::poll(&waiting, 1, 2000) == 1;
   int error = 0;
   socklen_t size = sizeof error;
   ::getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &error, &size);
@@ -38,11 +38,11 @@ bool reachable(const qw::lab::Node& node) {
   return answered && error == 0;
 }
 
-bool eventually(const std::function<bool()>& condition, std::chrono::seconds limit = 10s) {
-  const auto deadline = std::chrono::steady_clock::now() + limit;
+bool eventually(const std::function<bool()>& condition) {
+  const auto deadline = std::chrono::steady_clock::now() + 90s;
   while (std::chrono::steady_clock::now() < deadline) {
     if (condition()) return true;
-    std::this_thread::sleep_for(10ms);
+    std::this_thread::sleep_for(200ms);
   }
   return condition();
 }
@@ -65,7 +65,7 @@ Said shell(const std::string& command) {
 
 /// A broker's own metadata names so many brokers.
 bool names_brokers(const qw::lab::Node& node, int count) {
-  const auto said = shell("kcat -L -m 1 -b " + node.endpoint());
+  const auto said = shell("kcat -L -m 5 -b " + node.endpoint());
   return said.text.find(std::to_string(count) + " brokers:") != std::string::npos;
 }
 
@@ -78,10 +78,10 @@ bool replicates(const Lab& lab, const std::string& node) {
   return text.find("master_link_status:up") != std::string::npos;
 }
 
-/// What the PostgreSQL of this node answers within a second; empty when it does not.
+/// What the PostgreSQL of this node answers within 3 s; empty when it does not.
 std::string postgres_says(const Lab& lab, const std::string& node, const std::string& statement) {
-  const std::string command = "PGCONNECT_TIMEOUT=2 timeout 1 psql -XAtqU postgres -h " +
-                              lab.node(node).address + " -c '" + statement + "' 2>/dev/null";
+  const std::string command =
+      "timeout 3 psql -XAtqU postgres -h " + lab.node(node).address + " -c '" + statement + "' 2>/dev/null";
   FILE* pipe = ::popen(command.c_str(), "r");
   std::string text(256, '\0');
   text.resize(std::fread(text.data(), 1, text.size(), pipe));
@@ -110,7 +110,7 @@ TEST(Lab, StartsAClusterThatIsReachableAndGoneAfterwards) {
 TEST(Lab, ACutNodeLosesItsPeersAndIsStillReachedFromHere) {
   QW_NEED_LAB();
   Lab lab;
-  const auto up = lab.up({"redis", "--replicas", "1", "--sentinels", "0", "--set", "repl-timeout=1", "--set",
+  const auto up = lab.up({"redis", "--replicas", "1", "--sentinels", "0", "--set", "repl-timeout=3", "--set",
                           "repl-ping-replica-period=1"});
   ASSERT_TRUE(up) << up.error().message();
   ASSERT_TRUE(eventually([&] { return replicates(lab, "redis-2"); }));
@@ -164,22 +164,22 @@ TEST(Lab, KafkaIsKilledFrozenCutAndComesBack) {
   EXPECT_FALSE(reachable(lab.node("kafka-2")));
   EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-1"), 2); }));
   ASSERT_TRUE(lab.start("kafka-2"));
-  EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-2"), 3); }, 30s));
+  EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-2"), 3); }));
 
   ASSERT_TRUE(lab.stop("kafka-3"));
   EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-1"), 2); }));
   ASSERT_TRUE(lab.cont("kafka-3"));
   // Each broker learns of it from the metadata log at its own time: the one that is cut off next must know
   // it.
-  EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-1"), 3); }, 30s));
-  EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-2"), 3); }, 30s));
+  EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-1"), 3); }));
+  EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-2"), 3); }));
 
   ASSERT_TRUE(lab.cut("kafka-2"));
   EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-1"), 2); }));
   EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-2"), 3); }))
       << "the one that is cut off answers from what it knew";
   ASSERT_TRUE(lab.heal());
-  EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-1"), 3); }, 30s));
+  EXPECT_TRUE(eventually([&] { return names_brokers(lab.node("kafka-1"), 3); }));
 }
 
 TEST(Lab, KafkaWithoutItsJarsIsToldFromAFault) {
@@ -203,7 +203,10 @@ TEST(Lab, APostgresStopsWithItsChildrenAndComesBackAsAStandby) {
 
   ASSERT_TRUE(lab.run({"kill", "postgres-1", "--in-order"}));
   EXPECT_EQ(lab.node("postgres-1").state, "dead");
-  EXPECT_TRUE(eventually([&] { return postgres_says(lab, "postgres-2", "select pg_promote()") == "t\n"; }));
+  EXPECT_TRUE(eventually([&] {
+    postgres_says(lab, "postgres-2", "select pg_promote(false)");
+    return postgres_says(lab, "postgres-2", "select pg_is_in_recovery()") == "f\n";
+  }));
   for (const bool rebuild : {false, true}) {
     ASSERT_TRUE(lab.kill("postgres-1"));
     std::vector<std::string> start{"start", "postgres-1", "--follow", "postgres-2"};

@@ -6,7 +6,7 @@ import struct
 import subprocess
 from pathlib import Path
 
-from . import ask, conda
+from . import ask, conda, jvm
 from .errors import NotToBeHad
 
 PORT = 9042
@@ -86,7 +86,7 @@ def _process(keeper, options, name):
                   "ring_delay_ms": 5000 if options.replace else 1000, "broadcast_interval_ms": 2000}
     if options.replace:
         properties["replace_address_first_boot"] = hosts[options.replace]["address"]
-    command = ["java", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", f"-javaagent:{next(Path(options.jars).glob('jamm-*.jar'))}",
+    command = ["java", "-Xmx384m", *jvm.FLAGS, f"-javaagent:{next(Path(options.jars).glob('jamm-*.jar'))}",
                *(f"--add-opens={module}/{package}=ALL-UNNAMED" for module, packages in _OPENED.items() for package in packages.split()),
                *(f"-Dcassandra.{key}={value}" for key, value in properties.items()), "-Dcassandra-foreground=yes",
                "-cp", f"{folder}:{options.jars}/*", "org.apache.cassandra.service.CassandraDaemon"]

@@ -6,12 +6,12 @@ import shutil
 import socket
 import sys
 
-from . import nodes, registry, verbs
+from . import nodes, registry, systems
 from .errors import LabError
 
 
 def main(arguments):
-    options = _parser().parse_args(arguments)
+    options = _parser(arguments).parse_args(arguments)
     try:
         if options.verb == "sweep":
             registry.sweep()
@@ -28,7 +28,7 @@ def main(arguments):
     return 0
 
 
-def _parser():
+def _parser(arguments):
     parser = argparse.ArgumentParser(prog="lab", description="Real servers in network namespaces of their own.")
     parser.add_argument("--dir", default="lab-data", help="the lab's logs and state; one directory, one lab")
     parser.add_argument("--owner", type=int, help="the lab ends when this process does")
@@ -39,8 +39,10 @@ def _parser():
         return what.add_parser(name, help=text)
 
     up = verb("up", "start a cluster and wait until it works").add_subparsers(dest="system", required=True)
-    for system, module in verbs.SYSTEMS.items():
-        module.add_arguments(up.add_parser(system))
+    for system in systems.NAMES:
+        options = up.add_parser(system)
+        if system in arguments:
+            systems.module(system).add_arguments(options)
 
     run = verb("run", "start any program in a namespace of its own that no cut reaches")
     run.add_argument("name")
@@ -86,8 +88,8 @@ def _carry_out(options):
     lab_id = _living_lab(folder)
     if options.verb == "down":
         return _down(options, folder, lab_id)
-    if options.verb == "up" and hasattr(verbs.SYSTEMS[options.system], "prepare"):
-        verbs.SYSTEMS[options.system].prepare(options)
+    if options.verb == "up" and hasattr(systems.module(options.system), "prepare"):
+        systems.module(options.system).prepare(options)
     if lab_id is None:
         if options.verb not in ("up", "run", "host"):
             raise LabError(f"no lab in {folder}")

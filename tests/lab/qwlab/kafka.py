@@ -3,7 +3,7 @@ import os
 import shutil
 import subprocess
 
-from . import kafka_wire
+from . import jvm, kafka_wire
 from .command import run
 from .errors import LabError, NotToBeHad
 
@@ -12,7 +12,6 @@ PORT, CONTROLLER_PORT, PEER_PORT = 9092, 9093, 9094
 USERS = {"lab": "lab-lab", "monitor": "lab-monitor"}
 _JARS = os.path.join(os.path.dirname(os.path.dirname(os.path.realpath(__file__))), "kafka-jars")
 _CLUSTER_ID = "bGFiLWxhYi1sYWItbGFiLQ"
-_JVM = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Djava.awt.headless=true"]
 # Small, and quick wherever that changes no behaviour that a test looks at.
 _SMALL = """\
 auto.create.topics.enable=false
@@ -66,6 +65,12 @@ def prepare(options):
     options.jars = done.stdout.strip()
 
 
+def jvm_flags(jars):
+    """With the class path, and the class data archive if kafka-jars could make one."""
+    archive = os.path.join(jars, "classes.jsa")
+    return [*jvm.FLAGS, *([f"-XX:SharedArchiveFile={archive}"] if os.path.exists(archive) else []), "-cp", jars + "/*"]
+
+
 def up(keeper, options):
     names = keeper.fresh_names("kafka", options.nodes)
     cluster = _Cluster(keeper, options, {name: keeper.network.add_host(name) for name in names})
@@ -96,7 +101,7 @@ class _Cluster:
         if self._options.sasl:
             scram = [word for user, password in USERS.items() for kind in ("SCRAM-SHA-256", "SCRAM-SHA-512")
                      for word in ("--add-scram", f"{kind}=[name={user},password={password}]")]
-        run(["java", "-Xmx96m", *_JVM, "-cp", self._options.jars + "/*", "kafka.tools.StorageTool", "format",
+        run(["java", "-Xmx96m", *jvm_flags(self._options.jars), "kafka.tools.StorageTool", "format",
              "-t", _CLUSTER_ID, "-c", self._properties(first), *scram])
         for name, number in self._ids.items():
             if name == first:
@@ -107,14 +112,12 @@ class _Cluster:
                 file.write(f"version=1\ncluster.id={_CLUSTER_ID}\nnode.id={number}\n")
 
     def process(self, name):
-        archive = os.path.join(self._options.jars, "classes.jsa")
-        shared = [f"-XX:SharedArchiveFile={archive}"] if os.path.exists(archive) else []
         log = "-Dorg.slf4j.simpleLogger."
-        command = ["java", "-Xms64m", f"-Xmx{self._options.heap}", *_JVM, *shared,
+        command = ["java", "-Xms64m", f"-Xmx{self._options.heap}", *jvm_flags(self._options.jars),
                    f"-Djdk.net.hosts.file={self._hosts_file()}",
                    log + "showDateTime=true", log + "dateTimeFormat=HH:mm:ss.SSS", log + "showThreadName=false",
                    log + "log.org.apache.kafka.image=warn",
-                   "-cp", self._options.jars + "/*", "kafka.Kafka", self._properties(name)]
+                   "kafka.Kafka", self._properties(name)]
         process = self._keeper.process(name, "kafka", name, command)
         process.facts = {"address": self._addresses[name], "port": PORT, "controller_port": CONTROLLER_PORT,
                          "peer_port": PEER_PORT, "node_id": self._ids[name]}

@@ -14,7 +14,7 @@ from .errors import LabError
 from .network import Network
 from .process import Process
 
-READY_SECONDS = 60
+READY_SECONDS = 120
 
 
 class Keeper:
@@ -66,7 +66,7 @@ class Keeper:
 
     def wait(self, ready, what, seconds=READY_SECONDS):
         """Asks until `ready` says yes. A server that ends meanwhile, or an owner that does, ends the waiting."""
-        deadline, last = time.monotonic() + seconds, "no answer"
+        began, last = time.monotonic(), "no answer"
         while True:
             try:
                 if ready():
@@ -78,9 +78,11 @@ class Keeper:
             for process in self._started_now:
                 if process.state() == "dead":
                     raise LabError(f"waiting for {what}: {process.name} has ended: {process.last_words()}")
-            if time.monotonic() > deadline:
+            waited = time.monotonic() - began
+            if waited > seconds:
                 raise LabError(f"waiting for {what}: not within {seconds} s: {last}")
-            time.sleep(0.02)
+            # Most checks start a client program, which competes with the starting server for the CPU.
+            time.sleep(min(0.05 + waited / 5, 0.5))
 
     # The life of the lab.
 
@@ -136,7 +138,7 @@ class Keeper:
             request = json.loads(connection.makefile("r", encoding="utf-8").readline())
             self._started_now = []
             reply = {"ok": verbs.carry_out(self, request)}
-            if not self.ending:
+            if not self.ending and request["verb"] != "show":
                 self.write_state()
         except LabError as problem:
             reply = {"error": str(problem)}

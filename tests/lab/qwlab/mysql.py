@@ -1,5 +1,6 @@
 """Starts MariaDB or MySQL: a source with replicas, a Galera cluster, or a replication group. The user lab, with the password lab, may do all."""
 import os
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -23,7 +24,7 @@ def prepare(options):
 
 def sql(address, statements):
     """What the statements print, without headings."""
-    done = subprocess.run(["mariadb", "--no-defaults", "--connect-timeout=2", "-h", address, "-ulab", "-plab", "-NBe", statements],
+    done = subprocess.run(["mariadb", "--no-defaults", "--connect-timeout=10", "-h", address, "-ulab", "-plab", "-NBe", statements],
                           capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise ask.NotReady(done.stderr)
@@ -41,6 +42,7 @@ def follow(replica, source, mariadb=True):
 def up(keeper, options):
     names = keeper.fresh_names("galera" if options.galera else "mysql", options.members)
     addresses = [keeper.network.add_host(name) for name in names]
+    _install(keeper, options, names)
     for name, address in zip(names, addresses, strict=True):
         first = name == names[0]
         keeper.start(_process(keeper, options, name, addresses), ["--wsrep-new-cluster"] if options.galera and first else [])
@@ -56,14 +58,25 @@ def up(keeper, options):
     return names
 
 
-def _process(keeper, options, name, addresses):
-    folder, address = Path(keeper.data_folder(name)), keeper.network.hosts[name]["address"]
-    small = ["--no-defaults", "--user=root", f"--datadir={folder}/data", "--innodb-buffer-pool-size=32M", "--innodb-flush-log-at-trx-commit=0",
-             "--innodb-redo-log-capacity=8M" if options.version else "--innodb-log-file-size=8M"]
+def _small(options, folder):
+    return ["--no-defaults", "--user=root", f"--datadir={folder}/data", "--innodb-buffer-pool-size=32M", "--innodb-flush-log-at-trx-commit=0",
+            "--innodb-redo-log-capacity=8M" if options.version else "--innodb-log-file-size=8M"]
+
+
+def _install(keeper, options, names):
+    """Creating the system tables takes seconds of CPU, so the other servers get a copy of the first one's."""
+    first, *others = (Path(keeper.data_folder(name)) for name in names)
+    small = _small(options, first)
     install = [options.binary, *small, "--initialize-insecure"] if options.version else ["mariadb-install-db", *small, "--skip-test-db", "--skip-name-resolve"]
     subprocess.run(install, check=True, capture_output=True)
+    for folder in others:
+        shutil.copytree(first / "data", folder / "data", ignore=shutil.ignore_patterns("auto.cnf"))  # It holds MySQL's server_uuid.
+
+
+def _process(keeper, options, name, addresses):
+    folder, address = Path(keeper.data_folder(name)), keeper.network.hosts[name]["address"]
     (folder / "init.sql").write_text("SET sql_log_bin = 0;\nCREATE USER IF NOT EXISTS lab IDENTIFIED BY 'lab';\nGRANT ALL ON *.* TO lab WITH GRANT OPTION;\n")
-    command = [options.binary, *small, f"--socket={folder}/socket", f"--server-id={address.rpartition('.')[2]}", "--skip-name-resolve",
+    command = [options.binary, *_small(options, folder), f"--socket={folder}/socket", f"--server-id={address.rpartition('.')[2]}", "--skip-name-resolve",
                f"--init-file={folder}/init.sql", f"--report-host={address}", *_replication(options, address, addresses)]
     if options.tls:
         server = keeper.make_certificates()["server"]

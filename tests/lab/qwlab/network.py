@@ -48,16 +48,13 @@ class Network:
             raise LabError(f"{name}: the lab's subnet is full")
         self._next[kind] = number + 1
         host = {"namespace": f"{self.bridge}-{number}", "address": f"{self.prefix}.{number}"}
-        inside = ["ip", "-n", host["namespace"]]
         run(["ip", "netns", "add", host["namespace"]])
         self.hosts[name] = host
-        run(["ip", "link", "add", host["namespace"], "type", "veth", "peer", "name", "eth0", "netns", host["namespace"]])
-        run(["ip", "link", "set", host["namespace"], "master", self.bridge, "up"])
-        run(inside + ["link", "set", "lo", "up"])
-        run(inside + ["address", "add", f"{host['address']}/24", "dev", "eth0"])
-        run(inside + ["link", "set", "eth0", "up"])
+        run(["ip", "-batch", "-"], text=f"link add {host['namespace']} type veth peer name eth0 netns {host['namespace']}\n"
+                                        f"link set {host['namespace']} master {self.bridge} up\n")
         # The bridge's host is the way out, so that a process in here gets "refused" or silence and never "no route".
-        run(inside + ["route", "add", "default", "via", self.monitor])
+        run(["ip", "-n", host["namespace"], "-batch", "-"],
+            text=f"link set lo up\naddress add {host['address']}/24 dev eth0\nlink set eth0 up\nroute add default via {self.monitor}\n")
         return host["address"]
 
     def cut(self, name, ranges):

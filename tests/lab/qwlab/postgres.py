@@ -8,6 +8,8 @@ from . import ask
 
 PORT = 5432
 _BINARIES = "/usr/lib/postgresql/15/bin"
+# /usr/bin/psql is a Perl wrapper that costs ten times the CPU of the client itself.
+_PSQL = shutil.which("psql", path=_BINARIES) or "psql"
 # The lab's folder may be root's alone, so its servers may pass it (PostgreSQL itself refuses only to be root).
 _AS_POSTGRES = ["setpriv", "--reuid", "postgres", "--regid", "postgres", "--init-groups", "--pdeathsig", "keep",
                 "--inh-caps", "+dac_override", "--ambient-caps", "+dac_override"]
@@ -120,7 +122,7 @@ class _Group:
 
     def sql(self, name, *statements):
         arguments = [argument for statement in statements for argument in ("-c", statement)]
-        return run(["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", self._address(name), "-p", str(PORT), "-U", "postgres",
+        return run([_PSQL, "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", self._address(name), "-p", str(PORT), "-U", "postgres",
                     *arguments]).strip()
 
     def _make_slot(self, name, leader):

@@ -2,30 +2,9 @@
 import argparse
 import signal
 
-from . import (
-    cassandra,
-    chrony,
-    consul,
-    etcd,
-    kafka,
-    kubernetes,
-    mysql,
-    nats,
-    nodes,
-    pacemaker,
-    postgres,
-    rabbitmq,
-    redis,
-    redis_cluster,
-    temporal,
-    zookeeper,
-)
+from . import chrony, nodes, postgres, systems
 from .errors import LabError
 from .network import NODES, WATCHERS
-
-SYSTEMS = {"cassandra": cassandra, "chrony": chrony, "consul": consul, "etcd": etcd, "kafka": kafka, "kubernetes": kubernetes, "mysql": mysql,
-           "nats": nats, "nodes": nodes, "pacemaker": pacemaker, "postgres": postgres, "rabbitmq": rabbitmq, "redis": redis,
-           "redis-cluster": redis_cluster, "temporal": temporal, "zookeeper": zookeeper}
 
 
 def carry_out(keeper, request):
@@ -34,7 +13,7 @@ def carry_out(keeper, request):
 
 
 def _up(keeper, options):
-    return {"started": SYSTEMS[options.system].up(keeper, options)}
+    return {"started": systems.module(options.system).up(keeper, options)}
 
 
 def _run(keeper, options):

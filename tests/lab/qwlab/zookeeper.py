@@ -46,9 +46,9 @@ def _process(keeper, options, name, number, servers):
         file.write("\n".join([f"tickTime={options.tick}", "initLimit=20", "syncLimit=5", f"dataDir={folder}", f"clientPort={PORT}",
                               f"clientPortAddress={address}", f"4lw.commands.whitelist={options.words}", "admin.enableServer=false",
                               *servers, *options.set]) + "\n")
-    command = ["java", "-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Djava.awt.headless=true",
+    command = ["java", "-Xmx96m", *kafka.jvm_flags(options.jars),
                "-Dzookeeper.forceSync=no", f"-Dzookeeper.leaderServes={'no' if options.leader_serves_no else 'yes'}",
-               "-cp", options.jars + "/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", path]
+               "org.apache.zookeeper.server.quorum.QuorumPeerMain", path]
     process = keeper.process(name, "zookeeper", name, command)
     process.facts = {"address": address, "port": PORT, "data": folder}
     return process

@@ -1,0 +1,9 @@
+"""The systems that `up` can start. Their modules are loaded on demand, so that the other verbs start quickly."""
+import importlib
+
+NAMES = ("cassandra", "chrony", "consul", "etcd", "kafka", "kubernetes", "mysql", "nats", "nodes", "pacemaker", "postgres", "rabbitmq",
+         "redis", "redis-cluster", "temporal", "zookeeper")
+
+
+def module(name):
+    return importlib.import_module("." + name.replace("-", "_"), __package__)
