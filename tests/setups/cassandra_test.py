@@ -2,7 +2,7 @@
 """A ring of Cassandra through a cut with a change of schema, and the replacement of a node."""
 import functools
 
-from watching import Watching, ask, cassandra, main, printed, until
+from watching import PATIENCE, Watching, ask, cassandra, main, printed, until
 
 
 class Cassandra(Watching):
@@ -18,7 +18,7 @@ class Cassandra(Watching):
                 return "already exist" in refusals[-1]
             return True
 
-        until(taken, 90, lambda: refusals[-1])
+        until(taken, PATIENCE, lambda: refusals[-1])
 
     def test_least_role(self):
         address, = self.servers("cassandra", "--members", "1", "--auth")
@@ -33,6 +33,7 @@ class Cassandra(Watching):
             self.run_until_taken(address, statement)
         for query in ("q_target_warnings", "q_members_down", "q_cassandra_stale_seconds"):
             daemon.shows(query, 0)
+        daemon.is_quiet()
 
     def test_cut_and_replacement(self):
         first, second, third = self.servers("cassandra")
@@ -43,21 +44,25 @@ class Cassandra(Watching):
         daemon = self.watch(printed("cassandra", [first, second, third]))
         for query in ("q_members_unseen", "q_cassandra_schema_odd", "q_cassandra_stale_seconds"):
             daemon.shows(query, 0, 0, 0)
+        daemon.is_quiet()
 
         self.lab("cut", "cassandra-3")
         run("ALTER TABLE quorumwatch.staleness WITH comment = 'changed'")
         daemon.shows("q_members_unseen", 1, 1, 2)
-        self.assertIn(third, daemon.raises("StaleReads", None))
-        self.assertIn(third, daemon.raises("SchemaDisagreement"))
-        self.assertEqual(len(daemon.alerts("SchemaDisagreement", "firing")), 1)
+        daemon.raises("ViewsDiffer")
+        daemon.raises("StaleReads", third)
+        daemon.raises("SchemaDisagreement", third)
+        daemon.shows('count(ALERTS{alertname="QuorumwatchSchemaDisagreement"})', 1)
         self.assert_metrics_are_sound(daemon)
 
         self.lab("kill", "cassandra-3")
         daemon.shows("q_members_down", 1, 1)
+        daemon.raises("MemberUnanswered")
+        self.lab("kill", "daemon")
         fourth, = self.servers("cassandra", "--replace", "cassandra-3")
         daemon = self.watch(printed("cassandra", [first, second, fourth]), name="after")
         daemon.shows("q_members_down + q_members_unseen + q_cassandra_schema_odd + q_cassandra_failed_replacements + q_cassandra_stale_seconds", 0, 0, 0)
-        self.assertEqual(daemon.fired(), set())
+        daemon.is_quiet()
 
 
 if __name__ == "__main__":

@@ -15,9 +15,10 @@ class Cockroachdb(Watching):
             addresses.append(self.lab("run", f"node-{number}", "--", "/usr/bin/python3", "-m", "http.server", "-d", self.path(number), "8080")["address"])
         daemon = self.watch(printed("cockroachdb", addresses).replace("15s", "1s"))
         daemon.shows("q_members_unseen", 0, 0, 0)
+        daemon.is_quiet()
         self.node_says("3", 1, 3e8)
-        self.assertIn(addresses[2], daemon.raises("ClockNearMaxOffset", None))
-        daemon.raises("ViewsDiffer", None)
+        daemon.raises("ClockNearMaxOffset", addresses[2])
+        daemon.raises("ViewsDiffer")
         self.assert_metrics_are_sound(daemon)
 
 

@@ -53,6 +53,7 @@ class Events(Watching):
         daemon = self.watch(targets)
         daemon.rounds(2)
         daemon.shows("q_events_behind_seconds", 0, 0)
+        daemon.is_quiet()
 
         events = faulty_events()
         self.to_redis(events)

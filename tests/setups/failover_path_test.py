@@ -58,16 +58,18 @@ class FailoverPath(Watching):
         self.write("hosts", f"{old} orders.db.example\n")
         zone = dnsmasq(self, "zone", "--addn-hosts=" + self.path("hosts"), "--local=/example/", "--local-ttl=1")
         fresh, stale = (dnsmasq(self, name, "--server=" + zone["address"], f"--min-cache-ttl={ttl}")["address"] for name, ttl in (("fresh", 0), ("stale", 3000)))
-        self.shell(f"until dig +short orders.db.example @{stale} | grep -qx {old}; do :; done", ["timeout", "60"])
+        self.shell(f"until dig +short orders.db.example @{stale} | grep -qx {old}; do sleep 0.2; done", ["timeout", "60"])
         daemon = self.watch(f"- {{system: postgres, name: orders, members: [{old}, {new}], username: monitor}}\n" + printed("haproxy", [proxy["address"]])
                             + f"- {{system: haproxy, name: local, members: [{self.path('socket')}]}}\n" + printed("dns", [fresh, stale, zone["address"]]))
         daemon.shows("q_dns_behind_seconds", 0, 0, 0)
         daemon.shows('q_leader_claim{member="pg1"}', 1)
         daemon.shows("q_backend_usable_servers", 1, 1, 2, 2)
+        daemon.is_quiet(DnsTtlTooLong="the resolver `stale` caches for 3000 s")
         for _ in range(400):
             with contextlib.suppress(OSError):
                 urllib.request.urlopen(f"http://{proxy['address']}/", timeout=10).close()
         daemon.says("bad passes its checks and fails most requests")
+        daemon.raises("BackendFailing")
         daemon.shows("round(q_backend_imbalance_ratio, 0.5)", 1, 1)
         for _ in range(3):
             os.kill(proxy["pid"], signal.SIGUSR2)
@@ -77,16 +79,17 @@ class FailoverPath(Watching):
         self.shell(f"psql -h {new} -U postgres -c 'select pg_promote()'")
         self.write("hosts", f"{new} orders.db.example\n")
         os.kill(zone["pid"], signal.SIGHUP)
-        self.assertIn(stale, daemon.raises("DnsBehind"))
+        daemon.raises("DnsBehind", stale)
         daemon.shows("count(q_dns_behind_seconds == 0)", 2)
         for words in (rf"{stale}:53 orders.db.example: the name is behind: it gives {old}, and {new}:5432 leads; for \d+", "haproxy front pg .{0,30}pg2"):
             daemon.says(words)
         self.assertEqual(daemon.fired(), {"DnsBehind"})
         self.assertIn("the name is behind", self.shell("./quorumwatch once --config.file=quorumwatch.yml || true"))
-        daemon.raises("DnsTtlTooLong", None)
+        daemon.raises("DnsTtlTooLong")
 
         self.lab("start", "postgres-1")
         daemon.shows('q_split_brain{kind="unfenced", scope="pg"}', 1)
+        daemon.raises("SplitBrain")
         self.assert_metrics_are_sound(daemon)
 
     def test_a_clock_three_days_ahead_refuses_a_good_certificate(self):
@@ -96,16 +99,18 @@ class FailoverPath(Watching):
         self.lab("run", "--at", "chrony-1", "api", "--", "openssl", "s_server", "-www", "-accept", "443", "-Verify", "1",
                  "-cert", self.path("served.crt"), "-key", self.path("served.key"))
         daemon = self.watch(printed("certificates", [address]) + f"- {{system: clocks, name: time, members: ['ntp://{address}']}}\n")
-        self.assertIn(f"by the clock of {address}:443", daemon.raises("CertificateRefused"))
+        daemon.raises("CertificateRefused", f"by the clock of {address}:443")
         daemon.says(r"its clock is [23] d.*? ahead, and CN=api.example of \S+ is good for (2 d|1 d 23 h) by ours")
         daemon.shows("q_certificate_file_newer", 1)
+        daemon.raises("CertificateNotLoaded")
+        daemon.raises("ClockSkewed")
         self.assert_metrics_are_sound(daemon)
 
     def test_a_target_with_tls_watches_its_certificates(self):
         address, = self.servers("postgres", "--standbys", "0", "--tls")
         daemon = self.watch(f"- {{system: postgres, name: orders, members: [{address}], username: monitor, tls: {{ca_file: lab/certs/ca.crt}}}}\n")
         daemon.shows("round(q_certificate_expiry_seconds / 3600)", 48, 48)
-        daemon.shows('ALERTS{alertname=~"QuorumwatchCertificate.*"}')
+        daemon.is_quiet()
 
 
 if __name__ == "__main__":

@@ -44,22 +44,23 @@ class Multipath(Watching):
 
         self.has(READY, PENDING, GHOST, GHOST)
         daemon.shows("q_multipath_usable_paths == q_multipath_expected_paths", 4)
-        daemon.shows('ALERTS{alertname=~"QuorumwatchPaths.*"}')
+        daemon.is_quiet()
         for paths in ((READY, FAULTY, GHOST, FAULTY), (READY,)):
             self.has(*paths)
             daemon.shows("q_multipath_usable_paths < q_multipath_expected_paths", len(paths) - paths.count(FAULTY))
-        daemon.raises("PathsDegraded", "pending")
+        daemon.raises("PathsDegraded")
         self.has(FAULTY, FAULTY)
         daemon.says("mpatha: it has no path left, and I/O hangs")
-        daemon.raises("PathsLost", None)
+        daemon.raises("PathsLost")
         self.assert_metrics_are_sound(daemon)
 
         self.shell("rmdir sys/fs/xfs/dm-0")
         daemon.shows("q_multipath_leftover", 1)
-        daemon.shows('ALERTS{alertname=~"QuorumwatchPaths.*"}')
+        daemon.resolves()
         self.server.text = "timeout\n"
         daemon.says("uxsock_timeout")
         daemon.shows("q_multipath_leftover")
+        daemon.raises("TargetDown")
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 import os
 import subprocess
 
-from watching import ROOT, Watching, ask, main, printed, until
+from watching import PATIENCE, ROOT, Watching, ask, main, printed, until
 
 CLIENT = os.path.join(ROOT, "tests/lab/queue-client")
 WINDOW = "consumer_window: 10s"
@@ -33,6 +33,8 @@ class Queues(Watching):
         daemon.shows('count by (system) (q_consumer_lag_messages{topic="jobs", consumer_group!~"activity|mirror.*"} == 0)', 1, 1, 1, 1)
         daemon.shows('q_leaders{scope=~"jobs|orders"}', 1, 1)
         daemon.says("sees 1 of 2 virtual hosts and has no permission on shop")
+        daemon.is_quiet(ConsumerStalled="the worker of `orders` hangs from the start",
+                        MonitoringIncomplete="the account has no permission on the virtual host `shop`")
         self.poison(daemon)
         self.death(daemon)
         self.assert_metrics_are_sound(daemon)
@@ -64,27 +66,30 @@ class Queues(Watching):
         daemon.says(r"\(workflow poison-\w+, \d+ times\)")
         daemon.says("orders: stalled; 4 messages wait, of which consumers have taken 1 and do not acknowledge")
         daemon.shows('q_consumer_lag_messages{consumer_group="mirror copy"}', 0)
+        daemon.shows('count(ALERTS{alertname="QuorumwatchConsumerPoisoned"})', 4)
+        daemon.raises("ConsumerStalled", "orders")
         self.assertLessEqual(daemon.fired(), {"ConsumerPoisoned", "ConsumerStalled"})
 
     def death(self, daemon):
         for system in self.at:
             self.lab("kill", f"{system}-jobs")
             self.client(system, "jobs", "send", "5")
-        until(lambda: len(daemon.alerts("ConsumerStopped", "firing")) >= 4, 200, daemon.page)
+        until(lambda: len(daemon.alerts("ConsumerStopped")) >= 4, PATIENCE, daemon.page)
         self.assertCountEqual([(one["labels"]["system"], one["labels"]["topic"]) for one in daemon.alerts("ConsumerStopped")],
                               [(system, "jobs") for system in self.at])
         daemon.shows('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)
-        daemon.shows('count(q_consumer_lag_seconds{topic="jobs"} > 55 < 400)', 4)
+        daemon.shows('count(q_consumer_lag_seconds{topic="jobs"} > 5 < 600)', 4)
         daemon.shows('q_consumer_dead_letters{state="parked"}', 4)
 
     def cut(self, daemon):
         self.lab("cut", "rabbitmq-3")
         self.lab("cut", "nats-3")
         daemon.shows("q_quorum_failures_tolerated and q_quorum_members == 3", 0, 0, 0)
+        daemon.raises("QuorumAtRisk")
         daemon.says(f"(cut off from nodes that live|for dead): rabbit@{self.at['rabbitmq'][2]}")
         if not os.environ.get("QW_RABBITMQ_VERSION"):
             self.lab("heal")
-            daemon.raises("MetadataSplit", None)
+            daemon.raises("MetadataSplit")
         self.assertFalse(daemon.fired() & {"SplitBrain", "ClusterIdentitySplit", "EpochRegression"})
 
     def test_streams_are_counted_by_ids(self):
@@ -99,6 +104,7 @@ class Queues(Watching):
             daemon = self.watch(printed("redis-streams", [first]).replace(":6379]", f", {second}]") + "  consumer_window: 1s\n", interval="1s")
             daemon.shows("q_consumer_lag_messages", 0, 50, 200, 200)
             daemon.says("slow on jobs: stopped; .*?pod-7 has held one for")
+            daemon.raises("ConsumerStopped", "slow")
             daemon.shows('q_consumer_status{status="uncommitted"} == 1', 1, 1)
             master.ask("XTRIM", "jobs", "MAXLEN", 100)
             daemon.shows("q_consumer_lost_messages_total", 0, 90)

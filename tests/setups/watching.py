@@ -18,10 +18,12 @@ from labs import until  # noqa: E402
 from pasting import BLOCKS, ROOT, Pasting, printed  # noqa: E402
 from qwlab import ask, cassandra, mysql  # noqa: E402
 
-__all__ = ["BLOCKS", "ROOT", "Daemon", "Watching", "ask", "cassandra", "main", "mysql", "printed", "until"]
-PATIENCE = 90
-# Other set-ups start their servers on the same two cores.
-_OF_A_BUSY_MACHINE = {"LoopLag", "RoundsMissed", "Watchdog"}
+__all__ = ["BLOCKS", "PATIENCE", "ROOT", "Daemon", "Watching", "ask", "cassandra", "main", "mysql", "printed", "until"]
+# Tests run side by side on a busy machine, so this only ends a test that has failed.
+PATIENCE = int(os.environ.get("QW_PATIENCE") or 120)
+# The alerts that every set-up may raise, and why.
+_ALWAYS_ALLOWED = {"Watchdog": "it always fires",
+                   **dict.fromkeys(("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow"), "other tests share the CPU")}
 
 
 class Daemon:
@@ -55,19 +57,44 @@ class Daemon:
     def says(self, words):
         until(lambda: re.search(words, self.page()), PATIENCE, lambda: f"the page does not say {words}\n{self.page()[:3000]}")
 
-    def alerts(self, name, state=None):
+    def alerts(self, name=None):
+        """Those that are pending or firing."""
         return [one for one in json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
-                if one["labels"]["alertname"] == "Quorumwatch" + name and state in (None, one["state"])]
+                if name is None or one["labels"]["alertname"] == "Quorumwatch" + name]
 
-    def raises(self, name, state="firing"):
-        """Its description. `state` None: pending will do."""
-        found = until(lambda: self.alerts(name, state), 2 * PATIENCE, lambda: f"no {name}\n{self.page()[:3000]}")
-        return found[0]["annotations"]["description"]
+    def raises(self, name, mentioning=""):
+        """Waits until the alert is pending or firing, with this in its description. The rule tests prove its `for:` period."""
+        until(lambda: any(mentioning in one["annotations"]["description"] for one in self.alerts(name)), PATIENCE,
+              lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}")
+
+    def resolves(self, **allowed):
+        """Waits until no alert is pending or firing, before and after a whole round. `allowed`: exceptions, each with its reason.
+
+        An alert that is pending for a moment, as after one slow reply, never fires; one that stays pending would, and fails the test."""
+        def active():
+            ignored = allowed | _ALWAYS_ALLOWED
+            if not self.values("q_member_up == 0"):
+                ignored["MemberUnanswered"] = "it stays pending for two minutes after the member is back, which is less than its `for:` period"
+            return [one["labels"] for one in self.alerts() if one["labels"]["alertname"].removeprefix("Quorumwatch") not in ignored]
+
+        def stays_quiet():
+            if active():
+                return False
+            self.rounds(2)
+            return not active()
+
+        until(stays_quiet, PATIENCE, lambda: f"pending or firing: {active()}\n{self.page()[:3000]}")
+
+    def is_quiet(self, **allowed):
+        """The end of a healthy phase: no alert has fired so far, and none is pending."""
+        self.resolves(**allowed)
+        if fired := self.fired() - set(allowed):
+            raise AssertionError(f"fired: {fired}\n{self.page()[:3000]}")
 
     def fired(self):
         """All that have fired since it started."""
         events = json.loads(self.get("/api/v1/journal?kind=alert&limit=1000"))["data"]["events"]
-        return {re.search(r"Quorumwatch(\w+)", one["subject"])[1] for one in events if one["what"] == "firing"} - _OF_A_BUSY_MACHINE
+        return {re.search(r"Quorumwatch(\w+)", one["subject"])[1] for one in events if one["what"] == "firing"} - set(_ALWAYS_ALLOWED)
 
     def rounds(self, count):
         query = "min(q_probe_rounds_total)"
@@ -100,8 +127,9 @@ class Watching(Pasting):
         """No clock is held to more than a Date can prove, promtool takes the metrics, and each panel that is about them, and shows not only faults, has data."""
         daemon.shows('q_clock_state{state="cannot_prove"} == 1 and ignoring (state, source) q_clock_bound_seconds{source="http_date"}')
         names = set(re.findall(r"(?m)^quorumwatch_\w+", daemon.get("/metrics")))
+        boards = dashboards.load()
         for board in ("queues", "databases", "infrastructure"):
-            for query in dashboards.queries(board, dashboards.load()[board]):
+            for query in dashboards.queries(board, boards[board]):
                 text = query.filled({"__rate_interval": "1m"})
                 if set() < set(re.findall(r"quorumwatch_\w+", text)) <= names and not re.search("[<>]|==", text):
                     self.assertTrue(daemon.values(text), f"{query} shows nothing: {text}")

@@ -1,0 +1,72 @@
+#!/usr/bin/python3
+"""MariaDB through switch-overs, a cut, a second writer and TLS. QW_HANDOVERS: the number of switch-overs (default 15)."""
+import os
+import socket
+
+from mysql_cluster import WRITE, MysqlCluster, sql
+from watching import main, mysql
+
+# A multiple of three, so that the first server is the source again.
+SWITCH_OVERS = max(15, int(os.environ.get("QW_HANDOVERS") or 0) // 3 * 3)
+FREEZES = """import socket, sys
+server, kept = socket.create_server(("", 3306)), []
+while True:
+    kept.append(server.accept()[0])
+    kept[-1].send(bytes.fromhex(sys.argv[1]))
+"""
+
+
+class Mariadb(MysqlCluster):
+    def test_mariadb_switch_overs_and_a_second_writer(self):
+        daemon = self.cluster(interval="250ms")
+        daemon.is_quiet()
+        for turn in range(SWITCH_OVERS):
+            old, new, other = (self.at[(turn + step) % 3] for step in range(3))
+            position = sql(old, WRITE + "SET GLOBAL read_only = 1; SELECT @@gtid_binlog_pos")
+            sql(other, f"SELECT MASTER_GTID_WAIT('{position}')")
+            sql(new, f"SELECT MASTER_GTID_WAIT('{position}'); STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0;" + WRITE)
+            for replica in (old, other):
+                mysql.follow(replica, new)
+            daemon.shows(f'q_leader_claim{{member="{new}:3306"}}', 1)
+        daemon.shows("q_replication_lag_entries", 0, 0)
+        daemon.shows("q_split_brain_overlaps_total", 0, 0)
+        daemon.shows("sum(q_leader_elections_total)", SWITCH_OVERS)
+        daemon.is_quiet(ElectionStorm="more than ten switch-overs in a minute")
+        self.second_writer(daemon)
+
+    def test_mariadb_with_tls_and_without_rights(self):
+        self.at = first, _, third = self.servers("mysql", "--tls")
+        sql(first, "CREATE USER quorumwatch IDENTIFIED BY 'none' REQUIRE SSL")
+        self.write("mysql.password", "none")
+
+        def configure(tls):
+            self.configure("mysql", self.at, lambda text: text.replace("}", f", tls: {{{tls}}}}}"))
+
+        configure("ca_file: lab/certs/ca.crt, server_name: localhost")
+        self.all_answered()
+        sql(third, "STOP REPLICA")
+        sql(first, WRITE * 4)
+        seen = self.until(lambda one: sorted(one.values("replication_lag_entries")) == [0, 4] and len(one.values("certificate_expiry_seconds")) == 6, "the lag")
+        self.assertEqual((seen.values("leaders"), len(seen.warned("REPLICA MONITOR"))), ([1], 3))
+        for wrong in ("ca_file: lab/certs/other-ca.crt", "ca_file: lab/certs/ca.crt, server_name: other.example", ""):
+            configure(wrong)
+            self.until(lambda one: one.reasons.count("TLS/SSL error") == 3, wrong)
+
+    def test_a_server_that_freezes_in_the_handshake_holds_nobody(self):
+        address, = self.servers("mysql", "--tls", "--members", "1")
+        with socket.create_connection((address, 3306)) as real:
+            greeting = real.recv(1000)
+        frozen = self.lab("run", "frozen", "--", "/usr/bin/python3", "-c", FREEZES, greeting.hex())["address"]
+        self.write("mysql.password", "lab")
+        daemon = self.watch(f"- {{system: mysql, name: shop, members: [{address}, {frozen}], username: lab, password_file: mysql.password,\n"
+                            "   tls: {ca_file: lab/certs/ca.crt}}\n")
+        daemon.says("timed out while connecting")
+        daemon.raises("MemberUnanswered")
+        for verb, writable in (("stop", []), ("cont", [1])):
+            daemon.rounds(2)
+            self.lab(verb, "mysql-1")
+            daemon.shows("q_mysql_writable", *writable)
+
+
+if __name__ == "__main__":
+    main()

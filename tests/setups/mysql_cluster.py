@@ -1,0 +1,34 @@
+"""What the set-ups of MariaDB, Galera and MySQL share."""
+from watching import Watching, mysql, printed
+
+sql = mysql.sql
+WRITE = "INSERT INTO lab.t VALUES ();"
+
+
+class MysqlCluster(Watching):
+    def cluster(self, *options, interval="1s"):
+        self.at = self.servers("mysql", *options)
+        self.variables = {"MYSQL": f"mariadb --no-defaults -h {self.at[0]} -ulab -plab"}
+        self.paste("mysql") if "--version" in options else self.paste("mariadb")
+        daemon = self.watch(printed("mysql", self.at), interval=interval)
+        daemon.shows("count(q_mysql_writable)", 3)
+        return daemon
+
+    def second_writer(self, daemon):
+        first, second, third = self.at
+        self.lab("cut", "mysql-3")
+        sql(first, WRITE * 5)
+        daemon.shows("q_replication_lag_entries", 0, 5)
+        daemon.shows("count(q_replication_lag_seconds > 2)", 1)
+        daemon.raises("ReplicationLinkDown", third)
+        self.assertLessEqual(daemon.fired(), {"ElectionStorm", "ReplicationLinkDown"})
+        sql(third, "SET GLOBAL read_only = 0;" + WRITE * 3)
+        daemon.raises("SplitBrain")
+        for member, count in ((first, 5), (second, 0), (third, 3)):
+            daemon.shows(f'q_split_brain_diverged_transactions{{member="{member}:3306"}}', count)
+        self.until(lambda one: one.values("split_brain", kind="unfenced") == [1], "one round to prove it")
+        sql(third, "SET GLOBAL read_only = 1")
+        self.lab("heal")
+        daemon.says("a thread of its replication does not run: .*?(Duplicate entry|failed executing transaction)")
+        daemon.raises("ErrantTransactions")
+        self.assert_metrics_are_sound(daemon)
