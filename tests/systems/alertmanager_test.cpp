@@ -65,7 +65,7 @@ class RealAlertmanager {
   HttpEndpoint endpoint() const {
     HttpEndpoint to;
     to.url = *net::Url::parse("http://127.0.0.1:" + std::to_string(port_));
-    to.timeout = 2s;
+    to.timeout = 10s;
     return to;
   }
 
@@ -91,7 +91,7 @@ class AlertmanagerTest : public ::testing::Test {
   ~AlertmanagerTest() override {
     async::TaskGroup group(io.get_executor(), nullptr);
     group.spawn("stop", notifier.stop());
-    until([&] { return group.size() == 0; }, 10s);
+    until([&] { return group.size() == 0; });
   }
 
   void configure() {
@@ -115,7 +115,7 @@ class AlertmanagerTest : public ::testing::Test {
     notifier.publish(std::make_shared<const std::vector<AlertPtr>>(std::move(all)));
   }
 
-  bool until(const std::function<bool()>& done, Nanoseconds limit) {
+  bool until(const std::function<bool()>& done, Nanoseconds limit = 60s) {
     const auto end = clock.steady() + limit;
     while (!done()) {
       if (clock.steady() > end) return false;
@@ -127,12 +127,13 @@ class AlertmanagerTest : public ::testing::Test {
 
   /// Names of the alerts that Alertmanager holds for firing now; nothing: it does not answer.
   std::optional<std::set<std::string>> active() {
+    until([] { return false; }, 50ms);  // so that polling leaves the CPU to Alertmanager
     net::HttpClient client(net, clock, alertmanager.endpoint().url.to, nullptr, {});
     std::optional<Result<net::HttpReply>> reply;
     async::TaskGroup group(io.get_executor(),
                            [](std::string_view, const std::string& what) { ADD_FAILURE() << what; });
     group.spawn("ask", ask(client, reply));
-    until([&] { return group.size() == 0; }, 5s);
+    until([&] { return group.size() == 0; });
     if (!*reply || (*reply)->status != 200) return std::nullopt;
     std::set<std::string> names;
     for (const auto& one : boost::json::parse((*reply)->body).as_array())
@@ -141,7 +142,7 @@ class AlertmanagerTest : public ::testing::Test {
   }
   Task<void> ask(net::HttpClient& client, std::optional<Result<net::HttpReply>>& into) {
     auto reply =
-        co_await client.exchange(net::HttpRequest("GET", "/api/v2/alerts?active=true"), clock.steady() + 2s);
+        co_await client.exchange(net::HttpRequest("GET", "/api/v2/alerts?active=true"), clock.steady() + 20s);
     into.emplace(std::move(reply));
   }
   bool holds(const std::set<std::string>& names) {
@@ -164,14 +165,16 @@ TEST_F(AlertmanagerTest, HearsWhatFiresAndWhatHasEnded) {
   fire("A", {{"member", "db \"1\"\n"}});
   fire("B");
   publish();
-  EXPECT_TRUE(until([&] { return holds({"A", "B"}); }, 10s));
+  EXPECT_TRUE(until([&] { return holds({"A", "B"}); }));
   alerts[0].ends_at = clock.wall();
   publish();
-  EXPECT_TRUE(until([&] { return holds({"B"}); }, 5s));
+  EXPECT_TRUE(until([&] { return holds({"B"}); }));
 }
 
+using AlertmanagerTimed = AlertmanagerTest;
+
 /// The acceptance test has it away for 75 s (QW_ALERTMANAGER_AWAY); what matters is the same after some.
-TEST_F(AlertmanagerTest, HearsEverythingWithinFiveSecondsOfItsReturn) {
+TEST_F(AlertmanagerTimed, HearsEverythingWithinFiveSecondsOfItsReturn) {
   const auto* away = std::getenv("QW_ALERTMANAGER_AWAY");
   configure();
   fire("Ended");
@@ -182,14 +185,14 @@ TEST_F(AlertmanagerTest, HearsEverythingWithinFiveSecondsOfItsReturn) {
   fire("Late");
   publish();
   alertmanager.start();
-  ASSERT_TRUE(until([&] { return active().has_value(); }, 15s)) << "it answers";
+  ASSERT_TRUE(until([&] { return active().has_value(); })) << "it answers";
   const auto back = clock.steady();
   EXPECT_TRUE(until([&] { return holds({"A", "Late"}); }, 5s));
   EXPECT_TRUE(until([&] { return notifier.stats()[0].waiting == 0; }, 1s));
   RecordProperty("delivered_after_ms", static_cast<int>((clock.steady() - back) / 1ms));
   alertmanager.stop();
   alertmanager.start();
-  EXPECT_TRUE(until([&] { return holds({"A", "Late"}); }, 15s))
+  EXPECT_TRUE(until([&] { return holds({"A", "Late"}); }))
       << "a restarted one has forgotten them, and is told again";
 }
 
@@ -201,13 +204,13 @@ TEST_F(AlertmanagerTest, AClockOfOursThatIsWrongByAnHourChangesNothing) {
     alerts.clear();
     fire(wrong > 0s ? "Ahead" : "Behind");
     publish();
-    EXPECT_TRUE(until([&] { return holds({std::string(wrong > 0s ? "Ahead" : "Behind")}); }, 10s))
+    EXPECT_TRUE(until([&] { return holds({std::string(wrong > 0s ? "Ahead" : "Behind")}); }))
         << wrong.count();
     EXPECT_FALSE(until([&] { return !holds({std::string(wrong > 0s ? "Ahead" : "Behind")}); }, 3s))
         << "it stays";
     alerts[0].ends_at = clock.wall();
     publish();
-    EXPECT_TRUE(until([&] { return holds({}); }, 5s)) << "and ends when it ends: " << wrong.count();
+    EXPECT_TRUE(until([&] { return holds({}); })) << "and ends when it ends: " << wrong.count();
   }
   EXPECT_EQ(notifier.stats()[0].dropped, 0U);
 }
@@ -218,12 +221,10 @@ TEST_F(AlertmanagerTest, OneAlertThatItRefusesKeepsNoneOfTheOthers) {
   for (int i = 0; i < 20; ++i) fire("A" + std::to_string(i));
   fire("Bad", {{"a-b", "a name that this Alertmanager does not take"}});
   publish();
-  EXPECT_TRUE(until(
-      [&] {
-        const auto now = active();
-        return now && now->size() >= 20 && notifier.stats()[0].waiting == 0;
-      },
-      15s));
+  EXPECT_TRUE(until([&] {
+    const auto now = active();
+    return now && now->size() >= 20 && notifier.stats()[0].waiting == 0;
+  }));
   EXPECT_EQ(notifier.stats()[0].dropped, 1U);
 }
 

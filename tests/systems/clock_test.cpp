@@ -20,7 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr double kOff = 0.25;
-constexpr WatchedTarget::Pace kPace{.interval = 500ms, .timeout = 400ms};
+constexpr WatchedTarget::Pace kPace{.interval = 500ms, .timeout = 2s};
 
 std::string offset_text(double offset) {
   return fmt::format("{}", offset);
@@ -49,7 +49,7 @@ std::vector<std::string> chronyc(const lab::Node& node, const std::string& comma
   return fields;
 }
 
-TEST(ClockLab, AServedOffsetIsShownInsideItsBoundByNtpAndByChrony) {
+TEST(ClockLabTimed, AServedOffsetIsShownInsideItsBoundByNtpAndByChrony) {
   QW_NEED_LAB();
   lab::Lab lab;
   const auto up = lab.up({"chrony", "--offset", offset_text(kOff)});
@@ -75,6 +75,7 @@ TEST(ClockLab, AServedOffsetIsShownInsideItsBoundByNtpAndByChrony) {
     EXPECT_EQ(series(round, "quorumwatch_clock_leap_pending", command), 0);
     EXPECT_EQ(series(round, "quorumwatch_clock_state", ntp, "state", "proved_in_sync"), 1);
   }
+  expect_quiet(target);
 }
 
 // The tracking may move on between the two questions, so any of a few rounds will do.
@@ -104,11 +105,11 @@ TEST(ClockLab, AgreesWithChronycToTheDigitsThatItPrints) {
            same("quorumwatch_chrony_source_selected", source[1] == "*" ? 1 : 0, 0) &&
            same("quorumwatch_chrony_source_reachable", source[5] == "0" ? 0 : 1, 0);
   };
-  target.until(agrees, 20s);
+  target.until(agrees);
 }
 
 // From whole seconds to milliseconds.
-TEST(ClockLab, HttpDatesAloneBoundTheOffsetWithinThirtySeconds) {
+TEST(ClockLabTimed, HttpDatesAloneBoundTheOffsetWithinThirtySeconds) {
   QW_NEED_LAB();
   lab::Lab lab;
   const auto up = lab.up({"chrony", "--offset", offset_text(kOff), "--date"});
@@ -116,15 +117,13 @@ TEST(ClockLab, HttpDatesAloneBoundTheOffsetWithinThirtySeconds) {
   const auto web = lab.node("chrony-1-date");
   const auto member = fmt::format("http://{}:{}/", web.address, web.port);
   WatchedTarget target(kClocks, fmt::format("members: [\"{}\"]", member), {.interval = 5s, .timeout = 2s});
-  const auto round = target.until(
-      [&](const Round& now) {
-        const auto offset = series(now, "quorumwatch_clock_offset_seconds", member, "source", "http_date");
-        const auto bound = series(now, "quorumwatch_clock_bound_seconds", member, "source", "http_date");
-        if (!offset || !bound) return false;
-        EXPECT_LE(std::abs(*offset - kOff), *bound);
-        return *bound < 0.005;
-      },
-      30s);
+  const auto round = target.until([&](const Round& now) {
+    const auto offset = series(now, "quorumwatch_clock_offset_seconds", member, "source", "http_date");
+    const auto bound = series(now, "quorumwatch_clock_bound_seconds", member, "source", "http_date");
+    if (!offset || !bound) return false;
+    EXPECT_LE(std::abs(*offset - kOff), *bound);
+    return *bound < 0.005;
+  });
   EXPECT_LE(round.number, 7u);
 }
 
@@ -140,6 +139,7 @@ TEST(ClockLab, AStepOfAServedClockIsCountedAndTheMajorityNamesIt) {
     return value(round, "quorumwatch_clock_skew_state", "state", "proved_in_sync") == 1;
   };
   target.until(in_sync);
+  expect_quiet(target);
   ASSERT_TRUE(lab.run({"clock", "chrony-4", "--offset", "-2.5"}));
   const auto round = target.until([&](const Round& now) {
     return series(now, "quorumwatch_clock_outlier", members[3]) == 1 &&
@@ -151,6 +151,10 @@ TEST(ClockLab, AStepOfAServedClockIsCountedAndTheMajorityNamesIt) {
   }
   EXPECT_EQ(value(round, "quorumwatch_clock_own_outlier"), 0);
   EXPECT_EQ(value(round, "quorumwatch_clock_skew_state", "state", "proved_skewed"), 1);
+  for (const auto* alert : {"QuorumwatchClockSkewed", "QuorumwatchClocksApart", "QuorumwatchClockOutlier",
+                            "QuorumwatchClockStepped"})
+    expect_alert(target, alert);
+  EXPECT_FALSE(target.on_call().raised("QuorumwatchOwnClockOutlier"));
 }
 
 TEST(ClockLab, AChronydThatIsGoneIsNamedAndTheOthersStay) {
@@ -161,7 +165,7 @@ TEST(ClockLab, AChronydThatIsGoneIsNamedAndTheOthersStay) {
   const auto first = "ntp://" + lab.node("chrony-1").address;
   const auto second = "ntp://" + lab.node("chrony-2").address;
   WatchedTarget target(kClocks, fmt::format("members: [\"{}\", \"{}\"]", first, second), kPace);
-  target.round();
+  expect_quiet(target);
   ASSERT_TRUE(lab.kill("chrony-2"));
   // Until an NTP server may be asked again, its last word serves.
   const auto round = target.until([](const Round& now) { return !now.facts.unanswered.empty(); });
@@ -171,6 +175,7 @@ TEST(ClockLab, AChronydThatIsGoneIsNamedAndTheOthersStay) {
   EXPECT_EQ(series(round, "quorumwatch_clock_state", first, "state", "proved_in_sync"), 1);
   ASSERT_EQ(round.facts.unanswered.size(), 1u);
   EXPECT_EQ(round.facts.unanswered.front().error.kind(), ErrorKind::refused);
+  expect_alert(target, "QuorumwatchClockUnproved");
 }
 
 }  // namespace

@@ -19,11 +19,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr WatchedTarget::Pace kPace{.interval = 100ms, .timeout = 300ms};
+constexpr WatchedTarget::Pace kPace{.interval = 100ms, .timeout = kLongTimeout};
 
 /// The raft term, as Consul's own tool would have it.
 std::uint64_t term_of(const lab::Node& server) {
-  const auto text = shell("curl -s -m 2 http://" + server.endpoint() +
+  const auto text = shell("curl -s -m 30 http://" + server.endpoint() +
                           "/v1/agent/self | grep -o '\"term\":\"[0-9]*' | head -1");
   return parse_uint64(text.substr(text.rfind('"') + 1, text.find('\n') - text.rfind('"') - 1)).value_or(0);
 }
@@ -38,6 +38,8 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
   lab::Lab lab;
   QW_UP(lab, "consul", "--members", "3");
   WatchedTarget target(kConsul, members_of(lab, "consul"), kPace);
+  target.until(&all_vote);
+  expect_quiet(target);
   auto round = target.until(&all_vote);
   const auto first = term_of(leader_in(round, lab));
   EXPECT_EQ(count(round, "quorumwatch_leader_epoch"), static_cast<double>(first));
@@ -52,16 +54,20 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
     const auto leader = leader_in(round, lab);
     constexpr std::string_view kHow[] = {"kill", "stop", "cut", "leave"};
     const auto how = kHow[i % 4];
+    const SteadyTime since = round.started;
+    target.set_timeout(how == "stop" ? 500ms : kLongTimeout);
     if (how == "leave") {
-      shell("curl -s -m 10 -X PUT http://" + leader.endpoint() + "/v1/agent/leave");
+      shell("curl -s -m 30 -X PUT http://" + leader.endpoint() + "/v1/agent/leave");
     } else {
       ASSERT_TRUE(lab.run({std::string(how), leader.name}));
     }
     round = target.until([&](const Round& now) {
       longest_absence = std::max(longest_absence, count(now, "quorumwatch_leader_absent_seconds"));
       const auto next = leader_in(now, lab).name;
+      EXPECT_LE(count(now, "quorumwatch_leader_absent_seconds"), seconds(now.finished - since));
       return count(now, "quorumwatch_leaders") == 1 && !next.empty() && next != leader.name;
     });
+    if (how != "leave") expect_alert(target, "QuorumwatchQuorumAtRisk");
     if (how == "leave") target.until([&](const Round&) { return lab.node(leader.name).state == "dead"; });
     if (how == "kill" || how == "leave") ASSERT_TRUE(lab.start(leader.name));
     if (how == "stop") ASSERT_TRUE(lab.cont(leader.name));
@@ -72,7 +78,8 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
         << how << " number " << i;
     EXPECT_EQ(count(round, "quorumwatch_split_brain_overlaps_total"), 0) << how << " number " << i;
   }
-  EXPECT_LT(longest_absence, 10);
+  expect_quiet(target, {{"QuorumwatchUnplannedElections", "the test forces them"},
+                        {"QuorumwatchElectionStorm", "the test forces the elections"}});
   std::cout << handovers << " hand-overs, " << term_of(leader_in(round, lab)) - first
             << " terms, nobody led for " << longest_absence << " s at most\n";
 }
@@ -83,33 +90,36 @@ TEST(ConsulServers, ATokenIsNeededWhereAclsAreOn) {
   QW_UP(lab, "consul", "--members", "1", "--acl");
   WatchedTarget without(kConsul, members_of(lab, "consul"), kPace);
   EXPECT_THAT(without.round().reason, ::testing::HasSubstr("Permission denied"));
+  expect_alert(without, "QuorumwatchTargetDown");
   ::setenv("QW_TEST_TOKEN", "6fbe1b2c-0000-4000-8000-6c61626c6162", 1);
   WatchedTarget with(kConsul, members_of(lab, "consul") + ", token_file: 'env:QW_TEST_TOKEN'", kPace);
   const auto round = with.round();
   EXPECT_EQ(count(round, "quorumwatch_leaders"), 1) << reasons_in(round);
+  expect_quiet(with);
 }
 
 std::string put(const lab::Node& server, const std::string& path, const std::string& body = "") {
   return std::string(trim(
-      shell("curl -s -m 10 -X PUT -d '" + body + "' 'http://" + server.endpoint() + "/v1/" + path + "'")));
+      shell("curl -s -m 30 -X PUT -d '" + body + "' 'http://" + server.endpoint() + "/v1/" + path + "'")));
 }
 
 std::string new_session(const lab::Node& server, const std::string& name) {
   return std::string(
-      split(put(server, "session/create", R"({"Checks":[],"TTL":"60s","Name":")" + name + "\"}"), '"').at(3));
+      split(put(server, "session/create", R"({"Checks":[],"TTL":"600s","Name":")" + name + "\"}"), '"')
+          .at(3));
 }
 
 TEST(ConsulServers, ALockChangesHands47TimesAndGossipParts) {
   QW_NEED_LAB();
   lab::Lab lab;
-  QW_UP(lab, "consul");
-  WatchedTarget target(kConsul,
-                       members_of(lab, "consul") + ", locks: jobs/leader, lock_canary: {interval: 200ms}",
-                       {.interval = 100ms, .timeout = 4s});
+  QW_UP(lab, "consul", "--multiplier", "2");
+  WatchedTarget target(
+      kConsul, members_of(lab, "consul") + ", locks: jobs/leader, lock_canary: {interval: 200ms}", kPace);
   const auto server = leader_in(target.until([](const Round& now) {
     return all_vote(now) && value(now, "quorumwatch_lock_canary_up") == 1;
   }),
                                 lab);
+  expect_quiet(target);
   const std::array sessions{new_session(server, "a"), new_session(server, "b")};
   for (std::size_t i = 0; i < 47; ++i) {
     if (i > 0) put(server, "kv/jobs/leader?release=" + sessions[(i + 1) % 2]);
@@ -131,11 +141,10 @@ TEST(ConsulServers, ALockChangesHands47TimesAndGossipParts) {
   EXPECT_EQ(value(round, "quorumwatch_gossip_disputed_members"), 0);
 
   ASSERT_TRUE(lab.cut(server.name == "consul-1" ? "consul-2" : "consul-1"));
-  target.until(
-      [&](const Round& now) {
-        return value(now, "quorumwatch_gossip_disputed_members", "member", server.endpoint()) == 1;
-      },
-      60s);
+  target.until([&](const Round& now) {
+    return value(now, "quorumwatch_gossip_disputed_members", "member", server.endpoint()) == 1;
+  });
+  expect_alert(target, "QuorumwatchGossipViewsDiffer");
 }
 
 }  // namespace

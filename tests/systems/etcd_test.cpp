@@ -33,9 +33,8 @@ using namespace std::chrono_literals;
 using ::testing::HasSubstr;
 
 constexpr Nanoseconds kInterval = 100ms;
-constexpr Nanoseconds kTimeout = 300ms;
-/// A password is hashed at a cost of a tenth of a second by each of three members on two busy cores.
-constexpr Nanoseconds kLogInTimeout = 3s;
+/// Where a member is frozen, each round takes this long.
+constexpr Nanoseconds kShortTimeout = 500ms;
 
 /// The only member that claims to lead, when all of them agree on it; else empty.
 std::string settled_leader(const Round& round, std::size_t members) {
@@ -53,7 +52,7 @@ std::string settled_leader(const Round& round, std::size_t members) {
 class Watch {
  public:
   Watch(const std::vector<std::string>& members, const std::string& options = "",
-        Nanoseconds timeout = kTimeout)
+        Nanoseconds timeout = kLongTimeout)
       : timeout_(timeout) {
     std::string list;
     for (const auto& member : members) list += (list.empty() ? "" : ", ") + member;
@@ -72,17 +71,21 @@ class Watch {
 
   /// Waits for a round that was started from now on and is as wanted; returns it, or the last one that there
   /// was.
-  Round until(const std::function<bool(const Round&)>& wanted, Nanoseconds limit = 20s) {
+  Round until(const std::function<bool(const Round&)>& wanted) {
     std::unique_lock lock(mutex_);
     const SteadyTime now = std::chrono::steady_clock::now();
     bool found = false;
     std::size_t seen = rounds_.size();
     while (!found && !failure_) {
-      if (!news_.wait_until(lock, now + limit, [&] { return rounds_.size() > seen || failure_; })) break;
-      for (; seen < rounds_.size() && !found; ++seen)
+      if (!news_.wait_until(lock, now + patience(), [&] { return rounds_.size() > seen || failure_; })) break;
+      for (; seen < rounds_.size() && !found; ++seen) {
+        for (; heard_ <= seen; ++heard_) on_call_.hear(std::make_shared<const Round>(rounds_[heard_]));
         found = rounds_[seen].started >= now && wanted(rounds_[seen]);
+      }
+      if (std::chrono::steady_clock::now() > now + patience()) break;
     }
-    EXPECT_TRUE(found) << "not seen within " << limit / 1s << " s" << (failure_ ? *failure_ : "");
+    EXPECT_TRUE(found) << fmt::format("not seen within {} s{}; active alerts: {}", seconds(patience()),
+                                      failure_.value_or(""), fmt::join(on_call_.active(), ", "));
     return seen == 0 ? Round() : rounds_[seen - 1];
   }
   Round settled(std::size_t members) {
@@ -92,6 +95,8 @@ class Watch {
     const std::lock_guard lock(mutex_);
     return rounds_;
   }
+  /// The alerts of all rounds up to the one that until() returned last.
+  const test::OnCall& on_call() const { return on_call_; }
 
  private:
   void run(const std::string& options) {
@@ -135,6 +140,8 @@ class Watch {
   std::vector<Round> rounds_;
   std::optional<std::string> failure_;
   bool stopping_ = false;
+  test::OnCall on_call_;
+  std::size_t heard_ = 0;  ///< rounds that on_call_ has evaluated
   std::thread thread_;
 };
 
@@ -198,7 +205,7 @@ constexpr std::string_view kOverlaps = "quorumwatch_split_brain_overlaps_total";
 constexpr std::string_view kBounds = "quorumwatch_split_brain_overlap_seconds";
 
 TEST(EtcdCluster, SaysWhoLeadsInWhichTerm) {
-  START(cluster, "--election-timeout", "200", "--heartbeat", "20");
+  START(cluster, "--election-timeout", "1500", "--heartbeat", "150");
   Watch watch(cluster.members());
   const Round round = watch.settled(3);
   const auto leader = settled_leader(round, 3);
@@ -210,25 +217,21 @@ TEST(EtcdCluster, SaysWhoLeadsInWhichTerm) {
             static_cast<double>(cluster.elections().rbegin()->first));
   EXPECT_EQ(count(round, "quorumwatch_quorum_members"), 3);
   EXPECT_EQ(count(round, "quorumwatch_quorum_failures_tolerated"), 1);
-  EXPECT_EQ(round.facts.traits.failure_detection, 200ms);
+  EXPECT_EQ(round.facts.traits.failure_detection, 1500ms);
   EXPECT_EQ(round.facts.round_trips.size(), 3U);
   EXPECT_EQ(round.facts.clocks.size(), 3U);
   EXPECT_EQ(value(round, "quorumwatch_alarm_active"), 0);
   for (const auto& claim : round.facts.claims) EXPECT_EQ(claim.tenure.lineage.size(), 16U);
-}
-
-/// Whom the shipped rules page in these rounds.
-std::unique_ptr<test::OnCall> on_call_in(const std::vector<Round>& rounds) {
-  auto on_call = std::make_unique<test::OnCall>();
-  for (const auto& round : rounds) on_call->hear(std::make_shared<const Round>(round));
-  return on_call;
+  expect_quiet(watch);
 }
 
 /// Forces hand-overs of every kind and compares what was counted with the logs after each.
 class Handovers {
  public:
   Handovers(Cluster& cluster, bool pre_vote)
-      : cluster_(cluster), watch_(cluster.members()), pre_vote_(pre_vote) {
+      : cluster_(cluster), watch_(cluster.members(), "", kShortTimeout), pre_vote_(pre_vote) {
+    watch_.settled(3);
+    expect_quiet(watch_);
     last_ = watch_.settled(3);
     base_ = epoch_of(last_);
   }
@@ -243,6 +246,7 @@ class Handovers {
     const auto node = cluster_.node_of(leader);
     ASSERT_TRUE(cluster_.lab().kill(node));
     replaced(leader);
+    expect_alert(watch_, "QuorumwatchQuorumAtRisk");
     ASSERT_TRUE(cluster_.lab().start(node));
     check("kill", 0);
   }
@@ -265,7 +269,7 @@ class Handovers {
     check("partition", pre_vote_ ? 1 : 2);
   }
   const Round& last() const { return last_; }
-  std::vector<Round> rounds() { return watch_.rounds(); }
+  Watch& watch() { return watch_; }
 
  private:
   static constexpr int kQuietRounds = 12;
@@ -355,7 +359,7 @@ int handovers() {
 class EtcdHandovers : public ::testing::TestWithParam<bool> {};
 
 TEST_P(EtcdHandovers, AreEachCountedOnceAndNeverAFalseSplitBrain) {
-  std::vector<std::string> options{"--election-timeout", "500", "--heartbeat", "50"};
+  std::vector<std::string> options;
   if (GetParam()) options = {"--pre-vote"};
   QW_NEED_LAB();
   Cluster cluster(options);
@@ -378,11 +382,20 @@ TEST_P(EtcdHandovers, AreEachCountedOnceAndNeverAFalseSplitBrain) {
         break;
     }
   }
-  EXPECT_FALSE(on_call_in(handovers_of.rounds())->paged_for_a_split());
+  expect_quiet(handovers_of.watch(), {{"QuorumwatchUnplannedElections", "the test forces them"},
+                                      {"QuorumwatchElectionStorm", "the test forces the elections"}});
 }
 
 INSTANTIATE_TEST_SUITE_P(PreVote, EtcdHandovers, ::testing::Bool(),
                          [](const auto& pre_vote) { return pre_vote.param ? "On" : "Off"; });
+
+/// The longest time from the start of a round to the end of the next: the resolution of what they measure.
+double longest_gap(const std::vector<Round>& rounds) {
+  Nanoseconds longest{};
+  for (std::size_t i = 1; i < rounds.size(); ++i)
+    longest = std::max<Nanoseconds>(longest, rounds[i].finished - rounds[i - 1].started);
+  return seconds(longest);
+}
 
 // An isolated leader claims for one to two election time-outs; in most cuts the next one claims before that
 // is over.
@@ -391,6 +404,7 @@ TEST(EtcdCluster, APartitionsOverlapIsFencedAndHasBounds) {
   Watch watch(cluster.members());
   for (int cut = 0; cut < 8 && !HasFailure(); ++cut) {
     const auto leader = settled_leader(watch.settled(3), 3);
+    const SteadyTime since = std::chrono::steady_clock::now();
     ASSERT_TRUE(cluster.lab().cut(cluster.node_of(leader)));
     const Round after = watch.until([&](const Round& round) {
       return std::ranges::any_of(round.facts.claims, [&](const auto& claim) {
@@ -411,11 +425,13 @@ TEST(EtcdCluster, APartitionsOverlapIsFencedAndHasBounds) {
     ASSERT_TRUE(lower && upper);
     EXPECT_GT(*upper, 0);
     EXPECT_LE(*lower, *upper);
-    EXPECT_LT(*upper, 4);
+    EXPECT_LE(*upper, seconds(over.finished - since) + longest_gap(watch.rounds()));
     bool shown = false;
     for (const auto& round : watch.rounds())
       shown |= count(round, "quorumwatch_split_brain", "kind", "fenced") == 1;
     EXPECT_TRUE(shown);
+    EXPECT_TRUE(watch.on_call().raised("QuorumwatchStaleLeader"));
+    EXPECT_FALSE(watch.on_call().paged_for_a_split());
     fmt::print("  cut {}: overlap of {:.3f} to {:.3f} s\n", cut + 1, *lower, *upper);
     return;
   }
@@ -423,10 +439,11 @@ TEST(EtcdCluster, APartitionsOverlapIsFencedAndHasBounds) {
 }
 
 TEST(EtcdCluster, AClusterForcedOutOfAnotherIsAnUnfencedSplitBrain) {
-  START(cluster, "--election-timeout", "200", "--heartbeat", "20", "--pre-vote");
+  START(cluster, "--pre-vote");
   Watch watch(cluster.members());
   const auto leader = settled_leader(watch.settled(3), 3);
   const auto node = cluster.node_of(leader);
+  expect_quiet(watch);
   ASSERT_TRUE(cluster.lab().cut(node));
   ASSERT_TRUE(cluster.lab().kill(node));
   ASSERT_TRUE(cluster.lab().run({"start", node, "--force-new-cluster"}));
@@ -439,12 +456,12 @@ TEST(EtcdCluster, AClusterForcedOutOfAnotherIsAnUnfencedSplitBrain) {
     EXPECT_EQ(count(one, "quorumwatch_split_brain", "kind", "unfenced"), 1);
     return one.number > round.number + 10;
   });
-  EXPECT_TRUE(on_call_in(watch.rounds())->paged("QuorumwatchSplitBrain"));
+  EXPECT_TRUE(watch.on_call().paged("QuorumwatchSplitBrain"));
 }
 
 TEST(EtcdCluster, AStalledFollowerLagsInEntriesAndSeconds) {
   START(cluster, "--election-timeout", "1000", "--heartbeat", "100");
-  Watch watch(cluster.members());
+  Watch watch(cluster.members(), "", kShortTimeout);
   const auto leader = settled_leader(watch.settled(3), 3);
   const auto members = cluster.members();
   const auto follower = *std::ranges::find_if(members, [&](const auto& one) { return one != leader; });
@@ -453,18 +470,22 @@ TEST(EtcdCluster, AStalledFollowerLagsInEntriesAndSeconds) {
   };
   watch.until([&](const Round& round) { return lag(round, "entries") == 0 && lag(round, "seconds") == 0; });
 
+  expect_quiet(watch);
   ASSERT_TRUE(cluster.lab().stop(cluster.node_of(follower)));
   write_keys(leader, 300);
   const Round behind = watch.until([&](const Round& round) { return lag(round, "entries") >= 300; });
   const auto first = lag(behind, "seconds");
   ASSERT_TRUE(first);
   const Round later = watch.until([&](const Round& round) { return lag(round, "seconds") >= *first + 1; });
-  EXPECT_NEAR(*lag(later, "seconds") - *first, seconds(later.started - behind.started), 0.5);
+  EXPECT_NEAR(*lag(later, "seconds") - *first, seconds(later.started - behind.started),
+              longest_gap(watch.rounds()));
   EXPECT_TRUE(
       std::ranges::any_of(later.facts.unanswered, [&](const auto& one) { return one.member == follower; }));
 
+  expect_alert(watch, "QuorumwatchQuorumAtRisk");
   ASSERT_TRUE(cluster.lab().cont(cluster.node_of(follower)));
   watch.until([&](const Round& round) { return lag(round, "entries") == 0 && lag(round, "seconds") == 0; });
+  expect_resolved(watch);
 }
 
 // A new leader tells of its dead predecessor that it has nothing at all.
@@ -485,11 +506,13 @@ TEST(EtcdCluster, AKilledLeaderIsNotBehindByMoreThanItMissed) {
   EXPECT_LE(*lag(behind, "seconds"), seconds(behind.finished - before.started));
   const Round later = watch.until([&](const Round& round) { return lag(round, "seconds") >= 3; });
   EXPECT_EQ(lag(later, "entries"), lag(behind, "entries"));
-  EXPECT_NEAR(*lag(later, "seconds") - *lag(behind, "seconds"), seconds(later.started - behind.started), 0.5);
+  EXPECT_NEAR(*lag(later, "seconds") - *lag(behind, "seconds"), seconds(later.started - behind.started),
+              longest_gap(watch.rounds()));
+  expect_alert(watch, "QuorumwatchQuorumAtRisk");
 }
 
 TEST(EtcdCluster, ALearnerNeitherVotesNorLeads) {
-  START(cluster, "--learners", "1", "--election-timeout", "200", "--heartbeat", "20");
+  START(cluster, "--learners", "1");
   Watch watch(cluster.members());
   const Round round = watch.settled(4);
   EXPECT_EQ(count(round, "quorumwatch_quorum_members"), 3);
@@ -497,17 +520,19 @@ TEST(EtcdCluster, ALearnerNeitherVotesNorLeads) {
   EXPECT_EQ(value(round, "quorumwatch_leader_claim", "member", learner), std::nullopt);
   EXPECT_EQ(value(round, "quorumwatch_replication_lag_entries", "member", learner), 0);
   for (const auto& claim : round.facts.claims) EXPECT_EQ(claim.votes, claim.member != learner);
+  expect_quiet(watch);
 }
 
 TEST(EtcdCluster, AFullDatabasePages) {
   START(cluster, "--flag=--quota-backend-bytes=1048576");
   Watch watch(cluster.members());
   const auto leader = settled_leader(watch.settled(3), 3);
+  expect_quiet(watch);
   const std::string value(80'000, 'A');
   for (int i = 0; i < 30; ++i)
     post(leader, "/v3/kv/put", fmt::format(R"({{"key":"YW{:02}","value":"{}"}})", i, value));
   watch.until([](const Round& round) { return count(round, "quorumwatch_alarm_active") >= 1; });
-  EXPECT_TRUE(on_call_in(watch.rounds())->paged("QuorumwatchAlarmActive"));
+  EXPECT_TRUE(watch.on_call().paged("QuorumwatchAlarmActive"));
 }
 
 // etcd raises it in the name of nobody, as it does not know which member is wrong.
@@ -516,11 +541,12 @@ TEST(EtcdCluster, CorruptionPages) {
   const auto member = cluster.members().front();
   Watch watch(cluster.members());
   watch.until([](const Round& round) { return value(round, "quorumwatch_alarm_active") == 0; });
+  expect_quiet(watch);
   post(member, "/v3/maintenance/alarm", R"({"action":"ACTIVATE","alarm":"CORRUPT"})");
   const auto round =
       watch.until([](const Round& one) { return count(one, "quorumwatch_alarm_active") == 1; });
   EXPECT_EQ(value(round, "quorumwatch_alarm_active", "alarm", "CORRUPT"), 1);
-  EXPECT_TRUE(on_call_in(watch.rounds())->paged("QuorumwatchAlarmActive"));
+  EXPECT_TRUE(watch.on_call().paged("QuorumwatchAlarmActive"));
 }
 
 TEST(EtcdCluster, PlannedHandOversPageNobody) {
@@ -538,9 +564,7 @@ TEST(EtcdCluster, PlannedHandOversPageNobody) {
   const auto rounds = watch.rounds();
   EXPECT_EQ(count(rounds.back(), kElections), kHandOvers);
   EXPECT_EQ(count(rounds.back(), kElections, "cause", "unplanned"), 0);
-  const auto on_call = on_call_in(rounds);
-  EXPECT_FALSE(on_call->paged_for_a_split());
-  EXPECT_FALSE(on_call->paged("QuorumwatchUnplannedElections"));
+  expect_quiet(watch);
 }
 
 // What 3.4 does by itself when it is started with --config-file.
@@ -563,6 +587,7 @@ TEST(EtcdCluster, WithoutItsGatewayItIsWatchedAllTheSame) {
   watch.until([](const Round& one) { return value(one, "quorumwatch_alarm_active") == 0; });
   // The members have only just begun to tell their positions.
   watch.until([](const Round& one) { return value(one, "quorumwatch_replication_lag_entries").has_value(); });
+  expect_quiet(watch);
 }
 
 TEST(EtcdCluster, VotersThatNobodyConfiguredAreNoDeadOnes) {
@@ -588,28 +613,32 @@ TEST(EtcdCluster, VotersThatNobodyConfiguredAreNoDeadOnes) {
   const Round round = watch.until(tolerates(2));
   ASSERT_EQ(round.facts.warnings.size(), 1U);
   EXPECT_THAT(round.facts.warnings[0].text, HasSubstr(unasked));
+  expect_quiet(watch);
   ASSERT_TRUE(cluster.lab().kill(cluster.node_of(unasked)));
   watch.until(tolerates(1));
   for (const auto& one : watch.rounds()) {
     EXPECT_GE(value(one, "quorumwatch_quorum_failures_tolerated").value_or(1), 1);
   }
+  EXPECT_FALSE(watch.on_call().raised("QuorumwatchQuorumAtRisk"));
+  EXPECT_FALSE(watch.on_call().raised("QuorumwatchQuorumLost"));
 }
 
 TEST(EtcdCluster, WithUsersIsReadByOneWithoutRights) {
-  START(cluster, "--auth", "--election-timeout", "200", "--heartbeat", "20");
+  START(cluster, "--auth");
   ::setenv("QW_LAB_PASSWORD", "lab-monitor", 1);
-  Watch watch(cluster.members(), "username: monitor, password_file: env:QW_LAB_PASSWORD", kLogInTimeout);
+  Watch watch(cluster.members(), "username: monitor, password_file: env:QW_LAB_PASSWORD");
   const Round round = watch.settled(3);
   EXPECT_EQ(round.facts.memberships.size(), 3U);
   EXPECT_TRUE(round.facts.unanswered.empty());
+  expect_quiet(watch);
 }
 
 TEST(EtcdCluster, SaysThatAPasswordIsWrongWhereItIsWanted) {
-  START(cluster, "--auth", "--election-timeout", "200", "--heartbeat", "20");
+  START(cluster, "--auth");
   const auto member = cluster.members().front();
   const bool wanted = !wire::parse_etcd_status(post(member, "/v3/maintenance/status", "{}"));
   ::setenv("QW_LAB_PASSWORD", "wrong", 1);
-  Watch watch(cluster.members(), "username: monitor, password_file: env:QW_LAB_PASSWORD", kLogInTimeout);
+  Watch watch(cluster.members(), "username: monitor, password_file: env:QW_LAB_PASSWORD");
   if (!wanted) {
     // 3.4 tells everybody its status, so the password is never sent.
     EXPECT_TRUE(watch.settled(3).facts.unanswered.empty());
@@ -632,12 +661,13 @@ class EtcdOverTls : public ::testing::Test {
 };
 
 TEST_F(EtcdOverTls, ClientCertificatesAreShownAndRefusalsAreSaid) {
-  START(cluster, "--client-cert", "--election-timeout", "200", "--heartbeat", "20");
+  START(cluster, "--client-cert");
   {
     Watch watch(cluster.members(), tls(cluster.lab(), "client"));
     const Round round = watch.settled(3);
     EXPECT_TRUE(round.success);
     EXPECT_EQ(round.facts.memberships.size(), 3U);
+    expect_quiet(watch);
   }
   for (const std::string client : {"", "client-expired", "client-other-ca"}) {
     Watch watch(cluster.members(), tls(cluster.lab(), client));
@@ -649,6 +679,7 @@ TEST_F(EtcdOverTls, ClientCertificatesAreShownAndRefusalsAreSaid) {
   Watch plain(cluster.members());
   const Round round = plain.until([](const Round& one) { return one.facts.unanswered.size() == 3; });
   EXPECT_FALSE(round.success);
+  expect_alert(plain, "QuorumwatchTargetDown");
 }
 
 TEST_F(EtcdOverTls, AServerThatIsNotWhoItShouldBeIsNotBelieved) {
@@ -662,6 +693,7 @@ TEST_F(EtcdOverTls, AServerThatIsNotWhoItShouldBeIsNotBelieved) {
     EXPECT_EQ(round.facts.unanswered[0].error.kind(), ErrorKind::rejected)
         << round.facts.unanswered[0].error.message();
     EXPECT_THAT(round.facts.unanswered[0].error.message(), HasSubstr("certificate"));
+    expect_alert(watch, "QuorumwatchTargetDown");
   }
 }
 

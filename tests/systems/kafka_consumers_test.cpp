@@ -1,6 +1,6 @@
 // Consumers of a real cluster that fare badly in every way there is, side by side: what is said of each.
 #include <fmt/format.h>
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include <fstream>
 #include <map>
@@ -19,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// The default interval.
-constexpr WatchedTarget::Pace kPace{.interval = 5s, .timeout = 2s};
+constexpr WatchedTarget::Pace kPace{.interval = 5s, .timeout = 5s};
 
 class Consumers {
  public:
@@ -75,7 +75,7 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
   QW_NEED_LAB();
   QW_NEED_KAFKA();
   lab::Lab lab;
-  const auto up = lab.up({"kafka", "--fast"});
+  const auto up = lab.up({"kafka", "--nodes", "1"});
   ASSERT_TRUE(up) << up.error().message();
   const Consumers consumers(lab);
   consumers.client("topic create idle stall dead slow shuffle open again reset --partitions 1 --copies 1");
@@ -86,7 +86,7 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
   consumers.client("commit --group reset reset/0=200");
   consumers.client("commit --group loss loss/0=10");
   for (const auto* topic : {"stall", "dead", "slow", "shuffle", "again", "loss"}) consumers.produce(topic);
-  consumers.start("p-open", {"produce", "open", "--rate", "20", "--transactional", "open", "--timeout", "60",
+  consumers.start("p-open", {"produce", "open", "--rate", "20", "--transactional", "open", "--timeout", "600",
                              "--hold-while", consumers.flag("open")});
   consumers.consume("idle");
   consumers.consume("stall", {"--stall-while", consumers.flag("stall")});
@@ -100,16 +100,18 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
   for (const auto& endpoint : lab.endpoints("kafka")) bootstrap += (bootstrap.empty() ? "" : ", ") + endpoint;
   WatchedTarget target(kKafka, fmt::format("bootstrap: [{}]", bootstrap), kPace);
   const std::set<std::string> healthy{"idle", "stall", "dead", "shuffle", "open", "again", "reset"};
-  const auto before = target.until(
-      [&](const Round& round) {
-        auto rows = rows_of(round);
-        return std::ranges::all_of(healthy, [&](const auto& group) {
-          return rows.contains(group) && rows[group].status == ConsumerStatus::ok;
-        });
-      },
-      40s);
+  const auto before = target.until([&](const Round& round) {
+    auto rows = rows_of(round);
+    return std::ranges::all_of(healthy, [&](const auto& group) {
+      return rows.contains(group) && rows[group].status == ConsumerStatus::ok;
+    });
+  });
   SCOPED_TRACE("before:\n" + text_of(before));
   target.round();
+  EXPECT_THAT(without(target.on_call().active(),
+                      {{"QuorumwatchConsumerSlow", "the group slow is slow from the start"},
+                       {"QuorumwatchConsumerStopped", "the group loss has no member"}}),
+              ::testing::IsEmpty());
 
   consumers.raise("stall");
   consumers.raise("shuffle");
@@ -147,6 +149,11 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
   }
   for (const auto& [group, status] : expected)
     EXPECT_TRUE(told.contains(group)) << group << " is not told\n" << seen;
+  for (const auto* alert :
+       {"QuorumwatchConsumerStalled", "QuorumwatchConsumerStopped", "QuorumwatchConsumerSlow",
+        "QuorumwatchConsumerBlocked", "QuorumwatchMessagesLost"}) {
+    EXPECT_TRUE(target.on_call().raised(alert)) << alert << "\n" << seen;
+  }
 }
 
 }  // namespace

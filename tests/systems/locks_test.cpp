@@ -15,7 +15,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr WatchedTarget::Pace kPace{.interval = 200ms, .timeout = 4s};
+constexpr WatchedTarget::Pace kPace{.interval = 200ms, .timeout = kLongTimeout};
 
 /// The program of the lab that holds the lock; empty: none.
 std::string holder_in(const Round& round) {
@@ -25,8 +25,7 @@ std::string holder_in(const Round& round) {
 }
 
 Round until_another(WatchedTarget& target, const std::string& holder) {
-  return target.until([&](const Round& now) { return !holder_in(now).empty() && holder_in(now) != holder; },
-                      60s);
+  return target.until([&](const Round& now) { return !holder_in(now).empty() && holder_in(now) != holder; });
 }
 
 TEST(EtcdLock, IsHeldByTheOldestCandidate) {
@@ -49,12 +48,13 @@ TEST(EtcdLock, IsHeldByTheOldestCandidate) {
   EXPECT_EQ(value(round, "quorumwatch_lock_ttl_seconds"), 60);
   EXPECT_EQ(value(round, "quorumwatch_lock_canary_up"), 1);
   EXPECT_EQ(shell("etcdctl " + endpoints + " get --prefix quorumwatch"), "");
+  expect_quiet(target);
 }
 
 TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
   QW_NEED_LAB();
   lab::Lab lab;
-  QW_UP(lab, "kubernetes", "--schedulers", "2", "--lease", "6");
+  QW_UP(lab, "kubernetes", "--schedulers", "2", "--lease", "15");
   ::setenv("QW_TEST_TOKEN", "lab-admin", 1);
   const auto tls = fmt::format(", tls: {{ca_file: {}}}", lab.certificate("ca.crt"));
   WatchedTarget leases(kKubernetes,
@@ -69,25 +69,25 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
   const int planned = wanted ? std::atoi(wanted) : 1;
   const int kills = (planned + 3) / 4;
   for (int i = 0; i < planned + kills && !::testing::Test::HasFailure(); ++i) {
-    const auto holder = holder_in(leases.until(
-        [&](const Round& now) {
-          const auto said = schedulers.round();
-          const auto stands_by =
-              std::ranges::count(said.facts.claims, Claim::not_leader, &LeadershipClaim::claim);
-          return stands_by == 1 && !holder_in(now).empty() && leader_in(said, lab).name == holder_in(now);
-        },
-        60s));
+    const auto holder = holder_in(leases.until([&](const Round& now) {
+      const auto said = schedulers.round();
+      const auto stands_by =
+          std::ranges::count(said.facts.claims, Claim::not_leader, &LeadershipClaim::claim);
+      return stands_by == 1 && !holder_in(now).empty() && leader_in(said, lab).name == holder_in(now);
+    }));
     ASSERT_TRUE(i < planned ? lab.run({"kill", holder, "--in-order"}) : lab.run({"kill", holder}));
     until_another(leases, holder);
-    if (i < planned) EXPECT_FALSE(leases.on_call().paged("QuorumwatchUnplannedElections"));
+    if (i < planned) expect_quiet(leases);
     ASSERT_TRUE(lab.start(holder));
   }
   const auto round = leases.round();
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total"), planned + kills);
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "cause", "planned"), planned);
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "cause", "unplanned"), kills);
-  EXPECT_FALSE(leases.on_call().paged("QuorumwatchNoLeader"));
-  EXPECT_FALSE(schedulers.on_call().paged_for_a_split());
+  const std::vector<Allowed> forced{
+      {"QuorumwatchUnplannedElections", "QW_HANDOVERS may force three or more"}};
+  expect_quiet(leases, forced);
+  expect_quiet(schedulers, forced);
 }
 
 }  // namespace

@@ -109,8 +109,10 @@ class StampInterop : public ::testing::TestWithParam<const char*> {
   test::Loop loop_;
 };
 INSTANTIATE_TEST_SUITE_P(Families, StampInterop, ::testing::Values("127.0.0.1", "::1"));
+using StampInteropTimed = StampInterop;
+INSTANTIATE_TEST_SUITE_P(Families, StampInteropTimed, ::testing::Values("127.0.0.1", "::1"));
 
-TEST_P(StampInterop, ScapyReflectsOurPackets) {
+TEST_P(StampInteropTimed, ScapyReflectsOurPackets) {
   Program reflector({scapy(), "reflect", address()});
   ASSERT_TRUE(loop_.until([&] { return lines_in(reflector.printed()) == 1; }, kPatience))
       << "scapy does not start";
@@ -328,7 +330,8 @@ std::string try_all() {
   return out;
 }
 
-class UnprivilegedProbes : public ::testing::Test {
+/// Timed: a reply counts as stamped by the kernel if its error bound is under 100 microseconds.
+class UnprivilegedProbesTimed : public ::testing::Test {
  protected:
   void SetUp() override {
     if (::geteuid() == 0) return;
@@ -337,12 +340,12 @@ class UnprivilegedProbes : public ::testing::Test {
   }
 };
 
-TEST_F(UnprivilegedProbes, EveryMethodWorksWhereTheGroupMayPing) {
+TEST_F(UnprivilegedProbesTimed, EveryMethodWorksWhereTheGroupMayPing) {
   EXPECT_EQ(as_nobody("0 65534", try_all),
             "icmp 10/10\nstamp 10/10\ntcp 10/10\nicmp 10/10\nstamp 10/10\ntcp 10/10\n");
 }
 
-TEST_F(UnprivilegedProbes, WhatIsNotAllowedIsNamedWithTheSettingThatWouldAllowIt) {
+TEST_F(UnprivilegedProbesTimed, WhatIsNotAllowedIsNamedWithTheSettingThatWouldAllowIt) {
   const auto told = as_nobody("1 0", try_all);
   EXPECT_EQ(told,
             "icmp ICMP sockets need the group 65534 in the setting net.ipv4.ping_group_range of this network "
@@ -353,7 +356,7 @@ TEST_F(UnprivilegedProbes, WhatIsNotAllowedIsNamedWithTheSettingThatWouldAllowIt
             "ICMPv6 sockets need the capability CAP_NET_RAW\nstamp 10/10\ntcp 10/10\n");
 }
 
-TEST_F(UnprivilegedProbes, TheReflectorsOwnPortNeedsACapability) {
+TEST_F(UnprivilegedProbesTimed, TheReflectorsOwnPortNeedsACapability) {
   const auto told = as_nobody("1 0", [] {
     test::Loop loop;
     const auto opened =

@@ -14,11 +14,17 @@ namespace qw::test {
 /// its rounds as the daemon does it.
 class OnCall {
  public:
+  using Names = std::set<std::string, std::less<>>;
+
   OnCall();
   void hear(const RoundPtr& round);
   /// Whether an alert of that name has ever fired.
   bool paged(std::string_view alert) const { return fired_.contains(alert); }
-  const std::set<std::string, std::less<>>& fired() const { return fired_; }
+  const Names& fired() const { return fired_; }
+  /// The alerts that are pending or firing after the last round.
+  const Names& active() const { return active_; }
+  /// Whether an alert of that name has ever been pending or firing.
+  bool raised(std::string_view alert) const { return raised_.contains(alert); }
   /// Of a split brain, of whatever kind.
   bool paged_for_a_split() const {
     return paged("QuorumwatchSplitBrain") || paged("QuorumwatchClusterIdentitySplit");
@@ -28,7 +34,7 @@ class OnCall {
   store::Store store_{store::Store::Options()};
   promql::StoreIndex index_{store_};
   rules::RuleEngine engine_;
-  std::set<std::string, std::less<>> fired_;
+  Names fired_, raised_, active_;
 };
 
 }  // namespace qw::test

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
+#include <thread>
 
 #include "daemon/base/text.hpp"
 #include "tests/lab/lab.hpp"
@@ -22,8 +23,12 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Nanoseconds kInterval = 200ms;
-constexpr Nanoseconds kTimeout = 1s;
-constexpr WatchedTarget::Pace kPace{.interval = kInterval, .timeout = kTimeout};
+/// Where a server is frozen, each round takes this long.
+constexpr Nanoseconds kShortTimeout = 2s;
+constexpr WatchedTarget::Pace kPace{.interval = kInterval, .timeout = kLongTimeout};
+
+constexpr Allowed kFalseClockStep{"QuorumwatchClockStepped",
+                                  "a known false alert after a server was frozen or restarted"};
 
 std::optional<double> of_member(const Round& round, std::string_view family, const lab::Node& node) {
   return value(round, family, "member", node.endpoint());
@@ -56,8 +61,10 @@ std::string warnings_in(const Round& round) {
 }
 
 std::string sql(const lab::Node& node, std::string_view statement) {
+  // /usr/bin/psql is a Perl wrapper that costs ten times the CPU of the client itself.
   const auto text = shell(
-      fmt::format("psql -XAtq -h {} -p {} -U postgres -c \"{}\" 2>&1", node.address, node.port, statement));
+      fmt::format("PATH=/usr/lib/postgresql/15/bin:$PATH psql -XAtq -h {} -p {} -U postgres -c \"{}\" 2>&1",
+                  node.address, node.port, statement));
   return std::string(trim(text));
 }
 
@@ -107,6 +114,11 @@ bool is_healthy(const Round& round) {
          value(round, "quorumwatch_replication_lag_bytes") == 0;
 }
 
+void expect_healthy(WatchedTarget& watched, std::source_location at = std::source_location::current()) {
+  watched.until(is_healthy);
+  expect_quiet(watched, {}, at);
+}
+
 TEST(Postgres, SeesAHealthyPairAsItIs) {
   QW_NEED_LAB();
   lab::Lab lab;
@@ -146,6 +158,7 @@ TEST(Postgres, SeesAHealthyPairAsItIs) {
     EXPECT_LE(clock.remote, clock.local_received) << clock.member << " runs on our own clock";
     EXPECT_GE(clock.remote + clock.resolution, clock.local_sent) << clock.member;
   }
+  expect_quiet(watched);
 }
 
 TEST(Postgres, LagIsTheTruthWhenIdleWhenLoadedAndWhenReplayIsPaused) {
@@ -155,40 +168,37 @@ TEST(Postgres, LagIsTheTruthWhenIdleWhenLoadedAndWhenReplayIsPaused) {
   const auto primary = lab.node("postgres-1");
   const auto standby = lab.node("postgres-2");
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
+  SteadyTime had_everything = watched.until(is_healthy).started;
   for (int i = 0; i < 10; ++i) {
     const Round idle = watched.round();
+    if (lag_bytes(idle, standby) == 0) had_everything = idle.started;
     EXPECT_LT(lag_bytes(idle, standby).value_or(-1), 100'000) << "the primary writes a little on its own";
-    EXPECT_LT(lag_seconds(idle, standby).value_or(99), 1.0) << "nothing is written, nothing is late";
+    EXPECT_LE(lag_seconds(idle, standby).value_or(99), seconds(idle.finished - had_everything))
+        << "nothing is written, nothing is late";
   }
   for (int i = 0; i < 10; ++i) {
-    SteadyTime complete;
-    do {
-      complete = std::chrono::steady_clock::now();
-    } while (behind(primary, standby) > 0);
+    const SteadyTime complete =
+        watched.until([&](const Round&) { return behind(primary, standby) == 0; }).started;
     write_rows(primary, 2000);
     const Round loaded = watched.round();
-    EXPECT_LE(lag_seconds(loaded, standby).value_or(99),
-              seconds(std::chrono::steady_clock::now() - complete) + seconds(kInterval))
+    EXPECT_LE(lag_seconds(loaded, standby).value_or(99), seconds(loaded.finished - complete))
         << "it had everything until then";
   }
-  watched.until(is_healthy);
+  expect_healthy(watched);
 
+  // The standby falls behind between these two rounds.
+  const SteadyTime before = watched.until(is_healthy).started;
   EXPECT_EQ(sql(standby, "select pg_wal_replay_pause()"), "");
   watched.until([&](const Round& round) { return value(round, "quorumwatch_postgres_replay_paused") == 1; });
-  const SteadyTime before = std::chrono::steady_clock::now();
   write_rows(primary, 100);
-  const SteadyTime after = std::chrono::steady_clock::now();
-  watched.round();
+  const SteadyTime after = watched.round().finished;
   for (int i = 0; i < 10; ++i) {
     // Load goes on meanwhile, and does not make the oldest of what is missing any younger.
     write_rows(primary, 10);
-    const SteadyTime asked = std::chrono::steady_clock::now();
     const Round round = watched.round();
-    const SteadyTime answered = std::chrono::steady_clock::now();
-    const double least = seconds(asked - after), most = seconds(answered - before) + seconds(kInterval);
-    EXPECT_GE(lag_seconds(round, standby).value_or(-1), least - seconds(kInterval) - 0.05);
-    EXPECT_LE(lag_seconds(round, standby).value_or(99), most + 0.05);
+    EXPECT_GE(lag_seconds(round, standby).value_or(-1), seconds(round.started - after));
+    EXPECT_LE(lag_seconds(round, standby).value_or(99), seconds(round.finished - before));
     EXPECT_EQ(link_up(round, standby), 1) << "what is paused is the replay";
   }
   // The primary writes a little on its own, so the truth is taken before and after.
@@ -205,6 +215,7 @@ TEST(Postgres, LagIsTheTruthWhenIdleWhenLoadedAndWhenReplayIsPaused) {
   EXPECT_EQ(sql(standby, "select pg_wal_replay_resume()"), "");
   const Round caught_up = watched.until(is_healthy);
   EXPECT_LT(lag_seconds(caught_up, standby).value_or(99), 0.5);
+  expect_resolved(watched);
 }
 
 TEST(Postgres, ShowsTheGrowingLagOfACutStandbyAndThatItsLinkIsDown) {
@@ -215,10 +226,10 @@ TEST(Postgres, ShowsTheGrowingLagOfACutStandbyAndThatItsLinkIsDown) {
   const auto cut = lab.node("postgres-2");
   const auto good = lab.node("postgres-3");
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
 
+  const SteadyTime since = watched.until(is_healthy).started;
   ASSERT_TRUE(lab.cut("postgres-2"));
-  const SteadyTime since = std::chrono::steady_clock::now();
   double last = 0;
   const Round down = watched.until([&](const Round& round) {
     write_rows(primary, 10);
@@ -229,15 +240,17 @@ TEST(Postgres, ShowsTheGrowingLagOfACutStandbyAndThatItsLinkIsDown) {
     EXPECT_EQ(link_up(round, good), 1);
     return link_up(round, cut) == 0;
   });
-  EXPECT_LT(std::chrono::steady_clock::now() - since, 15s)
+  EXPECT_EQ(sql(cut, "select status from pg_stat_wal_receiver"), "streaming")
       << "three of its status intervals, and not wal_receiver_timeout";
   EXPECT_GT(lag_bytes(down, cut).value_or(0), 10'000);
-  EXPECT_LE(last, seconds(std::chrono::steady_clock::now() - since) + 1.0);
-  EXPECT_LT(lag_seconds(down, good).value_or(99), 1.0);
+  EXPECT_LE(last, seconds(down.finished - since));
+  watched.until([&](const Round& round) { return lag_seconds(round, good) == 0; });
+  expect_alert(watched, "QuorumwatchReplicationLinkDown");
   EXPECT_EQ(value(down, "quorumwatch_split_brain"), 0);
 
   ASSERT_TRUE(lab.heal());
-  watched.until(is_healthy, 90s);
+  watched.until(is_healthy);
+  expect_resolved(watched);
 }
 
 TEST(Postgres, AnIdleStandbyThatIsCutOffIsReportedDownToo) {
@@ -246,13 +259,14 @@ TEST(Postgres, AnIdleStandbyThatIsCutOffIsReportedDownToo) {
   start(lab);
   const auto standby = lab.node("postgres-2");
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   ASSERT_TRUE(lab.cut("postgres-2"));
   const Round down = watched.until([&](const Round& round) { return link_up(round, standby) == 0; });
   EXPECT_LT(lag_bytes(down, standby).value_or(-1), 100'000);
   const double lag = lag_seconds(down, standby).value_or(-1);
   const Round later = watched.round();
   EXPECT_GT(lag_seconds(later, standby).value_or(-1), lag) << "nobody knows what it misses by now";
+  expect_alert(watched, "QuorumwatchReplicationLinkDown");
 }
 
 TEST(Postgres, KnowsOfAStoppedStandbyWhatItsPrimaryKnows) {
@@ -262,13 +276,14 @@ TEST(Postgres, KnowsOfAStoppedStandbyWhatItsPrimaryKnows) {
   const auto primary = lab.node("postgres-1");
   const auto standby = lab.node("postgres-2");
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
+  watched.set_timeout(kShortTimeout);
   ASSERT_TRUE(lab.stop("postgres-2"));
   double last = 0;
   const Round down = watched.until([&](const Round& round) {
     write_rows(primary, 10);
     EXPECT_TRUE(unanswered_by(round, standby));
-    EXPECT_LT(round.finished - round.started, kTimeout + 500ms) << "it holds nobody up";
+    EXPECT_FALSE(unanswered_by(round, primary)) << "the standby does not hold up the probe of the primary";
     last = std::max(last, lag_seconds(round, standby).value_or(0));
     return link_up(round, standby) == 0;
   });
@@ -276,8 +291,10 @@ TEST(Postgres, KnowsOfAStoppedStandbyWhatItsPrimaryKnows) {
   EXPECT_GT(last, 1.0);
   EXPECT_EQ(of_member(down, "quorumwatch_leader_claim", primary), 1);
   EXPECT_FALSE(of_member(down, "quorumwatch_leader_claim", standby)) << "unknown, not 'no'";
+  expect_alert(watched, "QuorumwatchReplicationLinkDown");
   ASSERT_TRUE(lab.cont("postgres-2"));
-  watched.until(is_healthy, 90s);
+  watched.until(is_healthy);
+  expect_resolved(watched, {kFalseClockStep});
 }
 
 TEST(Postgres, AStoppedPrimaryIsUnknownAndComesBackAsTheSame) {
@@ -287,20 +304,23 @@ TEST(Postgres, AStoppedPrimaryIsUnknownAndComesBackAsTheSame) {
   const auto primary = lab.node("postgres-1");
   const auto standby = lab.node("postgres-2");
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
+  watched.set_timeout(kShortTimeout);
   ASSERT_TRUE(lab.stop("postgres-1"));
   for (int i = 0; i < 3; ++i) {
     const Round round = watched.round();
     EXPECT_TRUE(unanswered_by(round, primary));
-    EXPECT_LT(round.finished - round.started, kTimeout + 500ms);
+    EXPECT_FALSE(unanswered_by(round, standby));
     EXPECT_FALSE(of_member(round, "quorumwatch_leader_claim", primary));
     EXPECT_TRUE(lag_seconds(round, standby)) << "its lag grows while the primary cannot be asked";
     EXPECT_FALSE(lag_bytes(round, standby));
   }
+  expect_alert(watched, "QuorumwatchReplicationLag");
   ASSERT_TRUE(lab.cont("postgres-1"));
-  const Round back = watched.until(is_healthy, 90s);
+  const Round back = watched.until(is_healthy);
   EXPECT_EQ(value(back, "quorumwatch_leader_elections_total"), 0);
   EXPECT_EQ(value(back, "quorumwatch_split_brain_overlaps_total"), 0);
+  expect_resolved(watched, {kFalseClockStep});
 }
 
 TEST(Postgres, ProvesTheSplitBrainOfASecondPrimaryAndMeasuresWhatIsLost) {
@@ -310,19 +330,17 @@ TEST(Postgres, ProvesTheSplitBrainOfASecondPrimaryAndMeasuresWhatIsLost) {
   const auto old = lab.node("postgres-1");
   const auto fresh = lab.node("postgres-2");
   Watched watched(lab, "username: forks");
-  watched.until(is_healthy);
+  expect_healthy(watched);
   EXPECT_EQ(sql(fresh, "select pg_promote()"), "t");
   write_rows(old, 100);
   write_rows(fresh, 20);
-  const Round split = watched.until([](const Round& round) { return split_brain(round) == 1; }, 10s);
+  const Round split = watched.until([](const Round& round) { return split_brain(round) == 1; });
   EXPECT_EQ(value(split, "quorumwatch_leaders"), 2);
   EXPECT_EQ(value(split, "quorumwatch_leader_epoch"), 2);
   EXPECT_TRUE(watched.on_call().paged("QuorumwatchSplitBrain"));
 
-  const std::string fork(trim(shell(fmt::format(
-      "cut -f2 $(python3 -c 'import json;print(json.load(open(\"{}/state.json\"))[\"nodes\"][\"postgres-2\"]"
-      "[\"data\"])')/pg_wal/00000002.history",
-      lab.directory().string()))));
+  const std::string fork(trim(shell(
+      fmt::format("cut -f2 {}/data/postgres-2/data/pg_wal/00000002.history", lab.directory().string()))));
   const auto lost = [&] {
     return number(old, fmt::format("select pg_wal_lsn_diff(pg_current_wal_lsn(), '{}')", fork));
   };
@@ -336,14 +354,18 @@ TEST(Postgres, ProvesTheSplitBrainOfASecondPrimaryAndMeasuresWhatIsLost) {
     compared = true;
   }
   EXPECT_TRUE(compared);
+  expect_alert(watched, "QuorumwatchDivergedWrites");
 
   ASSERT_TRUE(lab.kill("postgres-1"));
   ASSERT_TRUE(lab.run({"start", "postgres-1", "--follow", "postgres-2", "--rebuild"}));
   const Round healed =
-      watched.until([](const Round& round) { return is_healthy(round) && split_brain(round) == 0; }, 60s);
+      watched.until([](const Round& round) { return is_healthy(round) && split_brain(round) == 0; });
   EXPECT_EQ(value(healed, "quorumwatch_leader_elections_total"), 1);
   EXPECT_EQ(value(healed, "quorumwatch_split_brain_overlaps_total", "kind", "unfenced"), 1);
   EXPECT_EQ(value(healed, "quorumwatch_leader_epoch_regressions_total"), 0);
+  expect_resolved(
+      watched,
+      {{"QuorumwatchDivergedWrites", "the lost bytes are still reported after the split"}, kFalseClockStep});
 }
 
 TEST(Postgres, WithoutTheRightToReadHistoriesASplitBrainHasNoSize) {
@@ -351,12 +373,13 @@ TEST(Postgres, WithoutTheRightToReadHistoriesASplitBrainHasNoSize) {
   lab::Lab lab;
   start(lab);
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   EXPECT_EQ(sql(lab.node("postgres-2"), "select pg_promote()"), "t");
   write_rows(lab.node("postgres-1"), 10);
-  const Round split = watched.until([](const Round& round) { return split_brain(round) == 1; }, 10s);
+  const Round split = watched.until([](const Round& round) { return split_brain(round) == 1; });
   EXPECT_FALSE(value(split, "quorumwatch_split_brain_diverged_bytes"));
   EXPECT_EQ(value(split, "quorumwatch_postgres_hidden", "part", "history"), 1);
+  expect_alert(watched, "QuorumwatchSplitBrain");
   // The other of the two ways: a function that reads files.
   for (const auto* statement :
        {"grant pg_read_server_files to monitor", "grant execute on function pg_read_file(text) to monitor"}) {
@@ -366,6 +389,7 @@ TEST(Postgres, WithoutTheRightToReadHistoriesASplitBrainHasNoSize) {
   const Round sized = watched.until(
       [](const Round& round) { return value(round, "quorumwatch_split_brain_diverged_bytes").has_value(); });
   EXPECT_GT(value(sized, "quorumwatch_split_brain_diverged_bytes").value_or(0), 1000);
+  expect_alert(watched, "QuorumwatchDivergedWrites");
 }
 
 TEST(Postgres, ACleanSwitchOverIsOnePlannedElectionAndNoSplitBrain) {
@@ -376,7 +400,7 @@ TEST(Postgres, ACleanSwitchOverIsOnePlannedElectionAndNoSplitBrain) {
   const auto fresh = lab.node("postgres-2");
   write_rows(old, 10);
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   const auto look = [&] {
     const Round round = watched.round();
     EXPECT_EQ(split_brain(round), 0);
@@ -398,7 +422,7 @@ TEST(Postgres, ACleanSwitchOverIsOnePlannedElectionAndNoSplitBrain) {
   EXPECT_EQ(value(after, "quorumwatch_leader_epoch_regressions_total"), 0);
   EXPECT_EQ(of_member(after, "quorumwatch_leader_claim", fresh), 1);
   EXPECT_EQ(of_member(after, "quorumwatch_leader_claim", old), 0);
-  EXPECT_FALSE(watched.on_call().paged_for_a_split());
+  expect_quiet(watched);
 }
 
 TEST(Postgres, AFailOverAfterACrashIsUnplanned) {
@@ -406,9 +430,9 @@ TEST(Postgres, AFailOverAfterACrashIsUnplanned) {
   lab::Lab lab;
   start(lab);
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   ASSERT_TRUE(lab.kill("postgres-1"));
-  watched.round();
+  expect_alert(watched, "QuorumwatchReplicationLinkDown");
   EXPECT_EQ(sql(lab.node("postgres-2"), "select pg_promote()"), "t");
   const Round after = watched.until(
       [](const Round& round) { return value(round, "quorumwatch_leader_elections_total") == 1; });
@@ -423,7 +447,7 @@ TEST(Postgres, CommitsHangOnlyWhileTheyWaitInVain) {
   start(lab);
   const auto primary = lab.node("postgres-1");
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   const auto hanging = [](const Round& round) {
     return value(round, "quorumwatch_postgres_commits_hanging");
   };
@@ -434,14 +458,17 @@ TEST(Postgres, CommitsHangOnlyWhileTheyWaitInVain) {
 
   set(primary, "synchronous_standby_names = 'FIRST 2 (\\\"postgres-2\\\", nobody)'");
   shell(fmt::format(
-      "timeout 60 psql -XAtq -h {} -p {} -U postgres -c \"insert into lab values ('y')\" >/dev/null 2>&1 &",
+      "timeout 300 psql -XAtq -h {} -p {} -U postgres -c \"insert into lab values ('y')\" >/dev/null 2>&1 &",
       primary.address, primary.port));
   const Round hung = watched.until([&](const Round& round) { return hanging(round) == 1; });
   EXPECT_EQ(value(hung, "quorumwatch_postgres_synchronous_standbys"), 1)
       << "one is there, and two are asked for";
+  expect_alert(watched, "QuorumwatchCommitsHang");
   set(primary, "synchronous_standby_names = ''");
   watched.until([&](const Round& round) { return !hanging(round); });
-  EXPECT_EQ(sql(primary, "select count(*) from lab where line = 'y'"), "1");
+  watched.until(
+      [&](const Round&) { return sql(primary, "select count(*) from lab where line = 'y'") == "1"; });
+  expect_resolved(watched);
 }
 
 TEST(Postgres, AStandbyOfAStandbyAndADelayedOneAreWell) {
@@ -454,7 +481,7 @@ TEST(Postgres, AStandbyOfAStandbyAndADelayedOneAreWell) {
   if (number(primary, "show server_version_num") < 130000)
     GTEST_SKIP() << "12 wants a restart for a new sender";
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   set(last, fmt::format("primary_conninfo = 'host={} port={} user=postgres'", between.address, between.port));
   watched.until([&](const Round&) {
     return sql(last, "select sender_host from pg_stat_wal_receiver where status = 'streaming'") ==
@@ -470,14 +497,15 @@ TEST(Postgres, AStandbyOfAStandbyAndADelayedOneAreWell) {
   watched.until(is_healthy);
 
   set(last, "recovery_min_apply_delay = '1h'");
-  EXPECT_EQ(sql(last, "select pg_sleep(1)"), "");
+  watched.until([&](const Round&) { return sql(last, "show recovery_min_apply_delay") == "1h"; });
   // It applies everything but the commit, and waits there.
   write_rows(primary, 1);
   write_rows(primary, 200);
-  Round round;
+  Round round = watched.until([&](const Round& now) { return lag_bytes(now, last) > 50'000; });
   for (int i = 0; i < 10; ++i) round = watched.round();
   EXPECT_GT(lag_bytes(round, last).value_or(0), 50'000);
   EXPECT_EQ(lag_seconds(round, last), 0) << "it was told to";
+  expect_quiet(watched);
 }
 
 TEST(Postgres, AStandbyThatLivesFromAnArchiveHasNoLinkToLose) {
@@ -492,7 +520,7 @@ TEST(Postgres, AStandbyThatLivesFromAnArchiveHasNoLinkToLose) {
   if (number(primary, "show server_version_num") < 140000)
     GTEST_SKIP() << "before 14 a server must end to be told of another archive";
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   set(standby, fmt::format("restore_command = 'cp {}/%f %p'", archive.string()));
   set(standby, "primary_conninfo = ''");
   watched.until([&](const Round& round) { return !link_up(round, standby); });
@@ -516,6 +544,8 @@ TEST(Postgres, AStandbyThatLivesFromAnArchiveHasNoLinkToLose) {
     EXPECT_FALSE(value(round, "quorumwatch_leader_absent_seconds")) << "its leader is elsewhere";
     EXPECT_FALSE(value(round, "quorumwatch_leaders"));
   }
+  expect_quiet(watched);
+  expect_quiet(alone);
 }
 
 TEST(Postgres, AStandbyClusterByItselfMissesNoLeader) {
@@ -540,9 +570,11 @@ TEST(Postgres, AStandbyClusterByItselfMissesNoLeader) {
   });
   EXPECT_EQ(value(round, "quorumwatch_leader_views"), 1);
   EXPECT_FALSE(value(round, "quorumwatch_leaders")) << "who leads cannot be asked";
+  expect_quiet(watched);
   ASSERT_TRUE(lab.kill("postgres-1"));
   watched.until([&](const Round& now) { return link_up(now, first) == 0; });
   EXPECT_FALSE(value(watched.round(), "quorumwatch_leader_absent_seconds")) << "it may lead all the same";
+  expect_alert(watched, "QuorumwatchReplicationLinkDown");
 }
 
 TEST(Postgres, APrimaryWhoseConnectionsAreUsedUpStillLeads) {
@@ -553,14 +585,21 @@ TEST(Postgres, APrimaryWhoseConnectionsAreUsedUpStillLeads) {
   // Three are kept for superusers.
   for (int i = 0; i < 5; ++i) {
     shell(
-        fmt::format("psql -XAtq -h {} -p {} -U nobody postgres -c \"select pg_sleep(60)\" >/dev/null 2>&1 &",
+        fmt::format("psql -XAtq -h {} -p {} -U nobody postgres -c \"select pg_sleep(600)\" >/dev/null 2>&1 &",
                     primary.address, primary.port));
   }
   Watched watched(lab);
+  // The probe must not get one of the five.
+  for (const auto end = std::chrono::steady_clock::now() + patience();
+       number(primary, "select count(*) from pg_stat_activity where usename = 'nobody'") < 5;
+       std::this_thread::sleep_for(kInterval)) {
+    ASSERT_LT(std::chrono::steady_clock::now(), end) << "the clients did not connect";
+  }
   const Round round = watched.until([&](const Round& now) { return unanswered_by(now, primary) != nullptr; });
   EXPECT_TRUE(reasons_in(round).contains("connection")) << reasons_in(round);
   EXPECT_EQ(value(round, "quorumwatch_leader_absent_seconds"), 0) << "its standby hears from it";
   EXPECT_EQ(value(round, "quorumwatch_leader_views"), 1);
+  EXPECT_FALSE(watched.on_call().raised("QuorumwatchNoLeader"));
 }
 
 // Behind it the next one gets the session that we had, and all that we left there.
@@ -589,6 +628,7 @@ TEST(Postgres, APoolerIsNamedAndKeepsNothingOfOurs) {
     EXPECT_EQ(sql(pool, "show statement_timeout"), "0");
     EXPECT_EQ(sql(pool, "show search_path"), "\"$user\", public");
   }
+  expect_quiet(watched);
 }
 
 // It confirms nothing while others write than it is there for, and would pass for a standby that lags.
@@ -623,6 +663,7 @@ TEST(Postgres, ChangeCaptureIsNoStandby) {
   watched.until([](const Round& round) {
     return value(round, "quorumwatch_postgres_slot_retained_bytes", "slot", "cdc") > 1'000'000;
   });
+  expect_quiet(watched);
 }
 
 TEST(Postgres, ADroppedConnectionIsNotADownMember) {
@@ -630,7 +671,7 @@ TEST(Postgres, ADroppedConnectionIsNotADownMember) {
   lab::Lab lab;
   start(lab);
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   for (const auto& node : lab.nodes("postgres")) {
     EXPECT_EQ(sql(node,
                   "select pg_terminate_backend(pid) from pg_stat_activity where application_name = "
@@ -640,6 +681,7 @@ TEST(Postgres, ADroppedConnectionIsNotADownMember) {
   const Round round = watched.round();
   EXPECT_TRUE(round.facts.unanswered.empty()) << reasons_in(round);
   EXPECT_EQ(value(round, "quorumwatch_leaders"), 1);
+  expect_quiet(watched);
 }
 
 TEST(Postgres, ARoleWithLessThanPgMonitorIsToldWhatItDoesNotSee) {
@@ -655,6 +697,7 @@ TEST(Postgres, ARoleWithLessThanPgMonitorIsToldWhatItDoesNotSee) {
   EXPECT_EQ(value(round, "quorumwatch_postgres_hidden", "part", "receiver"), 1);
   EXPECT_EQ(value(round, "quorumwatch_postgres_hidden", "part", "senders"), 1);
   EXPECT_TRUE(warnings_in(round).contains("GRANT pg_monitor TO nobody")) << warnings_in(round);
+  expect_alert(watched, "QuorumwatchReplicationHidden");
 }
 
 TEST(Postgres, APrimaryThatIsKeptFromWritingDoesNotLead) {
@@ -663,7 +706,7 @@ TEST(Postgres, APrimaryThatIsKeptFromWritingDoesNotLead) {
   start(lab);
   const auto primary = lab.node("postgres-1");
   Watched watched(lab);
-  watched.until(is_healthy);
+  expect_healthy(watched);
   EXPECT_EQ(sql(primary, "alter role monitor set default_transaction_read_only = on"), "");
   EXPECT_EQ(sql(primary,
                 "select count(pg_terminate_backend(pid)) > 0 from pg_stat_activity where usename = "
@@ -692,10 +735,12 @@ TEST(Postgres, SaysWhyItWasNotLetIn) {
   std::ofstream(lab.directory() / "wrong") << "wrong-4711\n";
   Watched let_in(lab, "username: monitor, password_file: right");
   EXPECT_EQ(value(let_in.round(), "quorumwatch_leaders"), 1);
+  expect_quiet(let_in);
   Watched wrong(lab, "username: monitor, password_file: wrong");
   EXPECT_TRUE(reasons_in(wrong.round()).contains("password authentication failed"))
       << reasons_in(wrong.round());
   EXPECT_FALSE(reasons_in(wrong.round()).contains("4711"));
+  expect_alert(wrong, "QuorumwatchTargetDown");
   Watched none(lab, "username: monitor");
   EXPECT_TRUE(reasons_in(none.round()).contains("'password_file' is not set")) << reasons_in(none.round());
   Watched elsewhere(lab, "username: monitor, password_file: right, database: nowhere");
@@ -722,6 +767,7 @@ TEST(Postgres, SpeaksTlsAndRefusesWhoeverIsSomebodyElse) {
   Watched verified(lab, fmt::format("username: monitor, tls: {{{}}}", trusted));
   const Round good = verified.round();
   EXPECT_EQ(value(good, "quorumwatch_leaders"), 1) << reasons_in(good);
+  expect_quiet(verified);
   Watched other_name(lab, fmt::format("username: monitor, tls: {{{}, server_name: other.example}}", trusted));
   EXPECT_TRUE(reasons_in(other_name.round()).contains("does not match host name"))
       << reasons_in(other_name.round());
@@ -735,6 +781,7 @@ TEST(Postgres, SpeaksTlsAndRefusesWhoeverIsSomebodyElse) {
   EXPECT_EQ(value(blind.round(), "quorumwatch_leaders"), 1);
   Watched plain(lab, "username: monitor");
   EXPECT_TRUE(reasons_in(plain.round()).contains("no pg_hba.conf entry")) << reasons_in(plain.round());
+  expect_alert(plain, "QuorumwatchTargetDown");
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 using ::testing::IsEmpty;
 
-constexpr WatchedTarget::Pace kPace{.interval = 200ms, .timeout = 2s};
+constexpr WatchedTarget::Pace kPace{.interval = 200ms, .timeout = kLongTimeout};
 
 class ClusterOfSix : public ::testing::Test {
  protected:
@@ -45,27 +45,28 @@ class ClusterOfSix : public ::testing::Test {
 TEST_F(ClusterOfSix, OnlyTheShardOfAKilledMasterHasAnAbsenceAndAnElection) {
   WatchedTarget cluster(kRedis, "members: " + master_.endpoint(), kPace);
   EXPECT_TRUE(is_well(cluster.round())) << "one member leads to all in the first round";
+  expect_quiet(cluster);
   ASSERT_TRUE(lab_->kill(master_.name));
   double absent = 0;
-  const auto round = cluster.until(
-      [&](const Round& now) {
-        absent = std::max(absent, count(now, "quorumwatch_leader_absent_seconds", "scope", "0-5460"));
-        for (const auto* other : {"5461-10922", "10923-16383"}) {
-          EXPECT_EQ(value(now, "quorumwatch_leader_absent_seconds", "scope", other), 0);
-          EXPECT_EQ(value(now, "quorumwatch_leader_elections_total", "scope", other), 0);
-        }
-        return after_elections(1)(now);
-      },
-      60s);
+  const auto round = cluster.until([&](const Round& now) {
+    absent = std::max(absent, count(now, "quorumwatch_leader_absent_seconds", "scope", "0-5460"));
+    for (const auto* other : {"5461-10922", "10923-16383"}) {
+      EXPECT_EQ(value(now, "quorumwatch_leader_absent_seconds", "scope", other), 0);
+      EXPECT_EQ(value(now, "quorumwatch_leader_elections_total", "scope", other), 0);
+    }
+    return after_elections(1)(now);
+  });
   EXPECT_GT(absent, 1);
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "cause", "unplanned"), 1);
   EXPECT_EQ(value(round, "quorumwatch_scopes"), 3);
   WatchedTarget later(kRedis, "members: " + replica_.endpoint(), kPace);
   EXPECT_THAT(later.round().facts.unanswered, IsEmpty()) << "a dead master without slots is not asked";
   EXPECT_THAT(cluster.on_call().fired(), IsEmpty());
+  EXPECT_TRUE(cluster.on_call().raised("QuorumwatchReplicationLinkDown"));
 
   ASSERT_TRUE(lab_->kill(replica_.name));
   cluster.until([](const Round& now) { return value(now, "quorumwatch_slots_unserved") == 5461; });
+  expect_alert(cluster, "QuorumwatchSlotsUnserved");
 }
 
 TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
@@ -81,10 +82,10 @@ TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
   EXPECT_EQ(value(alone, "quorumwatch_leader_elections_total", "scope", ""), 1)
       << "a target of one shard has no scope";
   EXPECT_EQ(alone.facts.claims.size(), 2U);
-  EXPECT_THAT(shard.on_call().fired(), IsEmpty());
+  expect_quiet(shard);
 
   ASSERT_TRUE(lab_->cut(replica_.name));
-  cluster.until(after_elections(2), 60s);
+  cluster.until(after_elections(2));
   EXPECT_TRUE(cli(replica_, "role").starts_with("master")) << "it refuses writes, and so does not lead";
   ASSERT_TRUE(lab_->heal());
   cluster.until(&is_well);
@@ -95,11 +96,11 @@ TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
   const auto round = cluster.until(
       [](const Round& now) { return value(now, "quorumwatch_leader_epoch", "scope", "5461-10922") > 2; });
   EXPECT_TRUE(after_elections(2)(round));
-  EXPECT_THAT(cluster.on_call().fired(), IsEmpty());
+  expect_quiet(cluster);
 }
 
 TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
-  cli(master_, "-c set a job-1 px 60000");
+  cli(master_, "-c set a job-1 px 600000");
   cli(master_, "-c hset b job-2:17 1");
   WatchedTarget cluster(kRedis, "members: " + replica_.endpoint() + ", locks: [a, b, c], lock_canary: {}",
                         kPace);
@@ -108,9 +109,10 @@ TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
   EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "job-2:17"), 1);
   EXPECT_EQ(value(round, "quorumwatch_lock_held", "scope", "c"), 0);
   EXPECT_EQ(value(round, "quorumwatch_lock_canary_up"), 1);
-  cli(master_, "-c set a job-2 px 60000");
+  cli(master_, "-c set a job-2 px 600000");
   EXPECT_EQ(value(cluster.round(), "quorumwatch_leader_elections_total", "cause", "planned"), 1);
   for (const auto& node : lab_->nodes()) EXPECT_FALSE(cli(node, "keys '*'").contains("canary"));
+  expect_quiet(cluster);
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr WatchedTarget::Pace kPace{.interval = 200ms, .timeout = 1s};
+constexpr WatchedTarget::Pace kPace{.interval = 200ms, .timeout = kLongTimeout};
 
 std::optional<double> of_member(const Round& round, std::string_view family, std::string_view member) {
   return value(round, family, "member", member);
@@ -88,9 +88,6 @@ class Watched : public WatchedTarget {
  public:
   explicit Watched(const std::string& options, const std::filesystem::path& folder = "/tmp")
       : WatchedTarget(kRedis, options, kPace, folder) {}
-  Round until(const std::function<bool(const Round&)>& wanted, Nanoseconds limit = 20s) {
-    return WatchedTarget::until(wanted, limit);
-  }
 };
 
 std::string members_of(const lab::Lab& lab) {
@@ -148,6 +145,7 @@ TEST(Redis, SeesAHealthyClusterAsItIs) {
     EXPECT_GE(clock.remote + clock.resolution, clock.local_sent) << clock.member;
   }
   EXPECT_EQ(round.facts.traits.failure_detection, 1s) << "read from the Sentinels";
+  expect_quiet(watched);
 }
 
 TEST(Redis, CountsAForcedFailOverOnceAndSeesNoSplitBrainInIt) {
@@ -163,16 +161,14 @@ TEST(Redis, CountsAForcedFailOverOnceAndSeesNoSplitBrainInIt) {
   cli(lab.node("sentinel-2"), "sentinel failover mymaster");
   int two_leaders = 0;
   double most = 0;
-  const Round after = watched.until(
-      [&](const Round& round) {
-        two_leaders += value(round, "quorumwatch_leaders") == 2 ? 1 : 0;
-        most = std::max(most, elections(round));
-        EXPECT_EQ(split_brain(round), 0)
-            << "diverged " << value(round, "quorumwatch_split_brain_diverged_bytes").value_or(-1);
-        return elections(round) > 0 && is_healthy(round) &&
-               claim_of(round, old.endpoint())->claim == Claim::not_leader;
-      },
-      40s);
+  const Round after = watched.until([&](const Round& round) {
+    two_leaders += value(round, "quorumwatch_leaders") == 2 ? 1 : 0;
+    most = std::max(most, elections(round));
+    EXPECT_EQ(split_brain(round), 0) << "diverged "
+                                     << value(round, "quorumwatch_split_brain_diverged_bytes").value_or(-1);
+    return elections(round) > 0 && is_healthy(round) &&
+           claim_of(round, old.endpoint())->claim == Claim::not_leader;
+  });
   EXPECT_GT(two_leaders, 0) << "the old master stays in office for a while: the trap that this is about";
   EXPECT_EQ(elections(after), elections(before) + 1);
   EXPECT_EQ(most, elections(before) + 1);
@@ -180,16 +176,7 @@ TEST(Redis, CountsAForcedFailOverOnceAndSeesNoSplitBrainInIt) {
   EXPECT_EQ(value(after, "quorumwatch_leader_epoch"), value(before, "quorumwatch_leader_epoch").value() + 1);
   EXPECT_EQ(value(after, "quorumwatch_leader_views"), 1);
   EXPECT_EQ(value(after, "quorumwatch_split_brain_overlaps_total", "kind", "unfenced"), 0);
-  EXPECT_FALSE(watched.on_call().paged_for_a_split());
-}
-
-/// Of what a clean fail-over could raise at once.
-void expect_no_page(const test::OnCall& on_call) {
-  EXPECT_FALSE(on_call.paged_for_a_split());
-  for (const std::string_view alert :
-       {"QuorumwatchUnplannedElections", "QuorumwatchDivergedWrites", "QuorumwatchEpochRegression"}) {
-    EXPECT_FALSE(on_call.paged(alert)) << alert;
-  }
+  expect_quiet(watched);
 }
 
 TEST(Redis, PlannedFailOversPageNobody) {
@@ -206,7 +193,7 @@ TEST(Redis, PlannedFailOversPageNobody) {
     watched.until([&](const Round& round) { return elections(round) == before + i && is_healthy(round); });
   }
   EXPECT_EQ(value(watched.round(), "quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
-  expect_no_page(watched.on_call());
+  expect_quiet(watched);
 }
 
 TEST(Redis, KnowsAReplicaByAnAddressThatOnlyItsPrimaryKnows) {
@@ -225,6 +212,7 @@ TEST(Redis, KnowsAReplicaByAnAddressThatOnlyItsPrimaryKnows) {
   });
   for (const auto& position : round.facts.positions) EXPECT_FALSE(position.member.contains("example"));
   EXPECT_EQ(value(round, "quorumwatch_replication_link_up"), 1);
+  expect_quiet(watched);
 }
 
 // As in containers whose ports are not open to each other: all look healthy until the primary dies.
@@ -235,11 +223,13 @@ TEST(Redis, CountsNoVoteOfSentinelsThatDoNotReachEachOther) {
   ASSERT_TRUE(up) << up.error().message();
   Watched watched(members_of(lab));
   watched.until(is_healthy);
+  expect_quiet(watched);
   for (const auto& sentinel : lab.nodes("sentinel")) cli(sentinel, "sentinel config set announce-port 1");
   const Round alone = watched.until(
-      [](const Round& round) { return value(round, "quorumwatch_quorum_failures_tolerated") == -1; }, 30s);
+      [](const Round& round) { return value(round, "quorumwatch_quorum_failures_tolerated") == -1; });
   EXPECT_TRUE(cli(lab.node("sentinel-1"), "sentinel ckquorum mymaster").starts_with("NOQUORUM 1 usable"));
   EXPECT_EQ(value(alone, "quorumwatch_leaders"), 1);
+  expect_alert(watched, "QuorumwatchQuorumLost");
 }
 
 TEST(Redis, FollowsThePrimaryToTheNameThatItsSentinelsGiveItAnew) {
@@ -259,7 +249,7 @@ TEST(Redis, FollowsThePrimaryToTheNameThatItsSentinelsGiveItAnew) {
       [](const Round& round) { return value(round, "quorumwatch_quorum_failures_tolerated") == 1; });
   ASSERT_EQ(renamed.facts.warnings.size(), 3u);
   EXPECT_TRUE(renamed.facts.warnings[0].text.contains("'orders'")) << renamed.facts.warnings[0].text;
-  EXPECT_FALSE(watched.on_call().paged_for_a_split());
+  expect_quiet(watched);
 }
 
 TEST(Redis, CountsNoVoteOfASentinelThatHasForgottenTheMaster) {
@@ -276,6 +266,7 @@ TEST(Redis, CountsNoVoteOfASentinelThatHasForgottenTheMaster) {
   EXPECT_TRUE(claim_of(forgotten, lab.node("sentinel-3").endpoint())->abstains);
   EXPECT_EQ(of_member(forgotten, "quorumwatch_sentinel_quorum_reachable", counting), 1);
   EXPECT_EQ(forgotten.facts.warnings.size(), 1u);
+  expect_alert(watched, "QuorumwatchQuorumAtRisk");
 
   ASSERT_TRUE(lab.kill("sentinel-2"));
   watched.until([&](const Round& round) {
@@ -283,6 +274,7 @@ TEST(Redis, CountsNoVoteOfASentinelThatHasForgottenTheMaster) {
   });
   EXPECT_TRUE(cli(lab.node("sentinel-1"), "sentinel ckquorum mymaster").starts_with("OK 2 usable"))
       << "it counts on the one that has forgotten";
+  expect_alert(watched, "QuorumwatchQuorumLost");
 }
 
 TEST(Redis, CountsOneElectionThoughTheSentinelsHadOthersMeanwhile) {
@@ -303,18 +295,17 @@ TEST(Redis, CountsOneElectionThoughTheSentinelsHadOthersMeanwhile) {
 
   const auto sentinel = lab.node("sentinel-1");
   int others = 0;
-  watched.until(
-      [&](const Round&) {
-        others += cli(sentinel, "sentinel failover other").starts_with("OK") ? 1 : 0;
-        return others == 2;
-      },
-      60s);
+  watched.until([&](const Round&) {
+    others += cli(sentinel, "sentinel failover other").starts_with("OK") ? 1 : 0;
+    return others == 2;
+  });
   cli(sentinel, "sentinel failover mymaster");
   const Round after =
-      watched.until([&](const Round& round) { return elections(round) > before && is_healthy(round); }, 30s);
+      watched.until([&](const Round& round) { return elections(round) > before && is_healthy(round); });
   EXPECT_EQ(elections(after), before + 1);
   EXPECT_EQ(value(after, "quorumwatch_leader_elections_total", "cause", "failed"), 0);
   EXPECT_GE(config_epoch(sentinel), 3) << "the others took the epochs before it";
+  expect_quiet(watched);
 }
 
 TEST(Redis, ProvesTheSplitBrainOfAnIsolatedPrimaryAndMeasuresWhatIsLost) {
@@ -325,6 +316,7 @@ TEST(Redis, ProvesTheSplitBrainOfAnIsolatedPrimaryAndMeasuresWhatIsLost) {
   const auto old = lab.node("redis-1");
   Watched watched(members_of(lab));
   watched.until(is_healthy);
+  expect_quiet(watched);
 
   ASSERT_TRUE(lab.cut("redis-1"));
   const auto promoted = [&lab] {
@@ -342,9 +334,8 @@ TEST(Redis, ProvesTheSplitBrainOfAnIsolatedPrimaryAndMeasuresWhatIsLost) {
                                          << cli(old, "info replication") << cli(*fresh, "info replication");
   EXPECT_EQ(cli(old, "set lost 1"), "OK\n") << "it still takes writes, and the monitor still reaches it";
 
-  const SteadyTime wrote = std::chrono::steady_clock::now();
-  const Round split = watched.until([](const Round& round) { return split_brain(round) == 1; }, 5s);
-  EXPECT_LT(std::chrono::steady_clock::now() - wrote, 2s) << "the write is what proves it, not the time";
+  const Round split = watched.until([](const Round& round) { return split_brain(round) == 1; });
+  EXPECT_LE(split.number, overlapping.number + 3) << "the write is what proves it, not the time";
   EXPECT_EQ(value(split, "quorumwatch_leaders"), 2);
   EXPECT_TRUE(watched.on_call().paged("QuorumwatchSplitBrain"));
 
@@ -363,16 +354,20 @@ TEST(Redis, ProvesTheSplitBrainOfAnIsolatedPrimaryAndMeasuresWhatIsLost) {
     compared = true;
   }
   EXPECT_TRUE(compared);
+  expect_alert(watched, "QuorumwatchDivergedWrites");
   const Round cut = watched.round();
   EXPECT_EQ(of_member(cut, "quorumwatch_sentinel_quorum_reachable", lab.node("sentinel-1").endpoint()), 0);
   EXPECT_EQ(of_member(cut, "quorumwatch_sentinel_quorum_reachable", lab.node("sentinel-2").endpoint()), 1);
 
   ASSERT_TRUE(lab.heal());
   const Round healed =
-      watched.until([](const Round& round) { return is_healthy(round) && split_brain(round) == 0; }, 40s);
+      watched.until([](const Round& round) { return is_healthy(round) && split_brain(round) == 0; });
   // On a slow machine the Sentinels may need a second attempt; every epoch counts once.
   EXPECT_EQ(elections(healed), config_epoch(lab.node("sentinel-2")));
   EXPECT_EQ(cli(*fresh, "get lost"), "\n") << "the write is lost, as was said";
+  expect_resolved(
+      watched, {{"QuorumwatchDivergedWrites", "the lost bytes are still reported after the split"},
+                {"QuorumwatchUnplannedElections", "on a busy machine the Sentinels need several attempts"}});
 }
 
 TEST(Redis, ShowsTheGrowingLagOfAReplicaThatIsCutOff) {
@@ -388,6 +383,7 @@ TEST(Redis, ShowsTheGrowingLagOfAReplicaThatIsCutOff) {
   watched.until(
       [&](const Round& round) { return of_member(round, "quorumwatch_replication_lag_bytes", cut) == 0; });
 
+  expect_quiet(watched);
   ASSERT_TRUE(lab.run({"cut", "redis-2", "--from", "redis-1"}));
   cli(primary, "set key value");
   double last = 0;
@@ -405,7 +401,9 @@ TEST(Redis, ShowsTheGrowingLagOfAReplicaThatIsCutOff) {
   EXPECT_GT(of_member(down, "quorumwatch_replication_lag_bytes", cut).value_or(0), 500);
   EXPECT_EQ(claim_of(down, cut)->follows, primary.endpoint());
   EXPECT_EQ(of_member(down, "quorumwatch_replication_link_up", good), 1);
-  EXPECT_LT(of_member(down, "quorumwatch_replication_lag_seconds", good).value_or(99), 1.0);
+  watched.until(
+      [&](const Round& round) { return of_member(round, "quorumwatch_replication_lag_seconds", good) == 0; });
+  expect_alert(watched, "QuorumwatchReplicationLinkDown");
   EXPECT_EQ(value(down, "quorumwatch_split_brain"), 0);
 
   ASSERT_TRUE(lab.heal());
@@ -414,6 +412,7 @@ TEST(Redis, ShowsTheGrowingLagOfAReplicaThatIsCutOff) {
            of_member(round, "quorumwatch_replication_lag_bytes", cut) == 0;
   });
   EXPECT_LT(of_member(healed, "quorumwatch_replication_lag_seconds", cut).value_or(99), 0.5);
+  expect_resolved(watched);
 }
 
 TEST(Redis, KnowsOfAStoppedReplicaWhatItsMasterKnows) {
@@ -433,6 +432,8 @@ TEST(Redis, KnowsOfAStoppedReplicaWhatItsMasterKnows) {
            });
   });
 
+  expect_quiet(watched);
+  watched.set_timeout(2s);
   ASSERT_TRUE(lab.stop("redis-2"));
   cli(primary, "set key other");
   const Round first =
@@ -449,6 +450,7 @@ TEST(Redis, KnowsOfAStoppedReplicaWhatItsMasterKnows) {
     return !unanswered_by(round, replica) &&
            of_member(round, "quorumwatch_replication_lag_bytes", replica) == 0;
   });
+  expect_resolved(watched);
 }
 
 /// The rights that the probe's own documentation asks for: "(ACL: +ping ...)", first of the data nodes, then
@@ -486,6 +488,7 @@ TEST(Redis, NeedsNoMoreRightsThanItDocumentsAndNeverShowsItsPassword) {
   EXPECT_EQ(reasons_in(round), "");
   EXPECT_EQ(round.facts.clocks.size(), 5u);
   EXPECT_EQ(value(round, "quorumwatch_sentinel_quorum_reachable"), 3);
+  expect_quiet(watched);
 
   Watched wrong(
       fmt::format("members: {}, username: monitor, password_file: {}", list(lab.endpoints("redis")), bad));
@@ -496,6 +499,7 @@ TEST(Redis, NeedsNoMoreRightsThanItDocumentsAndNeverShowsItsPassword) {
       refused.facts.unanswered[0].error,
       Error(ErrorKind::rejected, "AUTH: WRONGPASS invalid username-password pair or user is disabled."));
   EXPECT_EQ(reasons_in(refused).find("Geheim"), std::string::npos);
+  expect_alert(wrong, "QuorumwatchTargetDown");
 
   Watched without(fmt::format("members: {}", list(lab.endpoints("redis"))));
   EXPECT_EQ(without.round().facts.unanswered.at(0).error,
@@ -522,6 +526,7 @@ TEST(Redis, SpeaksTlsWithACertificateOfItsOwn) {
   Watched watched(tls("ca.crt", "client"));
   const Round round = watched.until(is_healthy);
   EXPECT_EQ(reasons_in(round), "");
+  expect_quiet(watched);
 
   for (const std::string_view client : {"", "client-other-ca", "client-expired"}) {
     Watched refused(tls("ca.crt", client));
@@ -548,6 +553,7 @@ TEST(Redis, RefusesAServerWhoseCertificateIsNotItsOwn) {
     const Round refused = strict.round();
     ASSERT_EQ(refused.facts.unanswered.size(), 1u) << certificate;
     EXPECT_EQ(refused.facts.unanswered[0].error.kind(), ErrorKind::rejected) << reasons_in(refused);
+    expect_alert(strict, "QuorumwatchTargetDown");
     Watched lenient(members + ", tls: {insecure_skip_verify: true}");
     EXPECT_TRUE(lenient.round().success) << certificate;
   }

@@ -10,9 +10,15 @@
 #include <fstream>
 
 #include "config/config.hpp"
+#include "daemon/base/text.hpp"
 #include "daemon/recording/writer.hpp"
 
 namespace qw::probes {
+
+Nanoseconds patience() {
+  const char* const text = std::getenv("QW_PATIENCE");
+  return std::chrono::seconds(parse_uint64(text == nullptr ? "" : text).value_or(90));
+}
 
 std::string shell(const std::string& command) {
   FILE* pipe = ::popen(command.c_str(), "r");
@@ -66,7 +72,8 @@ Round WatchedTarget::until(const std::function<bool(const Round&)>& wanted, Nano
     Round now = round();
     if (wanted(now)) return now;
     if (clock_.steady() > end) {
-      ADD_FAILURE() << "not seen within " << seconds(limit) << " s: " << reasons_in(now);
+      ADD_FAILURE() << fmt::format("not seen within {} s: {}; active alerts: {}", seconds(limit),
+                                   reasons_in(now), fmt::join(on_call_.active(), ", "));
       return now;
     }
   }

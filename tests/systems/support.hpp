@@ -9,10 +9,18 @@
 
 #include "probes/target.hpp"
 #include "tests/round_values.hpp"
+#include "tests/systems/alerts.hpp"
 #include "tests/systems/on_call.hpp"
 
 /// What the tests against real servers share.
 namespace qw::probes {
+
+/// How long a test waits for a state. Tests run side by side on a busy machine, so this only ends a test that
+/// has failed. QW_PATIENCE sets it in seconds (default 90).
+Nanoseconds patience();
+
+/// The timeout of a round where no server is frozen, so that a slow reply is not taken for a missing one.
+inline constexpr Nanoseconds kLongTimeout = std::chrono::seconds(10);
 
 /// Runs a command and returns what it printed.
 std::string shell(const std::string& command);
@@ -37,7 +45,9 @@ class WatchedTarget {
   /// The next round, on a grid of the interval.
   Round round();
   /// The first round that is as wanted, or the last one within the limit, which fails the test.
-  Round until(const std::function<bool(const Round&)>& wanted, Nanoseconds limit = std::chrono::seconds(30));
+  Round until(const std::function<bool(const Round&)>& wanted, Nanoseconds limit = patience());
+  /// For the rounds from now on: a short one while a server is frozen.
+  void set_timeout(Nanoseconds timeout) { pace_.timeout = timeout; }
   /// Whom the shipped rules have paged so far.
   const test::OnCall& on_call() const { return on_call_; }
 

@@ -27,8 +27,9 @@ inline bool is_whole(const Round& round, std::size_t members) {
 /// Whoever claims to lead; one without a name when nobody does.
 inline lab::Node leader_in(const Round& round, const lab::Lab& lab) {
   for (const auto& claim : round.facts.claims) {
+    if (claim.claim != Claim::leader) continue;
     for (const auto& node : lab.nodes()) {
-      if (claim.claim == Claim::leader && node.endpoint() == claim.member) return node;
+      if (node.endpoint() == claim.member) return node;
     }
   }
   return {};
