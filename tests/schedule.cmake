@@ -19,5 +19,5 @@ function(schedule pattern)
 endfunction()
 
 # These measure time, and run when no compiler does.
-schedule("^systems\\.[A-Za-z]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)
+schedule("^systems\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)
 schedule("^timed\\." RUN_SERIAL ON)
