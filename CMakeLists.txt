@@ -36,14 +36,14 @@ set_source_files_properties(probes/registry.cpp PROPERTIES SKIP_UNITY_BUILD_INCL
 
 # pure: no Asio, no clock reads; time is a parameter
 qw_precompile(system_headers OURS daemon/base/text.hpp daemon/model/round.hpp daemon/promql/evaluator.hpp config/fields.hpp)
-qw_library(qw_base daemon/base LINK spdlog::spdlog PRIVATE_LINK PkgConfig::RE2 ZLIB::ZLIB)
 execute_process(COMMAND git rev-parse --short=12 HEAD WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
   OUTPUT_VARIABLE revision OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET RESULT_VARIABLE no_revision)
 if(no_revision)
   set(revision unknown)
 endif()
-set_source_files_properties(daemon/base/version.cpp PROPERTIES
+set_source_files_properties(daemon/base/version.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "QW_VERSION=\"${PROJECT_VERSION}\";QW_REVISION=\"${revision}\"")
+qw_library(qw_base daemon/base LINK spdlog::spdlog PRIVATE_LINK PkgConfig::RE2 ZLIB::ZLIB)
 qw_library(qw_model daemon/model LINK qw_base)
 qw_library(qw_storage daemon/storage LINK qw_base)
 qw_library(qw_store daemon/store LINK qw_model PRIVATE_LINK PkgConfig::RE2)
