@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <tuple>
 
@@ -13,19 +12,20 @@
 namespace qw::probes {
 namespace {
 
-constexpr MetricFamily kProbeSuccess{.name = metric::kProbeSuccess,
-                                     .type = MetricType::gauge,
-                                     .help =
-                                         "Whether anybody of the target answered in the last round; all "
-                                         "other series of the target are absent where it is 0.",
-                                     .labels = ""};
+constexpr MetricFamily kProbeSuccess{
+    .name = metric::kProbeSuccess,
+    .type = MetricType::gauge,
+    .help =
+        "Whether any member of the target answered in the last round; while it is 0, only the "
+        "series on the reachability of each member are also present.",
+    .labels = ""};
 
 constexpr MetricFamily kWarnings{
     .name = "quorumwatch_target_warnings",
     .type = MetricType::gauge,
     .help =
-        "What a person should put right so that the target is seen as it is (a missing right, a "
-        "proxy among the members); the status page and `once` say each with its cure.",
+        "Number of warnings about the target, such as a missing privilege or a proxy among the members; the "
+        "status page and `once` show each with its fix.",
     .labels = ""};
 
 /// The first look may use this part of the time, so that second looks, which prove or refute an overlap, have
@@ -93,17 +93,27 @@ void add_readings(const std::vector<Reading>& readings, Samples& out) {
   }
 }
 
-/// Several looks tell the same ones.
-void keep_one_each(std::vector<Warning>& warnings) {
+/// Follow-up requests repeat warnings.
+void keep_one_each(Round& round) {
+  auto& warnings = round.facts.warnings;
   std::ranges::sort(warnings, {}, [](const Warning& one) { return std::tie(one.member, one.text); });
   const auto again = std::ranges::unique(warnings);
   warnings.erase(again.begin(), again.end());
+  // Recordings hold what lies within the looks, and must not take in the warnings that signals append.
+  constexpr std::size_t kList = 13;
+  static_assert(std::get<kList>(kFactLists) == &Facts::warnings);
+  for (auto& look : round.looks) look.until[kList] = std::min(look.until[kList], warnings.size());
 }
 
 }  // namespace
 
 std::span<const MetricFamily* const> target_families() {
-  static constexpr std::array<const MetricFamily*, 2> kFamilies{&kProbeSuccess, &kWarnings};
+  static const auto kFamilies = [] {
+    std::vector<const MetricFamily*> all{&kProbeSuccess, &kWarnings};
+    for (const auto part : {signals::Reachability::families(), signals::Gaps::families()})
+      all.insert(all.end(), part.begin(), part.end());
+    return all;
+  }();
   return kFamilies;
 }
 
@@ -135,6 +145,7 @@ Task<Round> Target::measure(SteadyTime deadline) {
   auto first = co_await probe_->ask(Question(), first_deadline);
   if (first) {
     judgement_.observe(*first);
+    reachability_.observe(*first, round.started);
     if (exchanged_ && any_member_spoke(*first)) {
       judgement_.keep_only(members_in(*first));
       exchanged_ = false;
@@ -253,17 +264,19 @@ void Target::resume_absences() {
 void Target::finish(Round& round) {
   if (round.success && earlier_) resume_absences();
   samples_.add(kProbeSuccess, round.success ? 1 : 0);
-  keep_one_each(round.facts.warnings);
+  const auto always_present = 1 + reachability_.report(samples_);
+  keep_one_each(round);
   const bool judged = round.success || !round.facts.unanswered.empty();
   if (judged) judgement_.report(round.finished, samples_);
   add_readings(round.facts.readings, samples_);
+  if (round.success) judgement_.add_gaps(round.facts.warnings);
+  gaps_.report(round.facts.warnings, round.finished, samples_);
   samples_.add(kWarnings, static_cast<double>(round.facts.warnings.size()));
   round.samples = samples_.take();
   round.layout = samples_.layout();
   if (round.success) return;
-  // A target that could not be asked has no other numbers: not even those that the signals remember
-  // (truth rule 1).
-  round.samples.erase(round.samples.begin() + 1, round.samples.end());
+  // An unreachable target has no other series, not even those that the signals remember (truth rule 1).
+  round.samples.resize(always_present);
   round.layout = nullptr;
 }
 

@@ -9,6 +9,8 @@
 
 #include "daemon/model/round.hpp"
 #include "probes/probe.hpp"
+#include "probes/signals/coverage/gaps.hpp"
+#include "probes/signals/coverage/reachability.hpp"
 #include "probes/signals/judgement.hpp"
 
 namespace qw::probes {
@@ -60,6 +62,8 @@ class Target {
   const Clock& clock_;
   EarlierAbsences earlier_;  ///< empty once it has answered
   signals::Judgement judgement_;
+  signals::Reachability reachability_;
+  signals::Gaps gaps_;
   Samples samples_;
   std::uint64_t rounds_ = 0;
   bool exchanged_ = false;  ///< and no round has succeeded since

@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include "daemon/model/round.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/recording/run.hpp"
 
 /// What a recording has of each fact: its fields, by name and in order. One description serves the writer,
@@ -45,6 +46,9 @@ inline constexpr std::array<std::string_view, 4> kUse{"work", "unread", "parking
 }  // namespace words
 constexpr Words words_of(QueueUse) {
   return words::kUse;
+}
+constexpr Words words_of(GapReason) {
+  return kGapReasonNames;
 }
 constexpr Words words_of(Claim) {
   return words::kClaim;
@@ -309,6 +313,8 @@ void fields(auto& io, Is<Reading> auto& x) {
 void fields(auto& io, Is<Warning> auto& x) {
   io.text("member", x.member, Text::member);
   io.text("text", x.text, Text::said);
+  io.text("part", x.part, Text::word);
+  io("reason", x.reason);
 }
 
 void fields(auto& io, Is<Unanswered> auto& x) {

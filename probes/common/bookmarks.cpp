@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <mutex>
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/storage/file_series.hpp"
 #include "daemon/storage/replace_file.hpp"
 
@@ -68,7 +69,7 @@ Task<void> Bookmarks::save(Facts& into) {
   if (*written) {
     saved_ = values_;
   } else {
-    into.warnings.push_back({"", "its bookmarks are lost at a restart: " + written->error().message()});
+    into.warnings.push_back(hint("its bookmarks are lost at a restart: " + written->error().message()));
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/storage/file_series.hpp"
 #include "probes/wire/foreign_time.hpp"
 
@@ -97,7 +98,8 @@ Task<std::vector<Unanswered>> CertificateWatch::ask(std::set<std::string> member
   }
   for (const auto& file : options_.files) {
     if (const auto& failure = sources_[file.value].failure) {
-      into.warnings.push_back({"", file.value + ": " + failure->error.message()});
+      into.warnings.push_back(
+          gap(GapPart::certificates, GapReason::unreadable, file.value + ": " + failure->error.message()));
     } else {
       all.push_back(place_first(file.value, "file"));
     }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include "daemon/base/duration.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -112,25 +113,36 @@ void EventCheck::add_readings(Facts& into) const {
 }
 
 void EventCheck::add_warnings(const Result<bool>& outcome, Facts& into) const {
-  const auto warn = [&](std::string_view text) {
-    into.warnings.push_back({"", fmt::format("events of {}: {}", options_.topic, text)});
+  const auto warn = [&](GapReason reason, std::string_view problem, bool ongoing = true) {
+    auto text = fmt::format("events of {}: {}", options_.topic, problem);
+    into.warnings.push_back(ongoing ? gap(GapPart::events, reason, std::move(text)) : hint(std::move(text)));
   };
   const auto lately = [this](SteadyTime at) { return now_ - at < options_.window; };
+  // A single bad event or skip is shown for the whole window, but must not raise an alert.
+  const auto is_ongoing = [this](SteadyTime at) { return now_ - at < std::chrono::minutes(1); };
   if (!outcome) {
-    warn("they are not checked: " + outcome.error().message());
+    warn(gap_reason(outcome.error()), "they are not checked: " + outcome.error().message());
   } else if (!*outcome && now_ > caught_up_) {
-    warn(fmt::format("more have come than were read: raise '{}'",
+    warn(may_read() ? GapReason::timeout : GapReason::limit,
+         fmt::format("more have come than were read: raise '{}'",
                      may_read() ? "timeout" : "max_bytes_per_second"));
   }
-  if (skips_ > 0 && lately(skipped_at_)) warn("some were not checked: " + skipped_why_);
-  if (counts_.unreadable.total > 0 && lately(counts_.unreadable.last))
-    warn(fmt::format(
-        "some are no JSON or lack what a pointer names, first at {}: check 'stream', 'sequence' and 'id'",
-        print_(counts_.unreadable.first)));
-  if (counts_.overflowed && lately(*counts_.overflowed))
+  if (skips_ > 0 && lately(skipped_at_))
+    warn(GapReason::limit, "some were not checked: " + skipped_why_, is_ongoing(skipped_at_));
+  const auto& unreadable = counts_.unreadable;
+  const bool none_readable = unreadable.total == counts_.read;
+  if (unreadable.total > 0 && (none_readable || lately(unreadable.last)))
     warn(
-        "a window has more ids, streams or gaps than are remembered, so that the counts may be too low: "
-        "shorten 'window'");
+        GapReason::unreadable,
+        fmt::format(
+            "some are no JSON or lack what a pointer names, first at {}: check 'stream', 'sequence' and 'id'",
+            print_(unreadable.first)),
+        none_readable || is_ongoing(unreadable.last));
+  if (counts_.overflowed && lately(*counts_.overflowed))
+    warn(GapReason::limit,
+         "a window has more ids, streams or gaps than are remembered, so that the counts may be too low: "
+         "shorten 'window'",
+         is_ongoing(*counts_.overflowed));
 }
 
 }  // namespace qw::probes

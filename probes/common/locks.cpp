@@ -8,6 +8,7 @@
 #include "daemon/base/shown_name.hpp"
 #include "daemon/base/typed_text.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
 
@@ -73,15 +74,19 @@ Task<void> Locks::ask(LockStore& store, const Clock& clock, Facts& into, SteadyT
   if (took || took.error().kind() != ErrorKind::rejected)
     into.readings.push_back({&kLockCanaryUp, {}, took ? 1.0 : 0.0});
   if (took) into.readings.push_back({&kLockCanarySeconds, {}, seconds(*took)});
-  if (!took)
-    into.warnings.push_back({"", fmt::format("the lock canary cannot write under {}: {}",
-                                             options_.canary_prefix, took.error().message())});
+  if (took) co_return;
+  auto text = fmt::format("the lock canary cannot write under {}: {}", options_.canary_prefix,
+                          took.error().message());
+  // Other failures are what the canary measures, and have their own alert.
+  into.warnings.push_back(took.error().kind() == ErrorKind::rejected
+                              ? gap(GapPart::lock_canary, GapReason::permission, std::move(text))
+                              : hint(std::move(text)));
 }
 
 Task<void> Locks::read_all(LockStore& store, Facts& into, SteadyTime deadline) {
   const auto& names = options_.names;
   std::size_t unread = names.size();
-  std::string reason;
+  std::optional<Error> failure;  // the first
   for (std::size_t i = 0; i < names.size(); ++i) {
     const auto turn = (first_ + i) % names.size();
     auto grant = co_await store.read(names[turn], deadline);
@@ -91,14 +96,15 @@ Task<void> Locks::read_all(LockStore& store, Facts& into, SteadyTime deadline) {
       --unread;
       continue;
     }
-    if (reason.empty()) reason = grant.error().within(names[turn]).message();
+    if (!failure) failure = grant.error().within(names[turn]);
     if (grant.error().kind() != ErrorKind::timeout) continue;
     first_ = i == 0 ? turn + 1 : turn;
     break;
   }
-  if (unread > 0)
+  if (failure)
     into.warnings.push_back(
-        {"", fmt::format("{} of {} locks cannot be read: {}", unread, names.size(), reason)});
+        gap(GapPart::locks, gap_reason(*failure),
+            fmt::format("{} of {} locks cannot be read: {}", unread, names.size(), failure->message())));
 }
 
 Task<void> Locks::try_canary(LockStore& store, const Clock& clock, SteadyTime deadline) {

@@ -6,6 +6,8 @@
 #include <map>
 #include <set>
 
+#include "daemon/model/warnings.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -75,10 +77,9 @@ void SameServer::join(Facts& facts) const {
     names.emplace(member.name, speaks_for_it ? first : "");
     if (found_) continue;
     facts.warnings.push_back(
-        {.member = first,
-         .text =
-             fmt::format("{} is the same server: name each server once, by its own address and no proxy's",
-                         member.name)});
+        hint(fmt::format("{} is the same server: name each server once, by its own address and no proxy's",
+                         member.name),
+             first));
   }
   if (names.empty()) return;
   std::erase_if(facts.unanswered, [&](const Unanswered& one) { return answered_for.contains(one.member); });

@@ -56,6 +56,14 @@ void Judgement::report(SteadyTime now, Samples& out) {
   clocks_.report(now, out);
 }
 
+void Judgement::add_gaps(std::vector<Warning>& into) const {
+  scopes_.add_gaps(into);
+  consumer_lag_.add_gaps(into);
+  backlogs_.add_gaps(into);
+  round_trips_.add_gaps(into);
+  clocks_.add_gaps(into);
+}
+
 std::span<const MetricFamily* const> signal_families() {
   static const auto all = [] {
     std::vector<const MetricFamily*> families;

@@ -39,6 +39,8 @@ class Judgement {
   void keep_only(const MemberNames& members);
   /// What the round comes to. `now`: the end of the round.
   void report(SteadyTime now, Samples& out);
+  /// Appends a warning for each size limit that kept facts from being judged or exported. After report().
+  void add_gaps(std::vector<Warning>& into) const;
 
  private:
   Scopes scopes_;

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "daemon/base/stable_sort.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::signals {
 namespace {
@@ -84,7 +86,8 @@ void Scopes::begin() {
   for (auto& [name, group] : groups_) group.begin();
   for (auto& [name, lock] : locks_) lock.begin();
   first_look_ = true;
-  unjudged_ = 0;
+  unjudged_ = failing_left_out_ = 0;
+  for (const auto& name : std::exchange(recovered_, {})) groups_.erase(name);
 }
 
 void Scopes::observe(const Facts& facts) {
@@ -99,7 +102,21 @@ void Scopes::observe(const Facts& facts) {
   for (const auto& grant : facts.grants) locks_[grant.scope].observe(grant, clock_error);
 }
 
+void Scopes::admit_leaderless(const Facts& facts) {
+  std::unordered_set<std::string_view> led{""};
+  for (const auto& claim : facts.claims) {
+    if (claim.claim == Claim::leader || claim.hears_leader) led.insert(claim.scope);
+  }
+  for (const auto& claim : facts.claims) {
+    if (groups_.size() >= kMostJudged + kMostLeaderless) return;
+    if (led.contains(claim.scope) || groups_.contains(claim.scope)) continue;
+    const bool over_limit = groups_.size() >= kMostJudged;
+    groups_[claim.scope].over_limit = over_limit;
+  }
+}
+
 void Scopes::share_out(const Facts& facts) {
+  if (first_look_ && groups_.size() + facts.claims.size() > kMostJudged) admit_leaderless(facts);
   std::unordered_map<std::string_view, Group*> by_name(groups_.size() + 1);  // null: it is not judged
   by_name[""] = &whole_;
   for (auto& [name, group] : groups_) by_name[name] = &group;
@@ -167,6 +184,8 @@ void Scopes::report(SteadyTime now, Samples& out) {
   std::vector<ScopeSamples> all;
   for (auto& [name, group] : groups_) {
     if (!group.members.empty()) all.push_back(group.report(name, now));
+    if (group.over_limit && (group.members.empty() || all.back().trouble() == Trouble::none))
+      recovered_.push_back(name);
   }
   for (auto& [name, lock] : locks_) {
     // No series may be there twice.
@@ -177,11 +196,26 @@ void Scopes::report(SteadyTime now, Samples& out) {
   if (seen == 0) return;
   if (all.size() > kMostExported) {
     sort_stably(all, [](const ScopeSamples& one) { return -std::to_underlying(one.trouble()); });
+    failing_left_out_ = static_cast<std::size_t>(
+        std::ranges::count(std::span(all).subspan(kMostExported), Trouble::failing, &ScopeSamples::trouble));
     all.resize(kMostExported);
   }
   for (const auto& one : all) one.write(out);
   out.add(kScopes, static_cast<double>(seen));
   out.add(kScopesLeftOut, static_cast<double>(seen - all.size()));
+}
+
+void Scopes::add_gaps(std::vector<Warning>& into) const {
+  if (unjudged_ > 0)
+    into.push_back(gap(GapPart::scopes, GapReason::limit,
+                       std::to_string(unjudged_) +
+                           " shards or replicated queues beyond the first 4,096 are checked "
+                           "only for a missing leader: split the target into several"));
+  if (failing_left_out_ > 0)
+    into.push_back(gap(GapPart::scopes, GapReason::limit,
+                       std::to_string(failing_left_out_) +
+                           " failing shards, replicated queues or locks have no series because a target "
+                           "exports at most 200: split the target into several"));
 }
 
 std::span<const MetricFamily* const> Scopes::families() {

@@ -20,44 +20,168 @@ tests:
   - name: QuorumwatchMemberUnanswered
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="broken",reason="timeout"}', values: "0+12x20"}
-      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="broken"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="broken",member="10.0.0.2:2379",host="10.0.0.2",reason="refused"}', values: "0+9x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="broken",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="broken",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0x20"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="broken",member="10.0.0.2:2379",host="10.0.0.2",reason="timeout"}', values: "0+3x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="broken",member="10.0.0.1:2379",host="10.0.0.1"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="broken",member="10.0.0.1:2379",host="10.0.0.1"}', values: "1x20"}
       - {series: 'quorumwatch_probe_success{system="etcd",target="broken"}', values: "1x20"}
-      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="half of the time",reason="timeout"}', values: "0+6x20"}
-      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="half of the time"}', values: "0+12x20"}
-      - {series: 'quorumwatch_probe_success{system="etcd",target="half of the time"}', values: "0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1"}
-      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="once a minute",reason="timeout"}', values: "0+1x20"}
-      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="once a minute"}', values: "0+1x20"}
-      - {series: 'quorumwatch_probe_success{system="etcd",target="once a minute"}', values: "1x20"}
-      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="fine",reason="timeout"}', values: "0x5 1x20"}
-      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="fine"}', values: "0+12x20"}
-      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="restarted",reason="timeout"}', values: "0x3 24x20"}
-      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="restarted"}', values: "0+12x20"}
-      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="unknown",reason="timeout"}', values: "0 stale"}
-      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="unknown"}', values: "0 stale"}
-      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="down",reason="timeout"}', values: "0+12x20"}
-      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="down"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="once a minute",member="10.0.0.2:2379",host="10.0.0.2",reason="timeout"}', values: "0+1x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="once a minute",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0+1x20"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="once a minute",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0x20"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="fine",member="10.0.0.2:2379",host="10.0.0.2",reason="timeout"}', values: "0x5 1x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="fine",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="fine",member="10.0.0.2:2379",host="10.0.0.2"}', values: "1x20"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="restarted",member="10.0.0.2:2379",host="10.0.0.2",reason="timeout"}', values: "0x3 24x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="restarted",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="restarted",member="10.0.0.2:2379",host="10.0.0.2"}', values: "1x20"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="removed",member="10.0.0.2:2379",host="10.0.0.2",reason="timeout"}', values: "0x5 12 24 stale"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="removed",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0+12x7 stale"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="removed",member="10.0.0.2:2379",host="10.0.0.2"}', values: "1x5 0 0 stale"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="unknown",member="10.0.0.2:2379",host="10.0.0.2",reason="timeout"}', values: "0 stale"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="unknown",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0 stale"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="unknown",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0 stale"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="down",member="10.0.0.2:2379",host="10.0.0.2",reason="timeout"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="down",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="down",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0x20"}
       - {series: 'quorumwatch_probe_success{system="etcd",target="down"}', values: "0x20"}
     alert_rule_test:
       - {alertname: QuorumwatchMemberUnanswered, eval_time: 4m, exp_alerts: []}
       - alertname: QuorumwatchMemberUnanswered
         eval_time: 11m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "broken", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
-              description: "etcd broken: on average, 1.0 member(s) per probe round have not responded for more than 5 minutes. /api/v1/targets shows the errors."
+              description: "etcd broken: 10.0.0.2:2379 failed 100% of its probes in the last 5 minutes (reason: refused). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
-          - exp_labels: {severity: "warning", system: "etcd", target: "half of the time"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "once a minute", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
-              description: "etcd half of the time: on average, 0.5 member(s) per probe round have not responded for more than 5 minutes. /api/v1/targets shows the errors."
+              description: "etcd once a minute: 10.0.0.2:2379 failed 100% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
-          - exp_labels: {severity: "warning", system: "etcd", target: "once a minute"}
+      - alertname: QuorumwatchMemberUnanswered
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "etcd", target: "broken", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
-              description: "etcd once a minute: on average, 1.0 member(s) per probe round have not responded for more than 5 minutes. /api/v1/targets shows the errors."
+              description: "etcd broken: 10.0.0.2:2379 failed 100% of its probes in the last 5 minutes (reason: refused). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
+          - exp_labels: {severity: "warning", system: "etcd", target: "once a minute", member: "10.0.0.2:2379", host: "10.0.0.2"}
+            exp_annotations:
+              description: "etcd once a minute: 10.0.0.2:2379 failed 100% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
+              summary: "A member of the target is unreachable."
+  - name: QuorumwatchMemberUnanswered is one steady alert for a member that fails half of its probes
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="flaky",member="10.0.0.2:2379",host="10.0.0.2",instance="a",reason="timeout"}', values: "0+6x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="flaky",member="10.0.0.2:2379",host="10.0.0.2",instance="a"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="flaky",member="10.0.0.2:2379",host="10.0.0.2",instance="a"}', values: "1x20"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="flaky",member="10.0.0.2:2379",host="10.0.0.2",instance="b",reason="timeout"}', values: "0+6x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="flaky",member="10.0.0.2:2379",host="10.0.0.2",instance="b"}', values: "0+12x20"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="flaky",member="10.0.0.2:2379",host="10.0.0.2",instance="b"}', values: "0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1"}
+      - {series: 'quorumwatch_probe_success{system="etcd",target="flaky"}', values: "0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1"}
+    alert_rule_test:
+      - alertname: QuorumwatchMemberUnanswered
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "etcd", target: "flaky", member: "10.0.0.2:2379", host: "10.0.0.2"}
+            exp_annotations:
+              description: "etcd flaky: 10.0.0.2:2379 failed 50% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
+              summary: "A member of the target is unreachable."
+      - alertname: QuorumwatchMemberUnanswered
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "etcd", target: "flaky", member: "10.0.0.2:2379", host: "10.0.0.2"}
+            exp_annotations:
+              description: "etcd flaky: 10.0.0.2:2379 failed 50% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
+              summary: "A member of the target is unreachable."
+      - alertname: QuorumwatchMemberUnanswered
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "etcd", target: "flaky", member: "10.0.0.2:2379", host: "10.0.0.2"}
+            exp_annotations:
+              description: "etcd flaky: 10.0.0.2:2379 failed 50% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
+              summary: "A member of the target is unreachable."
+  - name: QuorumwatchMonitoringIncomplete names the part and the fix
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="lock_canary",reason="permission"}', values: "1x10"}
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="locks",reason="timeout"}', values: "1x10"}
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="locks",reason="limit"}', values: "1x10"}
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="locks",reason="missing"}', values: "1x10"}
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="locks",reason="unreadable"}', values: "1x10"}
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="locks",reason="unsupported"}', values: "1x10"}
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="locks",reason="unavailable"}', values: "1x10"}
+    alert_rule_test:
+      - {alertname: QuorumwatchMonitoringIncomplete, eval_time: 4m, exp_alerts: []}
+      - alertname: QuorumwatchMonitoringIncomplete
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "lock_canary", reason: "permission"}
+            exp_annotations:
+              description: "consul broken: monitoring of lock canary has been incomplete for more than 5 minutes, so related alerts may not fire. The monitoring account lacks a permission. Grant it. The warning on the target's status page has the details."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "A part of the target is not being monitored."
+          - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "timeout"}
+            exp_annotations:
+              description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. The server does not reply in time. Raise the target's timeout or reduce the server's load. The warning on the target's status page has the details."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "A part of the target is not being monitored."
+          - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "limit"}
+            exp_annotations:
+              description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. A size limit was reached. Raise it, exclude what you do not need, or split the target. The warning on the target's status page has the details."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "A part of the target is not being monitored."
+          - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "missing"}
+            exp_annotations:
+              description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. Something named in the configuration does not exist. Correct the name or remove it. The warning on the target's status page has the details."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "A part of the target is not being monitored."
+          - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "unreadable"}
+            exp_annotations:
+              description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. The data cannot be read or parsed. Check its format and the target's configuration. The warning on the target's status page has the details."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "A part of the target is not being monitored."
+          - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "unsupported"}
+            exp_annotations:
+              description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. The server's settings hide the data. Change the setting. The warning on the target's status page has the details."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "A part of the target is not being monitored."
+          - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "unavailable"}
+            exp_annotations:
+              description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. Requests for it fail. Check the server's health and logs. The warning on the target's status page has the details."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "A part of the target is not being monitored."
+  - name: QuorumwatchMonitoringIncomplete ignores hints and short gaps
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_target_warnings{system="consul",target="hint"}', values: "2x10"}
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="short",part="locks",reason="timeout"}', values: "1 1 1 stale 1 1 1 1 stale"}
+    alert_rule_test:
+      - {alertname: QuorumwatchMonitoringIncomplete, eval_time: 6m, exp_alerts: []}
+      - {alertname: QuorumwatchMonitoringIncomplete, eval_time: 9m, exp_alerts: []}
+  - name: QuorumwatchMonitoringIncomplete is one alert from several daemons, and ends with its series
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="locks",reason="missing",instance="a"}', values: "1x7 stale"}
+      - {series: 'quorumwatch_target_incomplete{system="consul",target="broken",part="locks",reason="missing",instance="b"}', values: "1x7 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchMonitoringIncomplete
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "missing"}
+            exp_annotations:
+              description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. Something named in the configuration does not exist. Correct the name or remove it. The warning on the target's status page has the details."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "A part of the target is not being monitored."
+      - {alertname: QuorumwatchMonitoringIncomplete, eval_time: 8m, exp_alerts: []}
   - name: QuorumwatchLoopLag
     interval: 1m
     input_series:
@@ -236,10 +360,12 @@ tests:
               description: "kafka broken: 2 daemon(s) that take precedence for this target do not respond to this daemon. They are either down, or partitioned and probing the target too. The status page lists them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent"
               summary: "Peer quorumwatch daemons are unreachable."
-  - name: QuorumwatchMemberUnanswered does not fire after all are back
+  - name: QuorumwatchMemberUnanswered does not fire after all members are back
     interval: 10s
     input_series:
-      - {series: 'quorumwatch_probe_rounds_total{system="etcd",target="back"}', values: "0+1x80"}
-      - {series: 'quorumwatch_probe_members_unanswered_total{system="etcd",target="back",reason="refused"}', values: "0x29 0+3x13 39x40"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="back",member="10.0.0.2:2379",host="10.0.0.2",reason="refused"}', values: "0x29 0+1x13 13x40"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="back",member="10.0.0.2:2379",host="10.0.0.2"}', values: "0+1x80"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="back",member="10.0.0.2:2379",host="10.0.0.2"}', values: "1x29 0x13 1x40"}
     alert_rule_test:
       - {alertname: QuorumwatchMemberUnanswered, eval_time: 11m, exp_alerts: []}
+      - {alertname: QuorumwatchMemberUnanswered, eval_time: 12m, exp_alerts: []}

@@ -3,6 +3,7 @@
 
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/net/limited_http_client.hpp"
 #include "probes/network/clocks/clocks_aim.hpp"
 #include "probes/network/clocks/clocks_member.hpp"
@@ -92,9 +93,9 @@ class DateMember final : public ClockMember {
     const auto age = age_of(reply);
     if (age > Nanoseconds{}) {
       facts.warnings.push_back(
-          {.member = name(),
-           .text = "a cache answers for this web server (it sends Age), so its Date proves little: "
-                   "name a path that no cache keeps"});
+          hint("a cache answers for this web server (it sends Age), so its Date proves little: "
+               "name a path that no cache keeps",
+               name()));
     }
     ClockReading reading{.member = name(),
                          .source = "http_date",

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/model/warnings.hpp"
 #include "probes/signals/clock/clock_agreement.hpp"
 #include "probes/signals/clock/clock_own.hpp"
 #include "probes/signals/clock/clock_profiles.hpp"
@@ -27,6 +28,7 @@ struct Clocks::State {
   std::vector<ClockState> claims;     ///< of this round, one a member and source
   std::vector<std::string> expected;  ///< members that should have shown their clock
   std::vector<std::string> tellers;   ///< members that have only ever told of their clock (chrony)
+  bool over_limit = false;            ///< a clock reading was dropped in this round
   OwnClock own;
   const ClockProfile* profile = &clock_profile({});
 
@@ -47,6 +49,7 @@ void Clocks::begin() {
                 [](const ClockSource& source) { return source.rounds_unseen() > kForgetAfter; });
   for (auto& source : state.sources) source.begin();
   state.next = 0;
+  state.over_limit = false;
   state.claims.clear();
   state.expected.clear();
   for (const auto& source : state.sources) state.expect(source.member());
@@ -58,9 +61,14 @@ void Clocks::observe(const Facts& facts) {
   if (!facts.traits.clock_profile.empty()) state.profile = &clock_profile(facts.traits.clock_profile);
   for (const auto& reading : facts.clocks) {
     auto* source = state.look_up(reading);
-    if (source == nullptr) continue;
-    source->observe(reading);
-    state.expect(reading.member);
+    if (source != nullptr) {
+      source->observe(reading);
+      state.expect(reading.member);
+    }
+    const bool dropped =
+        source == nullptr || (state.expected.size() >= kMostMembers &&
+                              std::ranges::find(state.expected, reading.member) == state.expected.end());
+    state.over_limit = state.over_limit || dropped;
   }
   for (const auto& claim : facts.clock_states) state.claim(claim);
   for (const auto& clocks : facts.local_clocks) state.own.observe(clocks);
@@ -88,6 +96,12 @@ void Clocks::report(SteadyTime now, Samples& out) {
   add_clock_samples(members, *state.profile, out);
   for (const auto& claim : state.claims) add_claim_samples(claim, out);
   if (state.own.known()) add_own_clock_samples(state.own, out);
+}
+
+void Clocks::add_gaps(std::vector<Warning>& into) const {
+  if (state_->over_limit)
+    into.push_back(gap(GapPart::clocks, GapReason::limit,
+                       "only the clocks of 256 members are monitored: split the target into several"));
 }
 
 /// Probes tell of their members in the same order each round, so the next source is mostly the right one.

@@ -22,6 +22,8 @@ class Clocks {
   /// Others are members no more.
   void keep_only(const MemberNames& members);
   void report(SteadyTime now, Samples& out);
+  /// As Judgement::add_gaps().
+  void add_gaps(std::vector<Warning>& into) const;
 
   static std::span<const MetricFamily* const> families();
 

@@ -42,11 +42,13 @@ void ElectionTally::report(SteadyTime now, ScopeSamples& out) const {
   if (lately > 0) out.note(Trouble::unsettled);
 }
 
-void Absence::report(Nanoseconds absent, std::optional<Nanoseconds> failover_time, ScopeSamples& out) {
+bool Absence::report(Nanoseconds absent, std::optional<Nanoseconds> failover_time, ScopeSamples& out) {
   if (unseen_ == Nanoseconds{} || absent < unseen_) unseen_ = absent;
   out.add(kAbsent, seconds(absent));
-  out.add(kAbsentLimit, seconds(failover_time.value_or(kUsualFailover) + std::max(kTakingOffice, unseen_)));
+  const auto limit = failover_time.value_or(kUsualFailover) + std::max(kTakingOffice, unseen_);
+  out.add(kAbsentLimit, seconds(limit));
   if (absent > Nanoseconds{}) out.note(Trouble::failing);
+  return absent > limit;
 }
 
 }  // namespace qw::signals

@@ -63,7 +63,8 @@ class ElectionTally {
 class Absence {
  public:
   /// `absent`: since somebody was last known to lead, 0 while somebody does. `failover_time`: as in Traits.
-  void report(Nanoseconds absent, std::optional<Nanoseconds> failover_time, ScopeSamples& out);
+  /// Returns whether the absence is longer than its limit.
+  bool report(Nanoseconds absent, std::optional<Nanoseconds> failover_time, ScopeSamples& out);
 
  private:
   /// How long this absence was when a look first met it. Somebody may have led through all of that.

@@ -2,6 +2,7 @@
 
 #include <limits>
 #include "daemon/base/stable_sort.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/signals/consumers/consumer_metrics.hpp"
 
 namespace qw::signals {
@@ -76,11 +77,19 @@ class QueueWriter {
 
 void Backlogs::begin() {
   for (auto& [key, queue] : queues_) queue.told = false;
-  unjudged_ = 0;
+  unjudged_ = unexported_ = 0;
+  listing_failed_ = queues_hidden_ = any_told_ = false;
 }
 
 void Backlogs::observe(const Facts& facts) {
   if (!facts.backlogs.empty()) detail_ = facts.traits.consumers;
+  any_told_ = any_told_ || !facts.backlogs.empty();
+  for (const auto& warning : facts.warnings) {
+    if (warning.part != name(GapPart::queues) || warning.reason == GapReason::missing) continue;
+    queues_hidden_ = true;
+    listing_failed_ =
+        listing_failed_ || warning.reason == GapReason::timeout || warning.reason == GapReason::unavailable;
+  }
   for (const auto& backlog : facts.backlogs) {
     const std::pair key(backlog.topic, backlog.group);
     if (queues_.size() >= kMostQueues && !queues_.contains(key)) {
@@ -93,27 +102,43 @@ void Backlogs::observe(const Facts& facts) {
 
 void Backlogs::report(SteadyTime now, Samples& out) {
   const auto unseen = [now](const Queue& queue) { return now - queue.progress.last().asked.received; };
-  std::erase_if(queues_, [&](const auto& entry) { return unseen(entry.second) > std::chrono::minutes(10); });
+  const auto is_troubled = [](const Queue& queue) { return queue.progress.status() <= ConsumerStatus::slow; };
+  // An alert stays while its queue cannot be seen. A permanent gap next to visible queues, such as one hidden
+  // virtual host, must not keep the alert of a deleted queue.
+  const bool blind = listing_failed_ || (queues_hidden_ && !any_told_);
+  std::erase_if(queues_, [&](const auto& entry) {
+    return unseen(entry.second) > std::chrono::minutes(10) && !(blind && is_troubled(entry.second));
+  });
   std::vector<const Queue*> shown;
   for (const auto& [key, queue] : queues_) {
-    // One list that comes late ends no alert.
-    const bool troubled = queue.progress.status() <= ConsumerStatus::slow;
-    if (queue.told || (troubled && unseen(queue) < detail_.window / 2)) shown.push_back(&queue);
+    if (queue.told || (is_troubled(queue) && (blind || unseen(queue) < detail_.window / 2)))
+      shown.push_back(&queue);
   }
   if (shown.empty()) return;
   const bool few = shown.size() * (kMostOfQueue + std::size(kQueueStatuses)) <= detail_.series_limit;
   if (!few) sort_stably(shown, [](const Queue* queue) { return queue->progress.status(); });
   std::size_t written = 0;
-  auto left_out = unjudged_ + shown.size();
+  unexported_ = shown.size();
   for (const auto* queue : shown) {
     if (written + kMostOfQueue >= detail_.series_limit) break;
     QueueWriter writer(queue->progress, out);
     writer.write_status(few);
     if (queue->told) writer.write_numbers();
     written += writer.written();
-    --left_out;
+    --unexported_;
   }
-  out.add(consumer_metrics::kLeftOut, static_cast<double>(left_out), {{"what", "topic"}});
+  out.add(consumer_metrics::kLeftOut, static_cast<double>(unjudged_ + unexported_), {{"what", "topic"}});
+}
+
+void Backlogs::add_gaps(std::vector<Warning>& into) const {
+  if (unjudged_ > 0)
+    into.push_back(gap(GapPart::queues, GapReason::limit,
+                       std::to_string(unjudged_) + " queues beyond the first 20,000 are not monitored: "
+                                                   "exclude queues, or split the target into several"));
+  if (unexported_ > 0)
+    into.push_back(
+        gap(GapPart::queues, GapReason::limit,
+            std::to_string(unexported_) + " queues have no series: raise 'series_limit', or exclude queues"));
 }
 
 }  // namespace qw::signals

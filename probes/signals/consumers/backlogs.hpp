@@ -13,6 +13,8 @@ class Backlogs {
   void begin();
   void observe(const Facts& facts);
   void report(SteadyTime now, Samples& out);
+  /// As Judgement::add_gaps().
+  void add_gaps(std::vector<Warning>& into) const;
 
  private:
   struct Queue {
@@ -21,7 +23,10 @@ class Backlogs {
   };
   std::map<std::pair<std::string, std::string>, Queue> queues_;  ///< by topic and group
   ConsumerDetail detail_;
-  std::size_t unjudged_ = 0;
+  std::size_t unjudged_ = 0, unexported_ = 0;
+  /// By the warnings of this round: whether a queue that was not reported may still exist.
+  bool listing_failed_ = false, queues_hidden_ = false;
+  bool any_told_ = false;
 };
 
 }  // namespace qw::signals

@@ -4,6 +4,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "daemon/model/warnings.hpp"
 #include "probes/signals/consumers/consumer_evidence.hpp"
 #include "probes/signals/consumers/consumer_reads.hpp"
 #include "probes/signals/consumers/consumer_samples.hpp"
@@ -42,6 +43,7 @@ struct Hash {
 }  // namespace
 
 struct ConsumerLag::State {
+  std::size_t unexported = 0;  ///< groups on topics that series_limit left out of the last report
   ConsumerDetail detail;
   PartitionLogs logs;
   std::unordered_map<std::string, std::unique_ptr<Group>, Hash, std::equal_to<>> groups;
@@ -307,6 +309,7 @@ void ConsumerLag::report(SteadyTime now, Samples& out) {
   state.pending = std::vector<Pending>();
   state.questions = std::vector<OffsetQuestion>();
   state.asked = std::vector<PartitionState*>();
+  state.unexported = 0;
   if (!state.told || state.groups.empty()) return;
   state.judge_all();
   std::vector<ConsumerReport> reports;
@@ -318,10 +321,22 @@ void ConsumerLag::report(SteadyTime now, Samples& out) {
       if (told) reports.back().sum = summarize(*group, consumer, state.round);
     }
   }
-  write_consumers(reports, state.detail, state.round, out);
+  state.unexported = write_consumers(reports, state.detail, state.round, out);
   if (state.detail.kafka_lag_exporter_names) {
     write_kafka_lag_exporter(reports, state.logs, state.detail, state.round, out);
   }
+}
+
+void ConsumerLag::add_gaps(std::vector<Warning>& into) const {
+  if (state_->groups.size() >= kMostGroups || state_->logs.is_full())
+    into.push_back(gap(GapPart::consumer_groups, GapReason::limit,
+                       "only 200,000 consumer groups and 50,000 topics are monitored: exclude some, or split "
+                       "the target into several"));
+  if (state_->unexported > 0)
+    into.push_back(gap(GapPart::consumer_groups, GapReason::limit,
+                       std::to_string(state_->unexported) +
+                           " pairs of consumer group and topic have no series: raise "
+                           "'series_limit', or exclude groups or topics"));
 }
 
 std::span<const MetricFamily* const> ConsumerLag::families() {

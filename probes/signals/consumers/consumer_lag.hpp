@@ -27,6 +27,8 @@ class ConsumerLag {
   /// learnt in this round.
   std::vector<OffsetQuestion> ask_offsets();
   void report(SteadyTime now, Samples& out);
+  /// As Judgement::add_gaps().
+  void add_gaps(std::vector<Warning>& into) const;
 
   static std::span<const MetricFamily* const> families();
 

@@ -154,9 +154,9 @@ std::size_t write_partitions(const std::vector<ConsumerReport>& reports, Writer&
 
 }  // namespace
 
-void write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail& detail, std::uint32_t round,
-                     Samples& out) {
-  if (reports.empty()) return;
+std::size_t write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail& detail,
+                            std::uint32_t round, Samples& out) {
+  if (reports.empty()) return 0;
   Writer writer(detail, reports.size(), round, out);
   const auto most_of_topic = kMostOfTopic + kLogStatuses;
   if (reports.size() * most_of_topic > detail.series_limit) std::ranges::sort(reports, goes_before);
@@ -172,6 +172,7 @@ void write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail&
     if (written.insert(report.group).second) writer.write_group(*report.group, report.told);
   }
   writer.write_left_out(topics_left_out, write_partitions(reports, writer));
+  return topics_left_out;
 }
 
 std::span<const MetricFamily* const> consumer_families() {

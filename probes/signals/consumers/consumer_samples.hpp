@@ -16,9 +16,9 @@ struct ConsumerReport {
 };
 
 /// Writes the samples of all groups, at most `detail.series_limit` series: what is in trouble first, then
-/// what had series in the round before. The rest is counted.
-void write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail& detail, std::uint32_t round,
-                     Samples& out);
+/// what had series in the round before. Returns how many groups on topics are left out.
+std::size_t write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail& detail,
+                            std::uint32_t round, Samples& out);
 
 /// The names that kafka-lag-exporter gave its series, under a limit of their own.
 void write_kafka_lag_exporter(const std::vector<ConsumerReport>& reports, PartitionLogs& logs,

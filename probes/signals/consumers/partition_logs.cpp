@@ -68,10 +68,14 @@ PartitionState* TopicState::find(std::int32_t partition) {
   return found != partitions.end() && found->partition == partition ? &*found : nullptr;
 }
 
+bool PartitionLogs::is_full() const {
+  return topics_.size() >= kMostTopics;
+}
+
 void PartitionLogs::observe(const TopicLog& log, std::uint32_t round) {
   auto found = topics_.find(log.topic);
   if (found == topics_.end()) {
-    if (topics_.size() >= kMostTopics) return;
+    if (is_full()) return;
     found = topics_.emplace(log.topic, std::make_unique<TopicState>()).first;
     found->second->name = log.topic;
     found->second->identity = log.identity;

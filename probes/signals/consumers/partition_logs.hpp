@@ -74,6 +74,8 @@ class PartitionLogs {
   auto begin() { return topics_.begin(); }
   auto end() { return topics_.end(); }
   bool empty() const { return topics_.empty(); }
+  /// No further topic is accepted.
+  bool is_full() const;
 
  private:
   struct Hash {

@@ -132,7 +132,12 @@ std::optional<Nanoseconds> Lock::failover_time() const {
 }
 
 void Lock::report(SteadyTime now, ScopeSamples& out) {
-  if (!heard_) return;
+  if (!heard_) {
+    // An alert that was firing stays, with the last value read, until the lock can be read again.
+    if (overdue_) absence_.report(*overdue_, failover_time(), out);
+    return;
+  }
+  overdue_.reset();
   const bool named = !last_->holder.empty();
   const bool held = in_use_ && named && !hold_->expired();
   out.add(kLockInUse, in_use_ ? 1 : 0);
@@ -145,7 +150,8 @@ void Lock::report(SteadyTime now, ScopeSamples& out) {
   if (last_->token) out.add(kEpoch, static_cast<double>(*last_->token));
   auto held_until = first_asked_;
   if (hold_) held_until = hold_->expired() ? hold_->renewed_by + *hold_->ttl : hold_->grant.asked.sent;
-  absence_.report(held || is_delayed() ? Nanoseconds{} : now - held_until, failover_time(), out);
+  const auto absent = held || is_delayed() ? Nanoseconds{} : now - held_until;
+  if (absence_.report(absent, failover_time(), out)) overdue_ = absent;
   if (!hold_) return;
 
   if (hold_->grant.delay) out.add(kLockDelayed, is_delayed() ? 1 : 0);

@@ -53,6 +53,7 @@ class Lock {
   Nanoseconds clock_error_{};
   ElectionTally elections_;
   Absence absence_;
+  std::optional<Nanoseconds> overdue_;  ///< the absence at the last read, if it exceeded its limit
 };
 
 }  // namespace qw::signals

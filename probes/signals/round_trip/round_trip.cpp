@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/model/warnings.hpp"
 #include "probes/signals/round_trip/burst_budget.hpp"
 #include "probes/signals/round_trip/rtt_route.hpp"
 #include "probes/signals/round_trip/rtt_samples.hpp"
@@ -57,6 +58,7 @@ struct RoundTrips::State {
   BurstBudget budget;
   SteadyTime last_seen;
   std::uint64_t left_out = 0;
+  std::uint64_t left_out_before = 0;  ///< at the start of this round
 };
 
 RoundTrips::RoundTrips() : state_(std::make_unique<State>()) {}
@@ -67,6 +69,7 @@ RoundTrips& RoundTrips::operator=(RoundTrips&&) noexcept = default;
 void RoundTrips::begin() {
   for (auto& [key, route] : state_->routes) route.begin();
   state_->tails.clear();
+  state_->left_out_before = state_->left_out;
 }
 
 RttRoute* RoundTrips::State::route(const RouteName& name) {
@@ -147,13 +150,19 @@ std::vector<TrainQuestion> RoundTrips::ask_trains() const {
 }
 
 void RoundTrips::report(SteadyTime now, Samples& out) {
-  auto& [routes, trains, tails, budget, last_seen, left_out] = *state_;
+  auto& [routes, trains, tails, budget, last_seen, left_out, left_out_before] = *state_;
   std::erase_if(routes, [&](const auto& entry) { return entry.second.last_asked() + kForgetAfter < now; });
   for (auto& [key, route] : routes) {
     write_route(key.member, key.method, route, now, out);
     if (route.asked()) state_->add_tail(key, route, now);
   }
   if (!routes.empty()) write_left_out(left_out, out);
+}
+
+void RoundTrips::add_gaps(std::vector<Warning>& into) const {
+  if (state_->left_out > state_->left_out_before)
+    into.push_back(gap(GapPart::round_trips, GapReason::limit,
+                       "only 1,024 pairs of member and method are monitored: split the target into several"));
 }
 
 /// Routes come in order of member.

@@ -34,6 +34,8 @@ class RoundTrips {
   /// be learnt. Only members and methods that were told of by trains are asked for.
   std::vector<TrainQuestion> ask_trains() const;
   void report(SteadyTime now, Samples& out);
+  /// As Judgement::add_gaps().
+  void add_gaps(std::vector<Warning>& into) const;
 
   /// Of each member that answered in this round, by the method with the lowest tail: all methods take the
   /// same way, and each adds a noise of its own. Members with fewer than ten round trips are left out. After

@@ -6,6 +6,7 @@
 
 #include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/member_probe.hpp"
 #include "probes/common/same_server.hpp"
@@ -117,8 +118,9 @@ class Application final : public MemberProbe<HttpMember, Said> {
     };
     const auto& wanted = options_.selectors[Part::leader];
     if (!wanted.empty() && !answers.empty() && std::ranges::all_of(answers, says_nothing))
-      facts.warnings.push_back({"", fmt::format("no answer has a value for {}{}: look at 'path' and 'leader'",
-                                                wanted.pointer, wanted.metric)});
+      facts.warnings.push_back(gap(GapPart::leadership, GapReason::missing,
+                                   fmt::format("no answer has a value for {}{}: look at 'path' and 'leader'",
+                                               wanted.pointer, wanted.metric)));
     return facts;
   }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "daemon/base/ascii.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {
@@ -47,15 +48,17 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
   // In our first round the other target may not have had its own.
   if (std::exchange(looked_, true) && !grant) {
     facts.warnings.push_back(
-        {"", fmt::format("its lock is not known: {}/{} must be asked by this daemon and read {}",
-                         lock_.target.system, lock_.target.name, lock_.scope)});
+        gap(GapPart::locks, GapReason::missing,
+            fmt::format("its lock is not known: {}/{} must be asked by this daemon and read {}",
+                        lock_.target.system, lock_.target.name, lock_.scope)));
   }
   const auto holders = members_named(grant ? grant->holder : "");
   names_compare_ |= !holders.empty();
   if (grant && !grant->holder.empty() && !names_compare_) {
-    facts.warnings.push_back({"", fmt::format("the holder of its lock, {}, has the name of no member: point "
-                                              "'instance' to the name that it holds the lock by",
-                                              grant->holder)});
+    facts.warnings.push_back(gap(GapPart::locks, GapReason::missing,
+                                 fmt::format("the holder of its lock, {}, has the name of no member: point "
+                                             "'instance' to the name that it holds the lock by",
+                                             grant->holder)));
   }
   for (const auto& claim : facts.claims) {
     if (claim.claim == Claim::unknown) continue;

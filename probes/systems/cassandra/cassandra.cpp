@@ -2,11 +2,13 @@
 // Asks every node itself for its own tables (permissions: kCassandra.asks). Only `staleness` writes.
 // Cannot see whether data differs between replicas, but for its own row.
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/balancers.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/member_metrics.hpp"
 #include "probes/common/same_server.hpp"
+#include "probes/systems/cassandra/cassandra_gaps.hpp"
 #include "probes/systems/cassandra/cassandra_ring.hpp"
 #include "probes/systems/cassandra/cassandra_staleness.hpp"
 
@@ -57,9 +59,14 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
       said.peers = *peers->rows;
       said.gossip = std::move(*gossip->rows);
     } else {
-      said.besides.warnings.push_back({node.name(),
-                                       "whom it takes for dead is not seen: that needs Cassandra 4.1, and "
-                                       "GRANT SELECT ON system_views.gossip_info"});
+      const auto reason = cql_gap_reason(peers->rows ? gossip->rows.error() : peers->rows.error());
+      const std::string text =
+          "whom it takes for dead is not seen: that needs Cassandra 4.1, and GRANT SELECT ON "
+          "system_views.gossip_info";
+      // Older versions have no such table, and nothing can be configured about that.
+      said.besides.warnings.push_back(reason == GapReason::missing
+                                          ? hint(text, node.name())
+                                          : gap(GapPart::membership, reason, text, node.name()));
     }
     const auto time = co_await node.query(
         "SELECT currentTimestamp() AS millis FROM system.local WHERE key = 'local'", deadline);

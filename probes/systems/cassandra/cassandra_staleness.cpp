@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 #include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/readings.hpp"
+#include "probes/systems/cassandra/cassandra_gaps.hpp"
 
 namespace qw::probes {
 
@@ -30,8 +32,10 @@ Task<void> CassandraStaleness::ask(std::vector<CassandraConnection*> nodes, Fact
     acknowledged_[number_] = written->asked.received;
   } else {
     ++failures_;
-    into.warnings.push_back({"", "the row of 'staleness' was not written: " +
-                                     (written ? written->rows.error() : written.error()).message()});
+    into.warnings.push_back(gap(GapPart::staleness,
+                                written ? cql_gap_reason(written->rows.error()) : gap_reason(written.error()),
+                                "the row of 'staleness' was not written: " +
+                                    (written ? written->rows.error() : written.error()).message()));
   }
   if (acknowledged_.empty()) co_return;
   std::vector<Task<bool>> reads;
@@ -44,8 +48,9 @@ Task<bool> CassandraStaleness::read(CassandraConnection& node, Facts& into, Stea
   const auto told =
       co_await node.query(fmt::format("SELECT n FROM {} WHERE id = '{}'", table_, row_), deadline);
   if (told && !told->rows)
-    into.warnings.push_back(
-        {node.name(), "the row of 'staleness' was not read: " + told->rows.error().message()});
+    into.warnings.push_back(gap(GapPart::staleness, cql_gap_reason(told->rows.error()),
+                                "the row of 'staleness' was not read: " + told->rows.error().message(),
+                                node.name()));
   if (!told || !told->rows) co_return false;
   const auto missed =
       acknowledged_.upper_bound(told->rows->empty() ? 0 : parse_uint64(told->rows->front()["n"]).value_or(0));

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "daemon/model/warnings.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/http_member.hpp"
@@ -36,6 +37,7 @@ struct Said {
   /// Empty: it was not told.
   std::vector<wire::ConsulServer> servers = {};
   std::optional<std::vector<wire::GossipNode>> gossip = std::nullopt;
+  std::optional<Error> servers_error = std::nullopt;
 };
 
 class Consul final : public MemberProbe<HttpMember, Said> {
@@ -69,9 +71,15 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     auto servers = co_await member.get("/v1/operator/raft/configuration?stale", &wire::parse_consul_servers,
                                        half_way(deadline));
     if (servers) answer.said.servers = std::move(servers->value);
+    if (!servers) answer.said.servers_error = servers.error();
     if (!with_gossip) co_return answer;
     auto gossip = co_await member.get("/v1/agent/members", &wire::parse_consul_gossip, deadline);
-    if (gossip) answer.said.gossip = std::move(gossip->value);
+    if (gossip) {
+      answer.said.gossip = std::move(gossip->value);
+      gossip_errors_.erase(member.name());
+    } else {
+      gossip_errors_.insert_or_assign(member.name(), gossip.error());
+    }
     co_return answer;
   }
 
@@ -86,10 +94,11 @@ class Consul final : public MemberProbe<HttpMember, Said> {
 
   void finish(Facts& facts, bool /*second_look*/) override {
     same_.join(facts);
-    if (several_datacenters())
-      facts.warnings.push_back({"",
-                                "the members are of several datacenters, each with a leader of its own, and "
-                                "no lock is read: make a target of each"});
+    if (!several_datacenters()) return;
+    const std::string text =
+        "the members are of several datacenters, each with a leader of its own, and no lock is read: make a "
+        "target of each";
+    facts.warnings.push_back(locks_.any() ? gap(GapPart::locks, GapReason::unsupported, text) : hint(text));
   }
 
   bool several_datacenters() const {
@@ -115,7 +124,26 @@ class Consul final : public MemberProbe<HttpMember, Said> {
       if (!answer.said.servers.empty()) add_membership(answer, facts);
       gossip_.add_readings(answer.member, facts);
     }
+    add_gaps(answers, facts);
     return facts;
+  }
+
+  /// The reply of any one server lists all servers and all nodes.
+  void add_gaps(std::span<const Answer<Said>> answers, Facts& facts) const {
+    if (answers.empty()) return;
+    if (std::ranges::all_of(answers, [](const auto& one) { return one.said.servers_error.has_value(); })) {
+      const auto& error = *answers.front().said.servers_error;
+      facts.warnings.push_back(gap(GapPart::membership, gap_reason(error),
+                                   "the Raft configuration, which needs operator:read, cannot be read, so "
+                                   "every configured server counts as a voter: " +
+                                       error.message()));
+    }
+    if (std::ranges::all_of(answers,
+                            [this](const auto& one) { return gossip_errors_.contains(one.member); })) {
+      const auto& error = gossip_errors_.at(answers.front().member);
+      facts.warnings.push_back(gap(GapPart::membership, gap_reason(error),
+                                   "the gossip members cannot be listed: " + error.message()));
+    }
   }
 
   /// Servers know each other by addresses that nobody has configured, and in Kubernetes by new ones after
@@ -180,6 +208,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
   std::map<std::string, std::string> datacenters_;  ///< by member
   SameServer same_;
   ConsulGossip gossip_;
+  std::map<std::string, Error> gossip_errors_;  ///< of the last request, by member
   Locks locks_;
   ConsulLocks::Holders holders_;
 };

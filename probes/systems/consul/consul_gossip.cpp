@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
 
@@ -68,7 +69,9 @@ void ConsulGossip::add_readings(const std::string& member, Facts& into) const {
   const auto known = known_.find(member);
   if (known == known_.end()) return;
   const auto& readings = known->second.readings;
-  if (readings.empty()) into.warnings.push_back({"", "the gossip is hidden: the token lacks node:read"});
+  if (readings.empty())
+    into.warnings.push_back(
+        gap(GapPart::membership, GapReason::permission, "the gossip is hidden: the token lacks node:read"));
   into.readings.insert(into.readings.end(), readings.begin(), readings.end());
 }
 

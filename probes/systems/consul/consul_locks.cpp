@@ -1,6 +1,7 @@
 #include "probes/systems/consul/consul_locks.hpp"
 
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
 
 namespace qw::probes {
@@ -47,7 +48,8 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
     // A session that is not listed and has held the key since the look before has not just ended.
     if (same && session && !holder.session)
       warnings_.push_back(
-          {"", "the holders of locks and their delays are hidden: the token lacks session:read"});
+          gap(GapPart::locks, GapReason::permission,
+              "the holders of locks and their delays are hidden: the token lacks session:read"));
   }
   if (!holder.id.empty()) name_holder(holder, grant);
   if (before.session) {

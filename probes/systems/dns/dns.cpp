@@ -6,6 +6,7 @@
 #include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/net/address_reply.hpp"
 #include "daemon/net/udp.hpp"
 #include "probes/common/members.hpp"
@@ -137,7 +138,8 @@ class Dns final : public Probe {
       // In a daemon's first round the other target may not have had its own.
       if (!context_.last_round || next_ != SteadyTime())
         facts.warnings.push_back(
-            {"", "the leader is not known: the target of 'follows' must be asked by this daemon, too"});
+            gap(GapPart::leadership, GapReason::missing,
+                "the leader is not known: the target of 'follows' must be asked by this daemon, too"));
       co_return std::nullopt;
     }
     std::map<std::string, bool> leads;

@@ -5,6 +5,7 @@
 #include "daemon/base/duration.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {
@@ -141,8 +142,8 @@ void DnsName::add(SteadyTime now, Nanoseconds budget, const Readings& out, std::
     const auto flaw = find_flaw(answer);
     if (!flaw) continue;
     if (!flaw->empty() && is_another_view(answer)) {
-      warnings.push_back(
-          {answer.member, *flaw + ": that is the view of another network, and needs a target of its own"});
+      warnings.push_back(hint(*flaw + ": that is the view of another network, and needs a target of its own",
+                              answer.member));
       continue;
     }
     auto& server = servers_[answer.member];

@@ -10,6 +10,7 @@
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/http_timing.hpp"
 #include "probes/common/raft.hpp"
 #include "probes/systems/etcd/etcd_refusals.hpp"
@@ -143,13 +144,11 @@ Facts EtcdCluster::read(std::vector<EtcdAnswer> answers, bool second_look) {
     };
     if (told == good.end() && std::ranges::any_of(good, knows_more)) {
       facts.warnings.push_back(
-          {"",
-           "the leader has more members than are configured, and each counts as a voter: add them to "
-           "'members'; 'peer_port' tells who they are and who only learns"});
+          hint("the leader has more members than are configured, and each counts as a voter: add them to "
+               "'members'; 'peer_port' tells who they are and who only learns"));
     }
     if (good.empty() && !not_asked_.empty()) {
-      facts.warnings.push_back(
-          {.member = "", .text = "the cluster also had members that are not configured: " + not_asked_});
+      facts.warnings.push_back(hint("the cluster also had members that are not configured: " + not_asked_));
     }
   }
   same_.join(facts);
@@ -441,7 +440,7 @@ void EtcdCluster::warn_of_members(const wire::EtcdMembers& list, std::span<const
       continue;
     }
     facts.warnings.push_back(
-        {.member = member.name, .text = "the cluster does not list it any more: take it out of 'members'"});
+        hint("the cluster does not list it any more: take it out of 'members'", member.name));
   }
   if (not_asked.size() <= strangers) return;
   constexpr std::size_t kMostNamed = 10;
@@ -450,10 +449,9 @@ void EtcdCluster::warn_of_members(const wire::EtcdMembers& list, std::span<const
   not_asked_ =
       fmt::format("{}{}", fmt::join(not_asked, ", "), more > 0 ? fmt::format(" and {} more", more) : "");
   facts.warnings.push_back(
-      {.member = "",
-       .text = fmt::format("the cluster lists members that are not configured: {}; add them "
-                           "to 'members'",
-                           not_asked_)});
+      hint(fmt::format("the cluster lists members that are not configured: {}; add them "
+                       "to 'members'",
+                       not_asked_)));
 }
 
 /// As configured, or of the slowest member.

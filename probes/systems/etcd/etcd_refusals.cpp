@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "daemon/model/warnings.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -59,8 +61,12 @@ std::vector<Warning> explain_what_is_missing(std::span<const EtcdAnswer> answers
       answers, [](const EtcdAnswer& answer) { return answer.status.value || answer.alarms; });
   for (const auto& answer : answers) {
     auto reason = explain_missing_status(answer, knows_alarms);
-    if (!reason.empty())
-      warnings.push_back({.member = cluster.name(answer.index), .text = std::move(reason)});
+    if (reason.empty()) continue;
+    const auto& member = cluster.name(answer.index);
+    const auto why =
+        answer.status.error->kind() == ErrorKind::rejected ? GapReason::permission : GapReason::unsupported;
+    warnings.push_back(knows_alarms ? hint(std::move(reason), member)
+                                    : gap(GapPart::alarms, why, std::move(reason), member));
   }
   const bool all_the_same =
       warnings.size() > 1 && warnings.size() == answers.size() &&

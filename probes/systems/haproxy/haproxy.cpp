@@ -2,6 +2,7 @@
 // for the leader. Asks for the statistics as CSV, on the page or at a socket (permissions: kHaproxy.asks).
 // Cannot see sessions that an old process keeps after a reload.
 #include "daemon/base/typed_text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/http_member.hpp"
@@ -87,7 +88,9 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
   }
 
   void add_backends(const Said& answer, Facts& facts) {
-    const auto warn = [&](std::string text) { facts.warnings.push_back({answer.member, std::move(text)}); };
+    const auto warn = [&](GapReason reason, std::string text) {
+      facts.warnings.push_back(gap(GapPart::backends, reason, std::move(text), answer.member));
+    };
     auto& known = backends_[answer.member];
     std::erase_if(known, [&answer](const auto& one) { return !answer.said.contains(one.first); });
     std::size_t left_out = 0;
@@ -106,13 +109,14 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     }
     for (const auto& [name, expect] : options_.expected) {
       if (!answer.said.contains(name))
-        warn("it has no backend " + name + ": check 'backends', and its `stats scope`");
+        warn(GapReason::missing, "it has no backend " + name + ": check 'backends', and its `stats scope`");
     }
     if (blind)
-      warn(
-          "how even the load is cannot be judged, since it does not tell how it balances: set `stats "
-          "show-legends`, or `level operator` on the socket");
-    if (left_out > 0) warn("only 2,000 backends are watched, and those of 'backends'");
+      facts.warnings.push_back(
+          hint("how even the load is cannot be judged, since it does not tell how it balances: set `stats "
+               "show-legends`, or `level operator` on the socket",
+               answer.member));
+    if (left_out > 0) warn(GapReason::limit, "only 2,000 backends are watched, and those of 'backends'");
   }
 
   /// Its checks ask each server whether it leads. Each proxy has an opinion of its own.
@@ -132,7 +136,8 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
       }
       if (server.state == unchecked)
         facts.warnings.push_back(
-            {answer.member, "servers of " + name + " have no `check`, so that it cannot know the leader"});
+            gap(GapPart::leadership, GapReason::unsupported,
+                "servers of " + name + " have no `check`, so that it cannot know the leader", answer.member));
       facts.claims.push_back({.member = server.name,
                               .asked = answer.asked,
                               .claim = claim,

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "daemon/model/warnings.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -138,9 +140,10 @@ void KafkaBrokers::add_warnings(Facts& into) const {
   for (const auto& broker : brokers_) {
     if (broker->gone || !broker->throttled) continue;
     into.warnings.push_back(
-        {.member = broker->name(),
-         .text = "it lets us wait, since we are beyond a quota, and not everything is asked in time: raise "
-                 "request_percentage and consumer_byte_rate for our user"});
+        gap(GapPart::consumer_groups, GapReason::timeout,
+            "it lets us wait, since we are beyond a quota, and not everything is asked in time: raise "
+            "request_percentage and consumer_byte_rate for our user",
+            broker->name()));
   }
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/systems/kafka/kafka_cluster.hpp"
 
 namespace qw::probes {
@@ -105,11 +106,11 @@ void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std
     into.readings.push_back({&kKafkaBrokerLeaders, {{"member", name_of(id)}}, static_cast<double>(led)});
   if (counts.hidden == 0 || brokers_.empty()) return;
   into.warnings.push_back(
-      {.member = {},
-       .text = fmt::format(
-           "{} {} led by brokers that have no listener like the one at {} (LISTENER_NOT_FOUND), "
-           "and cannot be watched: give every broker that listener",
-           counts.hidden, counts.hidden == 1 ? "partition is" : "partitions are", brokers_.front().name)});
+      gap(GapPart::partitions, GapReason::unsupported,
+          fmt::format("{} {} led by brokers that have no listener like the one at {} (LISTENER_NOT_FOUND), "
+                      "and cannot be watched: give every broker that listener",
+                      counts.hidden, counts.hidden == 1 ? "partition is" : "partitions are",
+                      brokers_.front().name)));
 }
 
 }  // namespace qw::probes

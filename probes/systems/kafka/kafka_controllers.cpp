@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/systems/kafka/wire/kafka_cluster.hpp"
 
 namespace qw::probes {
@@ -241,11 +242,10 @@ void KafkaControllers::warn_of_strangers(const Said& said, Facts& into) const {
   if (strangers.size() > kMostNamed) names += fmt::format(" and {} more", strangers.size() - kMostNamed);
   const std::size_t missing = strangers.size() - nameless;
   into.warnings.push_back(
-      {.member = {},
-       .text = fmt::format("{} of {} voters of the KRaft quorum {} not watched ({}{}): name every controller "
-                           "under `controllers`",
-                           missing, said.quorum->voters.size(), missing == 1 ? "is" : "are",
-                           nameless > 0 ? "among " : "", names)});
+      hint(fmt::format("{} of {} voters of the KRaft quorum {} not watched ({}{}): name every controller "
+                       "under `controllers`",
+                       missing, said.quorum->voters.size(), missing == 1 ? "is" : "are",
+                       nameless > 0 ? "among " : "", names)));
 }
 
 }  // namespace qw::probes

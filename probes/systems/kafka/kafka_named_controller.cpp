@@ -1,5 +1,7 @@
 #include "probes/systems/kafka/kafka_named_controller.hpp"
 
+#include "daemon/model/warnings.hpp"
+
 namespace qw::probes {
 
 namespace kafka = wire::kafka;
@@ -37,10 +39,8 @@ Result<void> KafkaNamedController::take(KafkaBroker& broker, const KafkaReply& r
 void KafkaNamedController::add_warnings(Facts& into) const {
   if (!is_random()) return;
   into.warnings.push_back(
-      {.member = {},
-       .text =
-           "the brokers name a controller at random, as they do on their way from ZooKeeper to KRaft: name "
-           "the KRaft controllers under `controllers` to know who leads"});
+      hint("the brokers name a controller at random, as they do on their way from ZooKeeper to KRaft: name "
+           "the KRaft controllers under `controllers` to know who leads"));
 }
 
 }  // namespace qw::probes

@@ -1,5 +1,7 @@
 #include "probes/systems/kafka/kafka_reassignments.hpp"
 
+#include "daemon/model/warnings.hpp"
+
 namespace qw::probes {
 
 namespace kafka = wire::kafka;
@@ -37,9 +39,9 @@ Task<bool> KafkaReassignments::ask(KafkaCluster& cluster, KafkaBrokers& brokers,
 
 void KafkaReassignments::add_warnings(Facts& into) const {
   if (refused_)
-    into.warnings.push_back({"",
-                             "replicas that are only on their way to another broker count as missing: allow "
-                             "Describe on the cluster"});
+    into.warnings.push_back(
+        hint("replicas that are only on their way to another broker count as missing: allow "
+             "Describe on the cluster"));
 }
 
 }  // namespace qw::probes

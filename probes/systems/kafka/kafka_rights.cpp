@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <utility>
 
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {
@@ -20,21 +22,22 @@ struct Words {
   std::string_view one, many;
   std::string_view missing;
   std::string_view cure;
+  std::optional<GapPart> hides;
 };
 
 /// By right. What is asked rarely is told for long, so that its warning does not come and go.
 constexpr Words kWords[] = {
     {720, "topic", "topics",
      "may not be read, so that marks of transactions cannot be told from messages that wait",
-     "allow Read, if that matters to you"},
+     "allow Read, if that matters to you", std::nullopt},
     {180, "topic", "topics",
      "may not be asked for the configuration, so that neither the age at which messages are deleted nor the "
      "number of replicas that a safe write needs is known",
-     "allow DescribeConfigs on topics"},
+     "allow DescribeConfigs on topics", GapPart::topic_settings},
     {12, "group", "groups", "may not be described, so that neither lag nor state is known",
-     "allow Describe on groups"},
+     "allow Describe on groups", GapPart::consumer_groups},
     {12, "group", "groups", "may not be asked for members, for want of a right on a topic that is read",
-     "allow Describe on topics"},
+     "allow Describe on topics", GapPart::consumer_groups},
 };
 
 }  // namespace
@@ -74,10 +77,10 @@ void KafkaRights::add_warnings(Facts& into) {
       names += (named++ ? ", " : "") + sanitize(name);
     }
     if (rounds.size() > named) names += fmt::format(" and {} more", rounds.size() - named);
-    into.warnings.push_back(
-        {.member = {},
-         .text = fmt::format("{} {} ({}) {}: {}", rounds.size(), rounds.size() == 1 ? words.one : words.many,
-                             names, words.missing, words.cure)});
+    auto text = fmt::format("{} {} ({}) {}: {}", rounds.size(), rounds.size() == 1 ? words.one : words.many,
+                            names, words.missing, words.cure);
+    into.warnings.push_back(words.hides ? gap(*words.hides, GapReason::permission, std::move(text))
+                                        : hint(std::move(text)));
   }
 }
 

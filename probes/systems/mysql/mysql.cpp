@@ -3,6 +3,7 @@
 // writes that are in no binary log.
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/balancers.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
@@ -53,14 +54,15 @@ class MysqlLook {
       co_return std::unexpected(broken_.value_or(
           last_.rows ? Error(ErrorKind::protocol, "it tells no server_id") : last_.rows.error()));
     // In MariaDB it waits for the same lock as SHOW REPLICA STATUS. Only Galera cannot be judged without it.
-    if (said().is_galera() || !skips(kMysqlStatus, "replication")) co_await ask_values(kMysqlStatus);
+    if (said().is_galera() || !skips(kMysqlStatus, GapPart::replication)) co_await ask_values(kMysqlStatus);
     co_await ask_channels();
-    if (said().is_grouped() && !skips(kMysqlGroupMembers, "group")) {
+    if (said().is_grouped() && !skips(kMysqlGroupMembers, GapPart::membership)) {
       said().group = co_await rows(kMysqlGroupMembers);
       if (!said().group)
-        warn("its group is not seen: GRANT SELECT ON performance_schema.replication_group_members");
+        warn(GapPart::membership, GapReason::permission,
+             "its group is not seen: GRANT SELECT ON performance_schema.replication_group_members");
     }
-    if (said().is_aurora() && !skips(kAuroraLag, "replication")) {
+    if (said().is_aurora() && !skips(kAuroraLag, GapPart::replication)) {
       const auto lag = co_await rows(kAuroraLag);
       if (lag && !lag->empty())
         said().aurora_lag =
@@ -78,16 +80,17 @@ class MysqlLook {
 
  private:
   MysqlSaid& said() { return answer_.said; }
-  void warn(std::string text) { said().besides.warnings.push_back({answer_.member, std::move(text)}); }
+  void warn(std::string text) { said().besides.warnings.push_back(hint(std::move(text), answer_.member)); }
+  void warn(GapPart part, GapReason reason, std::string text) {
+    said().besides.warnings.push_back(gap(part, reason, std::move(text), answer_.member));
+  }
 
   /// Repeating a statement that still hangs would block another server thread. The rest is still reported.
-  bool skips(std::string_view statement, std::string part) {
+  bool skips(std::string_view statement, GapPart part) {
     if (broken_ || !server_.is_hanging(statement)) return false;
-    said().besides.warnings.push_back(
-        {answer_.member,
+    warn(part, GapReason::timeout,
          std::string(mysql_statement_name(statement)) +
-             " hangs and is not repeated until it ends; check the server for a full disk or a lock",
-         std::move(part), GapReason::timeout});
+             " hangs and is not repeated until it ends; check the server for a full disk or a lock");
     return true;
   }
 
@@ -111,15 +114,16 @@ class MysqlLook {
   Task<void> ask_channels() {
     // Without ALL, MariaDB hides channels that have a name.
     const auto* const statement = said().is_mariadb() ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS";
-    if (skips(statement, "replication") || skips("SHOW SLAVE STATUS", "replication")) co_return;
+    if (skips(statement, GapPart::replication) || skips("SHOW SLAVE STATUS", GapPart::replication)) co_return;
     auto told = co_await rows(statement);
     const auto refused_with = [this](std::string_view code) {
       return !last_.rows && last_.rows.error().message().ends_with(code);
     };
     if (refused_with("(1064)")) told = co_await rows("SHOW SLAVE STATUS");  // before MySQL 8.0.22
     if (refused_with("(1227)") && !said().is_galera())
-      warn(std::string("whom it follows is not seen: GRANT ") +
-           (said().is_mariadb() ? "REPLICA MONITOR" : "REPLICATION CLIENT") + " ON *.*");
+      warn(GapPart::replication, GapReason::permission,
+           std::string("whom it follows is not seen: GRANT ") +
+               (said().is_mariadb() ? "REPLICA MONITOR" : "REPLICATION CLIENT") + " ON *.*");
     if (!told) co_return;
     auto& channels = said().channels.emplace();
     for (const auto& row : *told) {
@@ -137,7 +141,7 @@ class MysqlLook {
         no_wait + std::string(kMysqlNow) +
         (mariadb ? ", @@global.gtid_binlog_state AS logged, @@global.gtid_slave_pos AS applied"
                  : ", @@global.gtid_executed AS logged");
-    if (skips(statement, "replication")) co_return;
+    if (skips(statement, GapPart::replication)) co_return;
     const auto told = co_await rows(statement);
     const auto row = told && !told->empty() ? told->front() : wire::SqlRow();
     last_.add_timing(answer_.member, "mysql", parse_uint64(row["micros"]), std::chrono::microseconds(1),
@@ -148,7 +152,7 @@ class MysqlLook {
     if (gtids) {
       said().gtids = std::move(*gtids);
     } else {
-      warn(gtids.error().message());
+      warn(GapPart::replication, GapReason::unreadable, gtids.error().message());
     }
   }
 

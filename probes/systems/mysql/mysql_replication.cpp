@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
 
@@ -77,8 +78,8 @@ void MysqlReplication::add(std::span<const MysqlAnswer> answers, Facts& into) {
     if (said.channels) add_stopped(server.leads ? std::vector<MysqlChannel>() : *said.channels, out);
     if (!leaderless && !server.leads && is_detached_replica(server))
       into.warnings.push_back(
-          {member,
-           "this former replica is writable and has no source: set read_only, or restart replication"});
+          hint("this former replica is writable and has no source: set read_only, or restart replication",
+               member));
     if (said.is_grouped() || said.is_aurora()) into.traits.fencing = Fencing::fenced;
   }
 }

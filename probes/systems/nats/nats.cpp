@@ -2,6 +2,7 @@
 // mirrors. Asks the monitoring port of every server, which has no login. Cannot see streams whose servers are
 // all not asked.
 #include <set>
+#include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
 #include "probes/common/balancers.hpp"
 #include "probes/common/certificate_watch.hpp"
@@ -56,9 +57,14 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
   };
 
   Task<Result<Said>> ask_member(HttpMember& member, bool second_look, SteadyTime deadline) override {
-    const std::string page = second_look ? "/jsz?accounts=1&streams=1&raft=1"
-                                         : "/jsz?accounts=1&streams=1&raft=1&consumers=1&config=1";
-    auto state = co_await member.get(options_.path + page, &wire::parse_nats_jsz, deadline);
+    const auto streams = options_.path + "/jsz?accounts=1&streams=1&raft=1";
+    const auto page = second_look ? streams : streams + "&consumers=1&config=1";
+    auto state = co_await member.get(page, &wire::parse_nats_jsz, deadline);
+    if (!second_look) too_large_.erase(member.name());
+    if (!second_look && !state && state.error().kind() == ErrorKind::too_large) {
+      too_large_.insert(member.name());
+      state = co_await member.get(streams, &wire::parse_nats_jsz, deadline);
+    }
     if (!state) co_return std::unexpected(state.error());
     auto& server = servers_[member.name()];
     if (server.id != state->value.server_id) {
@@ -110,6 +116,12 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
       const auto& domain = servers_[answer.member].domain;
       if (several && !domain.empty()) answer.said.prefix = domain + "/";
       same_.hear(answer.member, answer.said.state.server_id);
+      if (too_large_.contains(answer.member))
+        facts.warnings.push_back(
+            gap(GapPart::queues, GapReason::limit,
+                "its consumers are not monitored because their list exceeds 16 MiB (about 10,000 consumers): "
+                "delete unused consumers, or spread them over more servers",
+                answer.member));
       if (answer.said.state.meta) add_groups(answer, facts);
     }
     for (const auto& answer : all) {
@@ -182,8 +194,8 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
       }
     }
     if (!gone.empty())
-      facts.warnings.push_back({"", "peers that are offline still count for the quorum: " + name_some(gone) +
-                                        "; where one is gone for good, nats server cluster peer-remove"});
+      facts.warnings.push_back(hint("peers that are offline still count for the quorum: " + name_some(gone) +
+                                    "; where one is gone for good, nats server cluster peer-remove"));
   }
 
   std::string member_named(const std::string& name) const {
@@ -201,6 +213,7 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
   SameServer same_;
   Balancers balancers_;
   NatsBacklogs backlogs_;
+  std::set<std::string> too_large_;        ///< members whose last list of consumers was too large
   std::map<std::string, Server> servers_;  ///< by member
 };
 

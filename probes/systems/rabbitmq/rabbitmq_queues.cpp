@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include "daemon/base/stable_sort.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
 #include "probes/common/raft.hpp"
 #include "probes/common/readings.hpp"
@@ -18,6 +19,8 @@ const MetricFamily kRabbitmqHidden{"quorumwatch_rabbitmq_hidden_virtual_hosts", 
 namespace {
 
 constexpr std::uint64_t kMostPages = 40;
+/// A new queue has no statistics for up to one collection interval, 5 s by default.
+constexpr Nanoseconds kFirstStatistics = std::chrono::seconds(15);
 /// Each costs a request, which asks all its members.
 constexpr std::size_t kMostReplicated = 20;
 
@@ -46,47 +49,102 @@ bool RabbitmqQueues::wants(const wire::RabbitmqQueue& queue) const {
 }
 
 Task<bool> RabbitmqQueues::ask(HttpMember& node, Nodes nodes, Facts& into, SteadyTime deadline) {
+  // A listing that times out leaves no time for the layout, which then has to come first.
+  if (resume_at_ && asked_.received > next_layout_) co_await ask_layout(node, deadline);
+  const auto listed = co_await list(node, into, deadline);
+  if (!listed) {
+    const bool late = listed.error().kind() == ErrorKind::timeout;
+    into.warnings.push_back(
+        gap(GapPart::queues, gap_reason(listed.error()),
+            late ? "it did not list the queues in time: a node hangs, or so many need a longer 'timeout'"
+                 : "it did not list the queues: " + listed.error().message(),
+            node.name()));
+    if (queues_.empty()) co_return false;
+  }
+  dead_letters_ = (dead_letters_ && !listed) || std::ranges::any_of(queues_, [](const auto& queue) {
+                    return queue.dead_letter_exchange.has_value();
+                  });
+  if (listed && asked_.received >= next_layout_) co_await ask_layout(node, deadline);
+  add_layout_warnings(into);
+  // The statistics of a node that is gone stay for a while.
+  for (auto& queue : queues_)
+    queue.serves = queue.serves && nodes.running.contains(queue.leader.empty() ? queue.node : queue.leader);
+  add_backlogs(node.name(), nodes, listed.has_value(), into);
+  if (listed && into.backlogs.empty()) co_await add_totals(node, into, deadline);
+  std::erase_if(queues_, [this](const auto& queue) { return queue.type != "quorum" || !wants(queue); });
+  for (const auto& queue : queues_) add_claims(queue, nodes, into);
+  if (listed && asked_.received >= next_replicas_) co_await ask_replicas(node, nodes, into, deadline);
+  queues_ = std::vector<wire::RabbitmqQueue>();
+  co_return listed.has_value();
+}
+
+/// Starts where the last listing timed out, so that on a slow broker every queue gets its turn.
+Task<Result<void>> RabbitmqQueues::list(HttpMember& node, Facts& into, SteadyTime deadline) {
   queues_.clear();
-  for (std::uint64_t page = 1, pages = 1; page <= std::min(pages, kMostPages); ++page) {
+  const auto first = std::exchange(resume_at_, std::nullopt).value_or(1);
+  std::uint64_t page = first;
+  for (std::uint64_t done = 0; done == 0 || (page != first && done < std::min(pages_, kMostPages)); ++done) {
     auto told = co_await node.get(
         fmt::format("/api/queues?page={}&page_size=500&columns={}", page, wire::kRabbitmqColumns),
         &wire::parse_rabbitmq_queues, deadline);
     if (!told) {
-      const bool late = told.error().kind() == ErrorKind::timeout;
-      into.warnings.push_back(
-          {node.name(),
-           late ? "it did not list the queues in time: a node hangs, or so many need a longer 'timeout'"
-                : "it did not list the queues: " + told.error().message()});
-      co_return false;
+      if (told.error().kind() == ErrorKind::timeout) resume_at_ = page;
+      co_return std::unexpected(told.error());
     }
-    pages = told->value.pages;
-    asked_ = {page == 1 ? told->asked.sent : asked_.sent, told->asked.received};
+    pages_ = told->value.pages;
+    asked_ = {done == 0 ? told->asked.sent : asked_.sent, told->asked.received};
     std::ranges::move(told->value.queues, std::back_inserter(queues_));
-    if (page == kMostPages && pages > page)
-      into.warnings.push_back({"", "only the first 20,000 queues are seen"});
-  }
-  if (asked_.received >= next_layout_) co_await ask_layout(node, deadline);
-  if (!hidden_) {
-    into.warnings.push_back({"",
-                             "bindings and virtual hosts are not known, so that dead-letter queues are known "
-                             "by 'parked' alone: raise 'timeout'"});
-  } else {
-    Readings(into).add(kRabbitmqHidden, hidden_->size());
-    if (!hidden_->empty())
+    if (page == kMostPages && pages_ > page)
       into.warnings.push_back(
-          {"", fmt::format("the user sees {} of {} virtual hosts and has no permission on {}: rabbitmqctl "
-                           "set_permissions -p VHOST USER '^$' '^$' '^$'",
-                           vhosts_ - hidden_->size(), vhosts_, name_some(*hidden_))});
+          gap(GapPart::queues, GapReason::limit, "only the first 20,000 queues are seen"));
+    page = page < std::min(pages_, kMostPages) ? page + 1 : 1;
   }
-  // The statistics of a node that is gone stay for a while.
-  for (auto& queue : queues_)
-    queue.serves = queue.serves && nodes.running.contains(queue.leader.empty() ? queue.node : queue.leader);
-  add_backlogs(node.name(), into);
-  std::erase_if(queues_, [this](const auto& queue) { return queue.type != "quorum" || !wants(queue); });
-  for (const auto& queue : queues_) add_claims(queue, nodes, into);
-  if (asked_.received >= next_replicas_) co_await ask_replicas(node, nodes, into, deadline);
-  queues_ = std::vector<wire::RabbitmqQueue>();
-  co_return true;
+  co_return Result<void>();
+}
+
+/// With the metrics collector off, the queues themselves still report how many messages are ready.
+Task<void> RabbitmqQueues::add_totals(HttpMember& node, Facts& into, SteadyTime deadline) {
+  const auto is_overdue = [this](const auto& one) {
+    return asked_.received - one.second >= kFirstStatistics;
+  };
+  if (std::ranges::none_of(uncounted_since_, is_overdue)) co_return;
+  const auto uses = uses_.find(queues_);
+  std::map<std::string, QueueUse> use_of;
+  for (std::size_t i = 0; i < queues_.size(); ++i)
+    use_of[rabbitmq_topic(queues_[i].vhost, queues_[i].name)] = uses[i];
+  for (std::uint64_t page = 1; page <= std::min(pages_, kMostPages); ++page) {
+    const auto told = co_await node.get(
+        fmt::format("/api/queues?page={}&page_size=500&disable_stats=true&enable_queue_totals=true", page),
+        &wire::parse_rabbitmq_queues, deadline);
+    if (!told) co_return;
+    for (const auto& queue : told->value.queues) {
+      const auto use = use_of.find(rabbitmq_topic(queue.vhost, queue.name));
+      if (use == use_of.end() || !wants(queue) || !queue.ready) continue;
+      // Unacknowledged messages are left out: without counters, a full prefetch would look like a stall.
+      into.backlogs.push_back({.topic = use->first,
+                               .member = node.name(),
+                               .asked = told->asked,
+                               .use = use->second,
+                               .waiting = *queue.ready,
+                               .lineage = queue.node});
+    }
+  }
+}
+
+void RabbitmqQueues::add_layout_warnings(Facts& into) const {
+  if (!hidden_) {
+    into.warnings.push_back(
+        hint("bindings and virtual hosts are not known, so that dead-letter queues are known "
+             "by 'parked' alone: raise 'timeout'"));
+    return;
+  }
+  Readings(into).add(kRabbitmqHidden, hidden_->size());
+  if (!hidden_->empty())
+    into.warnings.push_back(
+        gap(GapPart::queues, GapReason::permission,
+            fmt::format("the user sees {} of {} virtual hosts and has no permission on {}: rabbitmqctl "
+                        "set_permissions -p VHOST USER '^$' '^$' '^$'",
+                        vhosts_ - hidden_->size(), vhosts_, name_some(*hidden_))));
 }
 
 /// More often than an alert takes, so that a new dead-letter queue is known in time.
@@ -96,8 +154,7 @@ Task<void> RabbitmqQueues::ask_layout(HttpMember& node, SteadyTime deadline) {
   // Every virtual host has exchanges, but for a user without permission on it.
   const auto seen = co_await node.get("/api/exchanges?disable_stats=true&columns=vhost",
                                       &wire::parse_rabbitmq_vhosts, deadline);
-  if (std::ranges::any_of(queues_,
-                          [](const auto& queue) { return queue.dead_letter_exchange.has_value(); })) {
+  if (dead_letters_) {
     const auto bindings = co_await node.get("/api/bindings", &wire::parse_rabbitmq_bindings, deadline);
     if (!bindings) co_return;
     uses_.set_bindings(bindings->value);
@@ -109,15 +166,25 @@ Task<void> RabbitmqQueues::ask_layout(HttpMember& node, SteadyTime deadline) {
   hidden_ = std::move(all->value);
 }
 
-void RabbitmqQueues::add_backlogs(const std::string& member, Facts& into) {
-  const auto uses = uses_.find(queues_);
+void RabbitmqQueues::add_backlogs(const std::string& member, const Nodes& nodes, bool complete, Facts& into) {
+  const auto uses = uses_.find(queues_, complete);
+  const auto uncounted_before = std::exchange(uncounted_since_, {});
   std::vector<std::string> uncounted, dropping;
+  auto reason = GapReason::none;
   for (std::size_t i = 0; i < queues_.size(); ++i) {
     const auto& queue = queues_[i];
     if (!wants(queue)) continue;
     const auto topic = rabbitmq_topic(queue.vhost, queue.name);
     if (!queue.serves || !queue.ready || !queue.unacknowledged || !queue.messages) {
       uncounted.push_back(topic);
+      // A node that is down and a queue without a leader have their own alerts.
+      if (!queue.serves && queue.type != "quorum" && nodes.running.contains(queue.node))
+        reason = GapReason::unavailable;
+      if (!queue.serves) continue;
+      const auto known = uncounted_before.find(topic);
+      const auto since = uncounted_since_[topic] =
+          known == uncounted_before.end() ? asked_.received : known->second;
+      if (asked_.received - since >= kFirstStatistics) reason = GapReason::unsupported;
       continue;
     }
     auto& backlog = into.backlogs.emplace_back(Backlog{.topic = topic,
@@ -138,13 +205,16 @@ void RabbitmqQueues::add_backlogs(const std::string& member, Facts& into) {
       dropping.push_back(topic);
     }
   }
-  if (!uncounted.empty())
-    into.warnings.push_back(
-        {"", "no depth is told of " + name_some(uncounted) +
-                 ": the queue is new, its node is down, or management.disable_stats is on"});
+  if (!uncounted.empty()) {
+    auto text = "no statistics are reported for " + name_some(uncounted) +
+                ": the queue is new or has crashed, its node is down, or management.disable_stats or "
+                "management_agent.disable_metrics_collector is on";
+    into.warnings.push_back(reason == GapReason::none ? hint(std::move(text))
+                                                      : gap(GapPart::queues, reason, std::move(text)));
+  }
   if (!dropping.empty())
-    into.warnings.push_back({"", "messages of " + name_some(dropping) +
-                                     " were dropped at the delivery limit: set a dead-letter exchange"});
+    into.warnings.push_back(hint("messages of " + name_some(dropping) +
+                                 " were dropped at the delivery limit: set a dead-letter exchange"));
 }
 
 /// One node's view: a node that is cut off lists no queues, so that two leaders are never seen.

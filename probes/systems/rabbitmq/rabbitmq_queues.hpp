@@ -17,13 +17,16 @@ class RabbitmqQueues {
     std::map<std::string, std::string> members;  ///< those that are configured
     std::set<std::string> running;
   };
-  /// Whether the list came; a warning where not.
+  /// Whether the whole list arrived. If not, the pages that did arrive are used, and a warning says so.
   Task<bool> ask(HttpMember& node, Nodes nodes, Facts& into, SteadyTime deadline);
 
  private:
+  Task<Result<void>> list(HttpMember& node, Facts& into, SteadyTime deadline);
+  Task<void> add_totals(HttpMember& node, Facts& into, SteadyTime deadline);
+  void add_layout_warnings(Facts& into) const;
   Task<void> ask_layout(HttpMember& node, SteadyTime deadline);
   Task<void> ask_replicas(HttpMember& node, const Nodes& nodes, Facts& into, SteadyTime deadline);
-  void add_backlogs(const std::string& member, Facts& into);
+  void add_backlogs(const std::string& member, const Nodes& nodes, bool complete, Facts& into);
   void add_claims(const wire::RabbitmqQueue& queue, const Nodes& nodes, Facts& into) const;
   bool wants(const wire::RabbitmqQueue& queue) const;
 
@@ -31,6 +34,10 @@ class RabbitmqQueues {
   RabbitmqUses uses_;
   std::vector<wire::RabbitmqQueue> queues_;  ///< during ask()
   Asked asked_;
+  std::uint64_t pages_ = 1;
+  std::optional<std::uint64_t> resume_at_;             ///< the page at which the last listing timed out
+  bool dead_letters_ = false;                          ///< a queue with a dead-letter exchange has been seen
+  std::map<std::string, SteadyTime> uncounted_since_;  ///< running queues without statistics, by topic
   SteadyTime next_layout_, next_replicas_;
   std::optional<std::vector<std::string>> hidden_;  ///< virtual hosts; nothing: the layout is not known yet
   std::size_t vhosts_ = 0;

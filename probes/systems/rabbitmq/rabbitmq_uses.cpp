@@ -33,8 +33,12 @@ const std::vector<std::string>& RabbitmqUses::targets_of(const wire::RabbitmqQue
   return exact == routes.by_key.end() ? routes.by_pattern : exact->second;
 }
 
-std::vector<QueueUse> RabbitmqUses::find(const std::vector<wire::RabbitmqQueue>& queues) {
-  const auto before = std::exchange(consumed_, {});
+std::vector<QueueUse> RabbitmqUses::find(const std::vector<wire::RabbitmqQueue>& queues, bool complete) {
+  // The bound is for a broker that never delivers a complete list.
+  constexpr std::size_t kMostRemembered = 40'000;
+  const bool forget = complete || consumed_.size() + dead_.size() > kMostRemembered;
+  const auto before = forget ? std::exchange(consumed_, {}) : std::set<std::string>();
+  if (forget) dead_.clear();
   for (const auto& queue : queues) {
     auto topic = rabbitmq_topic(queue.vhost, queue.name);
     if (queue.consumers > 0U || queue.done > 0U || before.contains(topic)) consumed_.insert(std::move(topic));
@@ -52,10 +56,9 @@ std::vector<QueueUse> RabbitmqUses::find(const std::vector<wire::RabbitmqQueue>&
     out.push_back(parks ? QueueUse::parking : QueueUse::work);
     if (!parks) ways.insert(&targets);
   }
-  std::set<std::string_view> dead;
-  for (const auto* targets : ways) dead.insert(targets->begin(), targets->end());
+  for (const auto* targets : ways) dead_.insert(targets->begin(), targets->end());
   for (std::size_t i = 0; i < queues.size(); ++i) {
-    if (!queues[i].dead_letter_exchange && dead.contains(rabbitmq_topic(queues[i].vhost, queues[i].name)))
+    if (!queues[i].dead_letter_exchange && dead_.contains(rabbitmq_topic(queues[i].vhost, queues[i].name)))
       out[i] = QueueUse::dead_letters;
   }
   return out;

@@ -17,8 +17,9 @@ class RabbitmqUses {
   explicit RabbitmqUses(NameFilter worked) : worked_(std::move(worked)) {}
 
   void set_bindings(const std::vector<wire::RabbitmqBinding>& bindings);
-  /// One for each, in their order.
-  std::vector<QueueUse> find(const std::vector<wire::RabbitmqQueue>& queues);
+  /// One for each queue, in their order. Unless the list is `complete`, what earlier lists showed still
+  /// counts.
+  std::vector<QueueUse> find(const std::vector<wire::RabbitmqQueue>& queues, bool complete = true);
 
  private:
   const std::vector<std::string>& targets_of(const wire::RabbitmqQueue& queue) const;
@@ -31,6 +32,7 @@ class RabbitmqUses {
   NameFilter worked_;
   std::map<std::pair<std::string, std::string>, Routes> routes_;  ///< by virtual host and exchange
   std::set<std::string> consumed_;  ///< the broker forgets its counters at a restart
+  std::set<std::string> dead_;      ///< queues that receive the dead letters of a work queue
 };
 
 }  // namespace qw::probes

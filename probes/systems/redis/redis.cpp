@@ -9,6 +9,7 @@
 #include <list>
 #include <set>
 
+#include "daemon/model/warnings.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
@@ -141,7 +142,8 @@ Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
       co_await stream.ask(master.name, *master.connection, facts, deadline);
     } else {
       facts.warnings.push_back(
-          {"", "the stream " + stream.key() + " is not seen: no single master answers for it"});
+          gap(GapPart::queues, GapReason::unavailable,
+              "the stream " + stream.key() + " is not seen: no single master answers for it"));
     }
   }
   auto left = std::ssize(events_);

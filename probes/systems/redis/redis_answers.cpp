@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
 
@@ -179,9 +180,10 @@ std::optional<Warning> find_missing_rights(const std::string& member, std::strin
     if (!known && wire::error_code(exchange.value(i)) == "NOPERM") missing.push_back(right);
   }
   if (missing.empty()) return std::nullopt;
-  return Warning{member,
-                 fmt::format("the user lacks rights that it is asked with in each round: ACL SETUSER {} {}",
-                             user.empty() ? "default" : user, fmt::join(missing, " "))};
+  return gap(GapPart::leadership, GapReason::permission,
+             fmt::format("the user lacks rights that it is asked with in each round: ACL SETUSER {} {}",
+                         user.empty() ? "default" : user, fmt::join(missing, " ")),
+             member);
 }
 
 }  // namespace qw::probes

@@ -5,6 +5,7 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
 
@@ -160,7 +161,8 @@ std::string RedisCluster::shard_with(std::string_view key) const {
 
 void RedisCluster::amend(Facts& facts, bool second_look) const {
   if (!refusal_.empty() && (whole_ || shards_ == Shards::all))
-    facts.warnings.push_back({"", "the shards are hidden: " + refusal_});
+    facts.warnings.push_back(
+        gap(GapPart::scopes, GapReason::permission, "the shards are hidden: " + refusal_));
   if (!whole_) return;
   facts.traits.shared_epochs = true;
   std::vector<std::uint64_t> served;
@@ -171,8 +173,8 @@ void RedisCluster::amend(Facts& facts, bool second_look) const {
     const auto& word = known->second;
     if (!directory_.contains(word.self.id)) {
       facts.warnings.push_back(
-          {claim.member,
-           "it is no node of the cluster that the others form: add it there, or take it out of 'members'"});
+          hint("it is no node of the cluster that the others form: add it there, or take it out of 'members'",
+               claim.member));
       continue;
     }
     served.push_back(word.info.slots_ok);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include "daemon/base/shown_name.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/systems/redis/redis_entries.hpp"
 #include "probes/wire/foreign_time.hpp"
 
@@ -36,7 +37,8 @@ Task<void> RedisStream::ask(std::string member, RedisConnection& master, Facts& 
   const auto asked = co_await ask_groups(std::move(member), master, into, deadline);
   if (!asked)
     into.warnings.push_back(
-        {"", fmt::format("the stream {} is not seen whole: {}", key_, asked.error().message())});
+        gap(GapPart::queues, gap_reason(asked.error()),
+            fmt::format("the stream {} is not seen whole: {}", key_, asked.error().message())));
 }
 
 Task<Result<void>> RedisStream::ask_groups(std::string member, RedisConnection& master, Facts& into,

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {
@@ -30,15 +31,16 @@ std::string no_watch(const wire::SentinelMaster* by_others) {
 void add_warnings(std::span<const RedisSaid> said, const RedisNames& names, std::string_view sentinel_master,
                   bool several_shards, Facts& into) {
   const auto add = [&](std::string_view member, std::string text) {
-    Warning warning{names.server_of(member), std::move(text)};
+    auto warning = hint(std::move(text), names.server_of(member));
     const bool known = std::ranges::find(into.warnings, warning) != into.warnings.end();
     if (!known) into.warnings.push_back(std::move(warning));
   };
   if (several_shards) {
-    add("",
+    into.warnings.push_back(gap(
+        GapPart::leadership, GapReason::permission,
         "several masters share no history, as the shards of a Redis Cluster do, so that nobody is said to "
         "lead: allow +cluster|info +cluster|nodes, or name each shard (its master and replicas) as a target "
-        "of its own");
+        "of its own"));
   }
   const auto* master = find_master(said);
   for (const RedisSaid& one : said) {

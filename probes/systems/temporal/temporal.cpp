@@ -1,6 +1,7 @@
 // Measures which tasks of Temporal wait and since when, whether workers poll, and workflows that are stuck by
 // an error. Asks every front end whether it answers, and one for the task queues (permission: Read on the
 // namespaces). Cannot see who owns which shard: the HTTP API does not tell.
+#include "daemon/model/warnings.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/member_probe.hpp"
@@ -59,7 +60,8 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
         counted.push_back(&queue);
       } else {
         into.warnings.push_back(
-            {"", "the task queue " + queue.topic() + " is not seen: " + told.error().message()});
+            gap(GapPart::queues, gap_reason(told.error()),
+                "the task queue " + queue.topic() + " is not seen: " + told.error().message()));
       }
     }
     if (counted.empty()) ++failures_;
@@ -74,7 +76,8 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
         const auto told = co_await queue->ask_workflows(server, budget, deadline);
         if (!told)
           into.warnings.push_back(
-              {"", "the workflows of " + queue->topic() + " are not seen: " + told.error().message()});
+              gap(GapPart::workflows, gap_reason(told.error()),
+                  "the workflows of " + queue->topic() + " are not seen: " + told.error().message()));
       }
     }
     for (const auto* const queue : counted) queue->add_backlogs(server.name(), into);

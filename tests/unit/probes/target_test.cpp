@@ -1,4 +1,6 @@
 #include "probes/target.hpp"
+#include "daemon/model/warnings.hpp"
+#include "tests/round_values.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -133,7 +135,7 @@ TEST_F(TargetTest, TheFirstLookLeavesAFifthOfTheTimeForSecondLooks) {
   EXPECT_EQ(script.asked[0].deadline, start + milliseconds(1600));
 }
 
-TEST_F(TargetTest, WhenNoMemberAnsweredThereIsOneSampleAndAReason) {
+TEST_F(TargetTest, WhenNoMemberAnsweredOnlyReachabilityIsExported) {
   Facts good;
   good.claims = {claim("a", Claim::leader)};
   script.answers.push_back(good);
@@ -147,7 +149,11 @@ TEST_F(TargetTest, WhenNoMemberAnsweredThereIsOneSampleAndAReason) {
   EXPECT_FALSE(round.success);
   EXPECT_EQ(round.reason,
             "redis sessions: no member answered: connection refused (a:1, c:1), deadline exceeded (b:1)");
-  EXPECT_THAT(lines(round), ElementsAre("quorumwatch_probe_success{system=\"redis\",target=\"sessions\"} 0"));
+  EXPECT_EQ(lines(round).front(), "quorumwatch_probe_success{system=\"redis\",target=\"sessions\"} 0");
+  EXPECT_EQ(value(round, "quorumwatch_member_up", "host", "b"), 0);
+  EXPECT_EQ(value(round, "quorumwatch_member_probes_total"), 3);
+  EXPECT_EQ(value(round, "quorumwatch_member_probe_failures_total", "reason", "refused"), 3);
+  EXPECT_EQ(round.samples.size(), 1U + 3 * 3);
   EXPECT_EQ(round.facts.unanswered.size(), 3U);
 }
 
@@ -275,6 +281,81 @@ TEST_F(TargetTest, AReadingThatComesTwiceIsOneSample) {
     EXPECT_EQ(sample.value, 2);
   }
   EXPECT_EQ(found, 1);
+}
+
+TEST_F(TargetTest, MemberUpNamesTheMemberAndCountsItsFailuresByReason) {
+  Round round;
+  for (int i = 0; i < 4; ++i) {
+    Facts facts;
+    facts.claims = {claim("db-1:6379", Claim::leader)};
+    if (i % 2 == 0) facts.claims.push_back(claim("[::1]:6379", Claim::not_leader));
+    if (i % 2 == 1) facts.unanswered = {silent("[::1]:6379", "connection refused")};
+    script.answers.push_back(facts);
+    round = measure();
+    EXPECT_EQ(value(round, "quorumwatch_member_up", "host", "::1"), 1 - i % 2);
+  }
+  EXPECT_EQ(value(round, "quorumwatch_member_up", "host", "db-1"), 1);
+  EXPECT_EQ(value(round, "quorumwatch_member_probes_total", "member", "[::1]:6379"), 4);
+  EXPECT_EQ(value(round, "quorumwatch_member_probe_failures_total", "reason", "refused"), 2);
+  EXPECT_FALSE(value(round, "quorumwatch_member_probe_failures_total", "host", "db-1"));
+}
+
+TEST_F(TargetTest, AMemberThatOthersOnlyReportAboutIsNeitherUpNorDown) {
+  Facts facts;
+  facts.claims = {claim("a", Claim::leader), claim("backend-server", Claim::leader)};
+  facts.claims[1].scope = "backend";
+  facts.positions.emplace_back().member = "replica";
+  script.answers.push_back(facts);
+  const auto round = measure();
+  EXPECT_EQ(value(round, "quorumwatch_member_up", "member", "a"), 1);
+  EXPECT_EQ(value(round, "quorumwatch_member_probes_total"), 1);
+}
+
+class GapTest : public TargetTest {
+ protected:
+  Round with(std::vector<Warning> warnings, Nanoseconds later = seconds(5)) {
+    clock.now += later;
+    Facts facts;
+    facts.claims = {claim("a", Claim::leader)};
+    facts.warnings = std::move(warnings);
+    script.answers.push_back(facts);
+    return measure();
+  }
+  static constexpr std::string_view kIncomplete = "quorumwatch_target_incomplete";
+};
+
+TEST_F(GapTest, AGapHasOneSeriesAndAHintHasNone) {
+  EXPECT_FALSE(value(with({hint("a proxy answers")}), kIncomplete));
+  const auto round = with({hint("a proxy answers"), gap(GapPart::locks, GapReason::permission, "denied", "a"),
+                           gap(GapPart::locks, GapReason::permission, "denied", "b")});
+  EXPECT_THAT(lines(round),
+              testing::Contains("quorumwatch_target_incomplete{part=\"locks\",reason=\"permission\","
+                                "system=\"redis\",target=\"sessions\"} 1"));
+  EXPECT_EQ(value(round, kIncomplete), 1);
+  EXPECT_EQ(value(round, "quorumwatch_target_warnings"), 3);
+  EXPECT_FALSE(value(with({}), kIncomplete));
+}
+
+TEST_F(GapTest, AlternatingReasonsDoNotInterruptTheSeries) {
+  const auto error = gap(GapPart::locks, GapReason::unavailable, "HTTP status 500");
+  with({gap(GapPart::locks, GapReason::timeout, "deadline exceeded")});
+  EXPECT_EQ(value(with({error}), kIncomplete, "reason", "timeout"), 1);
+  EXPECT_FALSE(value(with({error}, seconds(60)), kIncomplete, "reason", "timeout"));
+}
+
+TEST_F(GapTest, TheLimitOfASignalIsAGapButNoRecordedFact) {
+  Facts facts;
+  facts.claims = {claim("a", Claim::leader)};
+  facts.traits.consumers.series_limit = 100;
+  for (int i = 0; i < 200; ++i) facts.backlogs.push_back({.topic = std::to_string(i)});
+  for (auto& backlog : facts.backlogs) backlog.asked = facts.claims[0].asked;
+  facts.warnings = {hint("twice"), hint("twice")};
+  script.answers.push_back(facts);
+  const auto round = measure();
+  EXPECT_EQ(value(round, kIncomplete, "reason", "limit"), 1);
+  ASSERT_EQ(round.facts.warnings.size(), 2U);
+  EXPECT_THAT(round.facts.warnings[1].text, HasSubstr("raise 'series_limit'"));
+  EXPECT_EQ(round.looks.at(0).until[13], 1U) << "a replay applies its own limits";
 }
 
 }  // namespace

@@ -156,7 +156,7 @@ TEST(Renamer, LeavesNoNameAndKeepsWhoIsWho) {
     for (std::stringstream lines(text); lines;) {
       std::string line;
       std::getline(lines, line);
-      for (const auto* own : {" method=", " source=", " clock_profile=", " degraded_from="}) {
+      for (const auto* own : {" method=", " source=", " clock_profile=", " degraded_from=", " part="}) {
         if (const auto at = line.find(own); at != std::string::npos)
           line.erase(at, line.find(' ', at + 1) - at);
       }
@@ -166,6 +166,7 @@ TEST(Renamer, LeavesNoNameAndKeepsWhoIsWho) {
   EXPECT_EQ(round.facts.claims[0].member, *round.facts.claims[1].follows);
   EXPECT_EQ(round.facts.claims[0].member.substr(0, 7), "member-");
   EXPECT_EQ(round.facts.readings[0].labels[1].second, "x y") << "rules ask for kinds";
+  EXPECT_EQ(round.facts.warnings[0].part, filled_round().facts.warnings[0].part);
   EXPECT_NE(round.facts.claims[0].member, round.facts.claims[1].member);
 }
 

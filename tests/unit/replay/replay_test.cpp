@@ -1,10 +1,12 @@
 // A whole recording through signals and several sets of rules at once.
 #include "daemon/replay/replay.hpp"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "daemon/recording/files.hpp"
 #include "daemon/rules/rule_file.hpp"
+#include "daemon/storage/file_series.hpp"
 
 namespace qw::replay {
 namespace {
@@ -48,6 +50,41 @@ TEST(Replay, EachSetOfRulesSaysWhatItRaises) {
   ASSERT_TRUE(half);
   EXPECT_GE(*half->span.from, middle);
   EXPECT_LT(half->span.rounds, played->span.rounds);
+}
+
+/// 20 minutes in which one member fails every second probe, and the locks cannot be read.
+std::string record_flaky_member() {
+  std::string text = "quorumwatch-recording 1\nrun began=1797870653000000000 line=1797870653000000000\n";
+  for (std::int64_t i = 1; i <= 240; ++i) {
+    text += fmt::format("round system=etcd target=t number={} started={} took=1000\nlook ended=1000\n", i,
+                        i * 5'000'000'000);
+    text += "claim member=a:2379 claim=leader\n";
+    text +=
+        i % 2 == 0 ? "claim member=b:2379 claim=not_leader\n" : "unanswered member=b:2379 error=refused\n";
+    text += "warning text=from-an-older-version\nwarning text=denied part=locks reason=permission\n";
+  }
+  return text + "end\n";
+}
+
+TEST(Replay, RaisesOneSteadyAlertForAFlakyMemberAndOneForAGap) {
+  std::string shipped;
+  ASSERT_TRUE(storage::read_file(std::string(QW_SOURCE_DIR) + "/dashboards/alerts/daemon.rules.yml",
+                                 [&shipped](std::string_view block) { shipped += block; }));
+  const auto read = [](recording::Reader& into) {
+    into.add(record_flaky_member());
+    into.end();
+    return Result<void>();
+  };
+  const auto played = play(read, WallTime(), {read_rules(shipped)}, every_second(), {});
+  ASSERT_TRUE(played) << played.error().message();
+  EXPECT_EQ(played->read.problem, "");
+  const auto& fired = played->fired.at(0);
+  ASSERT_EQ(fired.size(), 2U);
+  EXPECT_EQ(fired[0].alert, "QuorumwatchMonitoringIncomplete");
+  EXPECT_EQ(fired[1].alert, "QuorumwatchMemberUnanswered");
+  EXPECT_TRUE(fired[1].subject.contains("b:2379")) << fired[1].subject;
+  EXPECT_FALSE(fired[0].to);
+  EXPECT_FALSE(fired[1].to);
 }
 
 TEST(Replay, EndsWhenItIsTold) {

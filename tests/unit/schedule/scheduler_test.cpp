@@ -228,7 +228,11 @@ TEST_F(SchedulerTest, AProbeThatIgnoresItsDeadlineIsEndedAndReported) {
   for (const auto& round : notes.rounds["deaf"]) {
     EXPECT_FALSE(round->success);
     EXPECT_THAT(round->reason, HasSubstr("fake deaf: internal error"));
-    EXPECT_EQ(round->samples.size(), 1U);
+    // The fake probe reports its member's reply when it is cancelled. Nothing is derived from that reply.
+    std::vector<std::string_view> names;
+    for (const auto& sample : round->samples) names.push_back(sample.series->family->name);
+    EXPECT_THAT(names, ElementsAre("quorumwatch_probe_success", "quorumwatch_member_up",
+                                   "quorumwatch_member_probes_total"));
   }
   EXPECT_EQ(notes.rounds["deaf"][1]->number, 2U);
   EXPECT_GE(notes.missed["deaf"], 5U);

@@ -1,4 +1,5 @@
 #include <gmock/gmock.h>
+#include "daemon/model/warnings.hpp"
 #include "tests/judged.hpp"
 
 namespace qw::signals {
@@ -110,6 +111,22 @@ TEST_F(Queue, UnderTheLimitThoseInTroubleGoFirst) {
   EXPECT_LE(seen_.last().samples.size(), 100U);
   EXPECT_EQ(seen_("consumer_status", "status", "poison"), 1);
   EXPECT_GT(seen_("consumer_left_out"), 900);
+}
+
+TEST_F(Queue, KeepsItsTroubledStatusWhileTheListCannotBeRead) {
+  said_.consumers = 0;
+  pass(2, 5);
+  Facts blind;
+  blind.warnings = {gap(GapPart::queues, GapReason::timeout, "too slow")};
+  for (int minute = 0; minute < 30; ++minute) seen_.round(blind, 1min);
+  EXPECT_EQ(seen_("consumer_status", "status", "stopped"), 1);
+  EXPECT_FALSE(seen_("consumer_lag_messages"));
+
+  Facts deleted;
+  deleted.warnings = {gap(GapPart::queues, GapReason::permission, "another virtual host is hidden")};
+  deleted.backlogs = {{.topic = "other", .asked = seen_.asked()}};
+  seen_.round(deleted);
+  EXPECT_FALSE(seen_("consumer_status", "topic", "jobs"));
 }
 
 }  // namespace

@@ -207,5 +207,18 @@ TEST(LockClaims, ALoneLeaderHasTheTimeToLiveToNotice) {
   EXPECT_EQ(without_lock(story, 25, "a", "a"), "");
 }
 
+TEST_F(LockTest, AnOverdueAbsenceStaysWhileTheLockCannotBeRead) {
+  see(0, session("a", 1));
+  see(5, session("", 1));
+  story_.round({Look(10'000, 10'000)});
+  EXPECT_FALSE(of("leader_absent_seconds")) << "too short for an alert";
+  see(30, session("", 1));
+  see(600, session("", 1));
+  story_.round({Look(900'000, 900'000)});
+  EXPECT_NEAR(of("leader_absent_seconds").value_or(0), 600, 0.01);
+  EXPECT_LT(of("leader_absent_limit_seconds"), 600);
+  EXPECT_FALSE(of("lock_held"));
+}
+
 }  // namespace
 }  // namespace qw::signals

@@ -98,5 +98,17 @@ TEST(Progress, StandsStillFromWhenALeaderFirstToldIt) {
   EXPECT_EQ(stalled_after(405'000, "53"), 0);
 }
 
+TEST(Scopes, OneWithoutALeaderIsJudgedBeyondTheLimit) {
+  Story story(shards());
+  for (const double sent : {0, 5000, 10'000}) {
+    Look look = led_by(sent);
+    for (int i = 1000; i < 6000; ++i) look.leads("a", 1).in_scope(std::to_string(i));
+    story.round({look.has_no_leader("a").in_scope("last")});
+    EXPECT_EQ(story.value("leaders{scope=last}"), 0);
+  }
+  EXPECT_GE(story.value("leader_absent_seconds{scope=last}"), 10);
+  EXPECT_EQ(story.value("scopes"), 5001);
+}
+
 }  // namespace
 }  // namespace qw::signals

@@ -25,6 +25,9 @@ namespace qw::probes {
 /// met by the end of the connection.
 using Words = std::map<std::string, std::string, std::less<>>;
 
+/// An answer that is never sent: the connection stays open until the client gives up.
+inline constexpr const char* kNoReply = "(no reply)";
+
 /// A whole reply of a member that speaks HTTP.
 inline std::string http(std::string_view body, std::string_view status = "200 OK") {
   return fmt::format("HTTP/1.1 {}\r\nContent-Length: {}\r\nConnection: close\r\n\r\n{}", status, body.size(),
@@ -100,6 +103,10 @@ class TextCluster {
       auto answer = words.find(whole.substr(0, whole.find('\r')));
       if (answer == words.end()) answer = words.find(whole.substr(0, whole.find('?')));
       if (answer == words.end()) continue;
+      if (answer->second == kNoReply) {
+        co_await socket.async_read_some(asio::buffer(question), kToken);
+        continue;
+      }
       co_await asio::async_write(socket, asio::buffer(answer->second), kToken);
     }
   }

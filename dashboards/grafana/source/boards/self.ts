@@ -67,12 +67,35 @@ export const self = (rule: Find): Board => ({
         states(
           {
             title: "Targets",
-            is: "Whether anybody of the target answered in the last round. All other series of a silent target are absent.",
+            is: "Whether any member of the target answered in the last round. An unreachable target has no series other than those of the Members panel.",
             absent: NO_DAEMON,
             alerts: [rule("TargetDown")],
           },
           ANSWERS,
           [least(of("quorumwatch_probe_success")), "{{system}} {{target}}"],
+        ),
+        states(
+          {
+            title: "Members",
+            is: "Whether each member answered the last probe.",
+            absent: NO_DAEMON,
+            runbooks: [rule("MemberUnanswered")],
+          },
+          ANSWERS,
+          [least(of("quorumwatch_member_up"), "member"), "{{system}} {{target}} {{member}}"],
+        ),
+        states(
+          {
+            title: "Monitoring coverage",
+            is: "Configured parts of each target that cannot be monitored, with the reason. Alerts about these parts may not fire.",
+            absent: "the target is unreachable, or the daemon is not scraped.",
+            alerts: [rule("MonitoringIncomplete")],
+          },
+          [[0, "complete", "green"], [1, "INCOMPLETE", "orange"]],
+          [
+            `${worst(of("quorumwatch_target_incomplete"), "part", "reason")} or on (system, target) 0 * ${worst(of("quorumwatch_target_warnings"))}`,
+            "{{system}} {{target}} {{part}} {{reason}}",
+          ],
         ),
         bars(
           {

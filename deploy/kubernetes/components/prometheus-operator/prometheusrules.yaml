@@ -278,21 +278,44 @@ spec:
         # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
         # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
         # outage stays in the window for 5 minutes and must not fire the alert.
+        # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert of a
+        # removed member. The reason is not a label, because a change of reason would start a new alert.
         - alert: QuorumwatchMemberUnanswered
           expr: >-
             max without (instance, node, pod) (
-            sum without (reason) (increase(quorumwatch_probe_members_unanswered_total[5m]))
-            / increase(quorumwatch_probe_rounds_total[5m])) > 0.25
+            sum without (reason) (increase(quorumwatch_member_probe_failures_total[5m]))
+            / increase(quorumwatch_member_probes_total[5m]) > 0.25
+            and last_over_time(quorumwatch_member_up[2m])
+            unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0)
             unless on (system, target) max_over_time(quorumwatch_probe_success[5m]) == 0
-            unless on (system, target) sum by (system, target) (increase(quorumwatch_probe_members_unanswered_total[2m])) == 0
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: A member of the target is unreachable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: on average, {{ $value | printf "%.1f" }} member(s) per probe round have not responded
-              for more than 5 minutes. /api/v1/targets shows the errors.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} failed {{ $value | humanizePercentage }} of its probes in the last 5 minutes
+              {{- with printf "topk(1, increase(quorumwatch_member_probe_failures_total{system=%q,target=%q,member=%q}[5m]))"
+              $labels.system $labels.target $labels.member | query }} (reason: {{ . | first | label "reason" }}){{ end }}.
+              The target's status page shows the full error.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
+        - alert: QuorumwatchMonitoringIncomplete
+          expr: max without (instance, node, pod) (quorumwatch_target_incomplete) > 0
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A part of the target is not being monitored.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: monitoring of {{ $labels.part | reReplaceAll "_" " " }} has been incomplete for more than
+              5 minutes, so related alerts may not fire.
+              {{ if eq $labels.reason "permission" }}The monitoring account lacks a permission. Grant it.
+              {{- else if eq $labels.reason "timeout" }}The server does not reply in time. Raise the target's timeout or reduce the server's load.
+              {{- else if eq $labels.reason "limit" }}A size limit was reached. Raise it, exclude what you do not need, or split the target.
+              {{- else if eq $labels.reason "missing" }}Something named in the configuration does not exist. Correct the name or remove it.
+              {{- else if eq $labels.reason "unreadable" }}The data cannot be read or parsed. Check its format and the target's configuration.
+              {{- else if eq $labels.reason "unsupported" }}The server's settings hide the data. Change the setting.
+              {{- else }}Requests for it fail. Check the server's health and logs.{{ end }}
+              The warning on the target's status page has the details.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
         # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
         - alert: QuorumwatchLoopLag
           expr: histogram_quantile(0.99, rate(quorumwatch_event_loop_lag_seconds_bucket[5m])) > 0.1

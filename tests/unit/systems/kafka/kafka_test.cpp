@@ -5,6 +5,7 @@
 
 #include "probes/target.hpp"
 #include "tests/patience.hpp"
+#include "tests/round_values.hpp"
 #include "tests/unit/systems/kafka/kafka_fixture.hpp"
 #include "tests/unit/systems/kafka/scripted_kafka_faults.hpp"
 
@@ -540,7 +541,9 @@ TEST_F(KafkaRound, FailsWhenNobodyAnswersWhateverTheProbeKnowsItself) {
   Round dark;
   for (int round = 0; round < 2; ++round) dark = measure();
   EXPECT_FALSE(dark.success);
-  ASSERT_EQ(dark.samples.size(), 1U) << "broker_up is 0 beside a broker that answers, and else unknown";
+  EXPECT_FALSE(value(dark, "quorumwatch_kafka_broker_up"))
+      << "0 beside a broker that answers, and else unknown";
+  EXPECT_EQ(value(dark, "quorumwatch_member_up"), 0);
   EXPECT_EQ(dark.samples[0].value, 0);
   EXPECT_THAT(dark.reason, HasSubstr("no member answered: "));
   broker(2).drops.clear();

@@ -57,5 +57,17 @@ TEST(Kubernetes, SaysWhatIsWrongWithALease) {
   EXPECT_THAT(problem_with(kKubernetes, "leases: [a/b, a/b]"), HasSubstr("twice"));
 }
 
+TEST(Kubernetes, AnUnreadableLeaseIsAGapWithItsReason) {
+  for (const auto& [status, reason] : std::map<std::string, std::string>{{"403 No", "permission"},
+                                                                         {"404 No", "missing"},
+                                                                         {"500 No", "unavailable"},
+                                                                         {"200 OK", "unreadable"}}) {
+    const TextCluster api(kKubernetes, {api_server(http("etcd", status))}, "leases: jobs/one");
+    EXPECT_EQ(api.value("quorumwatch_target_incomplete", "reason", reason), 1) << status;
+    EXPECT_EQ(api.value("quorumwatch_target_incomplete", "part", "locks"), 1) << status;
+    EXPECT_EQ(api.value("quorumwatch_member_up", "host", "127.0.0.1"), 1);
+  }
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -27,6 +27,7 @@ constexpr const char* kUser = "username: u";
 TEST(Rabbitmq, AUserWithoutPermissionsSeesNoBacklogAndIsToldSo) {
   const TextCluster one(kRabbitmq, {broker("")}, kUser);
   EXPECT_THAT(one.warnings(), HasSubstr("sees 0 of 2 virtual hosts"));
+  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "reason", "permission"), 1);
   EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
 }
 
@@ -72,6 +73,7 @@ TEST(Rabbitmq, WithoutStatisticsTheDepthIsUnknown) {
   const TextCluster one(kRabbitmq, {broker(quorum_queue(R"("state":"running")"))}, kUser);
   EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
   EXPECT_THAT(one.warnings(), HasSubstr("disable_stats"));
+  EXPECT_FALSE(one.value("quorumwatch_target_incomplete")) << "a new queue looks the same at first";
 }
 
 TEST(Rabbitmq, BehindABalancerMembersHaveTheNamesOfTheirNodes) {
@@ -107,6 +109,50 @@ TEST(Rabbitmq, InACircleOfRetriesTheWorkQueueStillNeedsConsumers) {
   queues[0].consumers = 0;
   EXPECT_THAT(uses.find(queues), ::testing::ElementsAre(QueueUse::work, QueueUse::parking, QueueUse::work,
                                                         QueueUse::dead_letters));
+}
+
+std::string page_request(int page) {
+  return fmt::format("GET /api/queues?page={}&page_size=500&columns={} HTTP/1.1", page,
+                     wire::kRabbitmqColumns);
+}
+std::string page_with(std::string_view queue) {
+  return http(
+      fmt::format(R"({{"page_count":3,"items":[{{"name":"{}","vhost":"/","node":"a","type":"classic",)"
+                  R"("messages":4,"messages_ready":4,"messages_unacknowledged":0}}]}})",
+                  queue));
+}
+
+TEST(Rabbitmq, ASlowListIsUsedAsFarAsItArrivedAndContinuedInTheNextRound) {
+  auto words = broker(quorum_queue(R"("state":"running")"));
+  words[page_request(1)] = page_with("first");
+  words[page_request(2)] = kNoReply;
+  words[page_request(3)] = page_with("third");
+  TextCluster one(kRabbitmq, {words}, kUser);
+  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages", "topic", "first"), 4);
+  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "reason", "timeout"), 1);
+
+  one.member(0)[page_request(1)] = kNoReply;
+  one.member(0)[page_request(2)] = page_with("second");
+  one.look_again();
+  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages", "topic", "second"), 4);
+  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages", "topic", "third"), 4);
+
+  one.member(0)[page_request(1)] = page_with("first");
+  one.look_again();
+  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages"), 12);
+  EXPECT_FALSE(one.value("quorumwatch_target_incomplete"));
+}
+
+TEST(Rabbitmq, ADeadLetterQueueIsRecognizedOnAnotherPageThanItsSource) {
+  std::vector<wire::RabbitmqQueue> work(1), failed(1);
+  work[0].vhost = failed[0].vhost = "/";
+  work[0].name = "mail";
+  work[0].dead_letter_exchange = failed[0].name = "failed";
+  RabbitmqUses uses{NameFilter()};
+  uses.set_bindings({{"/", "failed", "failed", ""}});
+  uses.find(work, false);
+  EXPECT_EQ(uses.find(failed, false).at(0), QueueUse::dead_letters);
+  EXPECT_EQ(uses.find(failed, true).at(0), QueueUse::work);
 }
 
 }  // namespace

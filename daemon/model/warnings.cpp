@@ -1,0 +1,53 @@
+#include "daemon/model/warnings.hpp"
+
+#include <utility>
+
+namespace qw {
+
+std::string_view name(GapPart part) {
+  static constexpr std::array<std::string_view, std::to_underlying(GapPart::workflows) + 1> kNames{
+      "alarms",      "backends",    "certificates", "clocks",     "consumer_groups", "events",
+      "leadership",  "lock_canary", "locks",        "membership", "partitions",      "queues",
+      "replication", "round_trips", "scopes",       "staleness",  "topic_settings",  "workflows"};
+  return kNames[std::to_underlying(part)];
+}
+
+std::string_view name(GapReason reason) {
+  return kGapReasonNames[std::to_underlying(reason)];
+}
+
+GapReason gap_reason(const Error& error) {
+  switch (error.kind()) {
+    case ErrorKind::timeout:
+      return GapReason::timeout;
+    case ErrorKind::rejected:
+      return GapReason::permission;
+    case ErrorKind::too_large:
+      return GapReason::limit;
+    case ErrorKind::config:
+      return GapReason::missing;
+    case ErrorKind::protocol:
+      // Any unexpected HTTP status is a protocol error.
+      if (error.message().contains("HTTP status 404")) return GapReason::missing;
+      return error.message().contains("HTTP status ") ? GapReason::unavailable : GapReason::unreadable;
+    case ErrorKind::refused:
+    case ErrorKind::unreachable:
+    case ErrorKind::canceled:
+    case ErrorKind::internal:
+      break;
+  }
+  return GapReason::unavailable;
+}
+
+Warning gap(GapPart part, GapReason reason, std::string text, std::string member) {
+  return {.member = std::move(member),
+          .text = std::move(text),
+          .part = std::string(name(part)),
+          .reason = reason};
+}
+
+Warning hint(std::string text, std::string member) {
+  return {.member = std::move(member), .text = std::move(text)};
+}
+
+}  // namespace qw
