@@ -17,7 +17,6 @@
 #endif
 
 #include "daemon/base/text.hpp"
-#include "daemon/schedule/scheduler.hpp"
 #include "tests/systems/kafka_support.hpp"
 #include "tests/systems/support.hpp"
 
@@ -176,7 +175,7 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   SCOPED_TRACE(fmt::format("QW_CHAOS_SEED={}", seed));
   lab::Lab lab;
   begin_kafka(lab, 3);
-  WatchedTarget watched(kKafka, kafka_options_of(lab) + ", quorum_fetch_timeout: 1s", kPace);
+  WatchedTarget watched(kKafka, kafka_options_of(lab), kPace);
   const Truth truth(watched.until(is_whole));
   for (int warm = 0; warm < 10; ++warm) watched.round();
   const auto heap = heap_in_use();
@@ -197,9 +196,11 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
     whole += is_whole(round) ? 1 : 0;
   }
   havoc.mend_all();
-  truth.check(watched.until(is_whole, 60s));
-  // Later than its deadline is what the daemon would cut off.
-  EXPECT_LT(longest, kPace.timeout + schedule::Scheduler::kGrace);
+  truth.check(watched.until(is_whole));
+  EXPECT_LT(longest, 10s) << "no round hangs";
+  EXPECT_TRUE(watched.on_call().raised("QuorumwatchPartitionsUnderReplicated") ||
+              watched.on_call().raised("QuorumwatchQuorumLost"));
+  EXPECT_FALSE(watched.on_call().paged_for_a_split());
   EXPECT_GT(havoc.deeds(), rounds / 50);
   EXPECT_GT(dark, rounds / 10);
   EXPECT_EQ(async::live_tasks(), coroutines);

@@ -20,7 +20,8 @@ std::string list(const std::vector<std::string>& members) {
 }  // namespace
 
 std::string kafka_options_of(const lab::Lab& lab) {
-  return fmt::format("bootstrap: {}, controllers: {}", list(lab.endpoints("kafka")), list(lab.controllers()));
+  return fmt::format("bootstrap: {}, controllers: {}, quorum_fetch_timeout: 3s", list(lab.endpoints("kafka")),
+                     list(lab.controllers()));
 }
 
 std::string kafka_client(const lab::Lab& lab, const std::string& words) {
@@ -31,7 +32,9 @@ std::string kafka_client(const lab::Lab& lab, const std::string& words) {
 }
 
 void begin_kafka(lab::Lab& lab, int copies) {
-  const auto up = lab.up({"kafka", "--fast"});
+  const auto up =
+      lab.up({"kafka", "--fast", "--set", "controller.quorum.fetch.timeout.ms=3000", "--set",
+              "controller.quorum.election.timeout.ms=1000", "--set", "broker.session.timeout.ms=4000"});
   ASSERT_TRUE(up) << up.error().message();
   kafka_client(lab, fmt::format("topic create orders --partitions 6 --copies {}", copies));
   kafka_client(lab, "produce orders --rate 100000 --count 6000");

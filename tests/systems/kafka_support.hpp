@@ -6,9 +6,13 @@
 
 #include "probes/target.hpp"
 #include "tests/lab/lab.hpp"
+#include "tests/systems/alerts.hpp"
 
 /// What the tests against real Kafka share: three brokers, topic "orders" of six partitions and group "shop".
 namespace qw::probes {
+
+inline constexpr Allowed kShopHasNoConsumer{"QuorumwatchConsumerStopped",
+                                            "the group has committed offsets and lag, and no member"};
 
 /// Bootstrap and controllers of the lab, as a target's options.
 std::string kafka_options_of(const lab::Lab& lab);
@@ -16,7 +20,8 @@ std::string kafka_options_of(const lab::Lab& lab);
 /// What the lab's client says.
 std::string kafka_client(const lab::Lab& lab, const std::string& words);
 
-/// Starts three brokers, the topic and the group, which has read some of it.
+/// Starts three brokers, the topic and the group, which has read some of it. The controllers elect after 3 s
+/// without a leader, which is longer than a busy machine delays them.
 void begin_kafka(lab::Lab& lab, int copies);
 
 /// "end", "committed", ... of each partition of the topic, as `kafka-client describe` shows them.
