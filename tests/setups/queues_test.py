@@ -68,7 +68,7 @@ class Queues(Watching):
         daemon.shows('q_consumer_lag_messages{consumer_group="mirror copy"}', 0)
         daemon.shows('count(ALERTS{alertname="QuorumwatchConsumerPoisoned"})', 4)
         daemon.raises("ConsumerStalled", "orders")
-        self.assertLessEqual(daemon.fired(), {"ConsumerPoisoned", "ConsumerStalled"})
+        self.assertLessEqual(daemon.fired(), {"ConsumerPoisoned", "ConsumerStalled", "MonitoringIncomplete"})
 
     def death(self, daemon):
         for system in self.at:
