@@ -1,10 +1,14 @@
+add_library(qw_source_dir STATIC source_dir.cpp)
+target_link_libraries(qw_source_dir PRIVATE qw_flags)
+target_compile_definitions(qw_source_dir PRIVATE QW_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+link_libraries(qw_source_dir)
+
 # Each unit-test program mirrors one folder of the source, so that a change relinks only what it touches.
 qw_tests(unit_base tests/unit/base unit LINK qw_base)
 qw_tests(unit_model tests/unit/model unit LINK qw_model)
 qw_tests(unit_store tests/unit/store unit LINK qw_store)
 add_library(qw_traces STATIC traces/trace.cpp)
 target_link_libraries(qw_traces PUBLIC qw_recording)
-target_compile_definitions(qw_traces PRIVATE QW_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 qw_tests(unit_signals tests/unit/signals unit LINK qw_signals)
 qw_tests(unit_storage tests/unit/storage unit LINK qw_storage)
 qw_tests(unit_recording tests/unit/recording unit LINK qw_recording)
@@ -49,15 +53,12 @@ add_subdirectory(promql)
 # Real servers, started and broken by tests/lab/lab: one ctest entry a test. Each lab has its own namespaces, so tests run side by side.
 add_library(qw_lab STATIC lab/lab.cpp)
 target_link_libraries(qw_lab PUBLIC qw_base PRIVATE Boost::json qw_test_flags)
-target_compile_definitions(qw_lab PRIVATE QW_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 function(qw_lab_tests name folder)
   file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/lab/lab\\.cpp$")
   qw_together(${name} sources)
   add_executable(${name} ${sources})
   target_link_libraries(${name} PRIVATE ${ARGN} qw_lab GTest::gmock GTest::gtest GTest::gtest_main)
-  target_compile_definitions(${name} PRIVATE
-    QW_SOURCE_DIR="${PROJECT_SOURCE_DIR}" QW_BINARY_DIR="${PROJECT_BINARY_DIR}")
   qw_test_code(${name})
   gtest_discover_tests(${name} TEST_PREFIX "systems." PROPERTIES LABELS systems TIMEOUT 600
     DISCOVERY_TIMEOUT 60)

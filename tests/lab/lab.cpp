@@ -15,11 +15,13 @@
 #include <fstream>
 #include <utility>
 
+#include "tests/source_dir.hpp"
+
 namespace qw::lab {
 
 namespace {
 
-const std::string kTool = QW_SOURCE_DIR "/tests/lab/lab";
+const std::string kTool = qw::test::source_dir() + "/tests/lab/lab";
 
 struct Ended {
   int status = 0;
@@ -131,7 +133,7 @@ std::string Lab::unavailable() {
 
 std::string Lab::kafka_unavailable() {
   static const std::string reason = [] {
-    auto ended = execute({QW_SOURCE_DIR "/tests/lab/kafka-jars"});
+    auto ended = execute({qw::test::source_dir() + "/tests/lab/kafka-jars"});
     // Any other failure is one of ours: up() will meet it again, and fail.
     return is_absent(ended) ? ended.complaint : std::string();
   }();

@@ -16,6 +16,8 @@
 #include <functional>
 #include <thread>
 
+#include "tests/source_dir.hpp"
+
 namespace {
 
 using qw::lab::Lab;
@@ -150,7 +152,8 @@ TEST(Lab, KafkaIsKilledFrozenCutAndComesBack) {
   ASSERT_TRUE(up) << up.error().message();
   ASSERT_EQ(lab.endpoints("kafka").size(), 3U);
   ASSERT_EQ(lab.controllers().size(), 3U);
-  const std::string client = QW_SOURCE_DIR "/tests/lab/kafka-client --bootstrap " + lab.endpoints("kafka")[0];
+  const std::string client =
+      qw::test::source_dir() + "/tests/lab/kafka-client --bootstrap " + lab.endpoints("kafka")[0];
   ASSERT_EQ(shell(client + " topic create t").code, 0);
   EXPECT_EQ(shell(client + " produce t --rate 1000 --count 30").code, 0);
   EXPECT_EQ(shell(client + " commit --group g t/0=4").code, 0);
@@ -184,7 +187,7 @@ TEST(Lab, KafkaIsKilledFrozenCutAndComesBack) {
 
 TEST(Lab, KafkaWithoutItsJarsIsToldFromAFault) {
   QW_NEED_LAB();
-  const std::string tool = QW_SOURCE_DIR "/tests/lab/lab --dir /nonexistent/lab up kafka";
+  const std::string tool = qw::test::source_dir() + "/tests/lab/lab --dir /nonexistent/lab up kafka";
   const auto absent = shell("QW_KAFKA_JARS=/nonexistent " + tool);
   EXPECT_EQ(absent.code, 77);
   EXPECT_NE(absent.text.find("no Kafka "), std::string::npos) << absent.text;

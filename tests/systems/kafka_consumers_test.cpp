@@ -8,6 +8,7 @@
 
 #include "daemon/model/consumers.hpp"
 #include "tests/lab/lab.hpp"
+#include "tests/source_dir.hpp"
 #include "tests/systems/support.hpp"
 
 namespace qw::probes {
@@ -50,7 +51,7 @@ class Consumers {
   void raise(const std::string& name) const { std::ofstream(flag(name)) << "\n"; }
 
  private:
-  static constexpr const char* kClient = QW_SOURCE_DIR "/tests/lab/kafka-client";
+  static inline const std::string kClient = qw::test::source_dir() + "/tests/lab/kafka-client";
   lab::Lab& lab_;
   std::string bootstrap_;
 };

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <regex>
 
+#include "tests/source_dir.hpp"
 #include "tests/systems/support.hpp"
 
 namespace qw::probes {
@@ -27,8 +28,8 @@ std::string kafka_options_of(const lab::Lab& lab) {
 std::string kafka_client(const lab::Lab& lab, const std::string& words) {
   std::string bootstrap;
   for (const auto& endpoint : lab.endpoints("kafka")) bootstrap += (bootstrap.empty() ? "" : ",") + endpoint;
-  return shell(
-      fmt::format("{}/tests/lab/kafka-client --bootstrap {} {} 2>&1", QW_SOURCE_DIR, bootstrap, words));
+  return shell(fmt::format("{}/tests/lab/kafka-client --bootstrap {} {} 2>&1", qw::test::source_dir(),
+                           bootstrap, words));
 }
 
 void begin_kafka(lab::Lab& lab, int copies) {

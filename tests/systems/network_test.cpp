@@ -26,6 +26,7 @@
 #include "probes/network/nodes/stamp.hpp"
 #include "probes/network/nodes/tcp.hpp"
 #include "probes/wire/ntp_time.hpp"
+#include "tests/source_dir.hpp"
 #include "tests/unit/network/loop.hpp"
 
 namespace qw::probes {
@@ -87,7 +88,7 @@ class Program {
 };
 
 std::string scapy() {
-  return QW_SOURCE_DIR "/tests/systems/stamp_scapy.py";
+  return qw::test::source_dir() + "/tests/systems/stamp_scapy.py";
 }
 
 std::size_t lines_in(const std::string& text) {

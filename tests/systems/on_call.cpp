@@ -7,13 +7,15 @@
 #include <stdexcept>
 
 #include "daemon/rules/history.hpp"
+#include "tests/source_dir.hpp"
 
 namespace qw::test {
 namespace {
 
 std::vector<rules::RuleGroup> shipped_rules() {
   std::vector<rules::RuleGroup> out;
-  for (const auto& entry : std::filesystem::directory_iterator(QW_SOURCE_DIR "/dashboards/alerts")) {
+  for (const auto& entry :
+       std::filesystem::directory_iterator(qw::test::source_dir() + "/dashboards/alerts")) {
     if (entry.path().extension() != ".yml") continue;
     std::ifstream in(entry.path());
     std::stringstream text;

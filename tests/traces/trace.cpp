@@ -8,11 +8,12 @@
 #include <utility>
 
 #include "daemon/recording/files.hpp"
+#include "tests/source_dir.hpp"
 
 namespace qw::traces {
 namespace {
 
-const std::filesystem::path kFolder = QW_SOURCE_DIR "/tests/traces";
+const std::filesystem::path kFolder = qw::test::source_dir() + "/tests/traces";
 
 }  // namespace
 

@@ -10,6 +10,7 @@
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/app/server_plan.hpp"
 #include "daemon/rules/links.hpp"
+#include "tests/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {
@@ -131,7 +132,7 @@ TEST(Links, AllLeadSomewhere) {
                            "rules: {{files: ['own.rules.yml', '{}/dashboards/alerts/*.rules.yml'], "
                            "interval: 200ms}}\n"
                            "alertmanagers: [{{url: 'http://127.0.0.1:{}'}}]\n",
-                           test::closed_port(), QW_SOURCE_DIR, alertmanager.port()));
+                           test::closed_port(), qw::test::source_dir(), alertmanager.port()));
   const auto state = config.substr(0, config.rfind('/'));
   Child daemon(
       {"run", "--config.file=" + config, "--web.listen-address=127.0.0.1:0", "--storage.path=" + state});

@@ -9,6 +9,7 @@
 #include <iterator>
 
 #include "daemon/base/text.hpp"
+#include "tests/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {
@@ -82,7 +83,7 @@ TEST(Routes, DocumentsNameNoOthers) {
   std::size_t found = 0;
   for (const std::string page : {"README.md", "SECURITY.md", "deploy/RUNNING.md", "probes/NUMBERS.md",
                                  "dashboards/alerts/README.md", "dashboards/runbooks/VARIABLES.md"}) {
-    std::ifstream file(std::string(QW_SOURCE_DIR) + "/" + page);
+    std::ifstream file(qw::test::source_dir() + "/" + page);
     const std::string text{std::istreambuf_iterator<char>(file), {}};
     for (auto at = text.find("`/"); at != std::string::npos; at = text.find("`/", at + 1)) {
       const auto path = text.substr(at + 1, text.find_first_of("`?", at + 1) - at - 1);

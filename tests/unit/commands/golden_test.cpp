@@ -8,13 +8,14 @@
 #include "daemon/app/routes.hpp"
 #include "daemon/app/target_plan.hpp"
 #include "daemon/commands/reference.hpp"
+#include "tests/source_dir.hpp"
 
 namespace qw {
 namespace {
 
 /// The committed text must be what the program prints. QW_UPDATE_GOLDEN=1 writes it anew.
 void hold_against(const std::string& file, const std::string& printed) {
-  const auto path = std::string(QW_SOURCE_DIR) + "/" + file;
+  const auto path = qw::test::source_dir() + "/" + file;
   if (std::getenv("QW_UPDATE_GOLDEN")) {
     std::ofstream(path) << printed;
     return;

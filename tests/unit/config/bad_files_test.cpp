@@ -12,12 +12,13 @@
 
 #include "config/config.hpp"
 #include "config/web.hpp"
+#include "tests/source_dir.hpp"
 #include "toy_kinds.hpp"
 
 namespace qw::config {
 namespace {
 
-const std::filesystem::path kFolder = std::filesystem::path(QW_SOURCE_DIR) / "tests/golden/config";
+const std::filesystem::path kFolder = std::filesystem::path(qw::test::source_dir()) / "tests/golden/config";
 
 std::string read(const std::filesystem::path& path) {
   std::ifstream in(path, std::ios::binary);

@@ -14,11 +14,12 @@
 #include "daemon/base/text.hpp"
 #include "probes/probe.hpp"
 #include "scratch_folder.hpp"
+#include "tests/source_dir.hpp"
 
 namespace qw::config {
 namespace {
 
-const std::filesystem::path kConfig = std::filesystem::path(QW_SOURCE_DIR) / "config";
+const std::filesystem::path kConfig = std::filesystem::path(qw::test::source_dir()) / "config";
 
 std::string read(const std::filesystem::path& path) {
   std::ifstream in(path, std::ios::binary);

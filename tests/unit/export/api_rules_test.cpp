@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "daemon/rules/scripted_source.hpp"
+#include "tests/source_dir.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -31,7 +32,7 @@ void without_times(json::value& value) {
 }
 
 std::string read_file(std::string_view name) {
-  std::ifstream in(std::filesystem::path(QW_SOURCE_DIR) / "tests/golden/prometheus" / name);
+  std::ifstream in(std::filesystem::path(qw::test::source_dir()) / "tests/golden/prometheus" / name);
   std::stringstream text;
   text << in.rdbuf();
   return text.str();

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "daemon/rules/rule_file.hpp"
+#include "tests/source_dir.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -24,7 +25,7 @@ bool is_there(std::string_view name) {
 /// Every shipped alert: its name, and the last part of its runbook_url.
 std::vector<std::pair<std::string, std::string>> alerts() {
   std::vector<std::pair<std::string, std::string>> out;
-  const auto folder = std::filesystem::path(QW_SOURCE_DIR) / "dashboards/alerts";
+  const auto folder = std::filesystem::path(qw::test::source_dir()) / "dashboards/alerts";
   for (const auto& file : std::filesystem::directory_iterator(folder)) {
     if (!file.path().string().ends_with(".rules.yml")) continue;
     std::ifstream in(file.path());

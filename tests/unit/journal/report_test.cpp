@@ -14,6 +14,7 @@
 #include "daemon/journal/excerpt.hpp"
 #include "daemon/journal/incidents.hpp"
 #include "daemon/journal/open_events.hpp"
+#include "tests/source_dir.hpp"
 #include "tests/unit/journal/rounds.hpp"
 
 namespace qw::journal {
@@ -92,7 +93,7 @@ ReportOptions options(int from, int to, std::string target = "") {
 }
 
 void hold_against(const std::string& name, const std::string& printed) {
-  const auto path = std::string(QW_SOURCE_DIR) + "/tests/golden/report/" + name;
+  const auto path = qw::test::source_dir() + "/tests/golden/report/" + name;
   if (std::getenv("QW_UPDATE_GOLDEN")) {
     std::ofstream(path) << printed;
     return;

@@ -11,6 +11,7 @@
 #include "daemon/recording/reader.hpp"
 #include "daemon/recording/renamer.hpp"
 #include "daemon/recording/writer.hpp"
+#include "tests/source_dir.hpp"
 #include "tests/unit/journal/scratch.hpp"
 #include "tests/unit/recording/filled.hpp"
 
@@ -75,7 +76,7 @@ TEST(Recording, AFactOfDefaultsAloneIsShort) {
 
 // tests/unit/recording/old has one file a version of the format, with every field that it knew.
 TEST(Recording, WhatAnyVersionWroteIsReadWhole) {
-  const std::filesystem::path folder = QW_SOURCE_DIR "/tests/unit/recording/old";
+  const std::filesystem::path folder = qw::test::source_dir() + "/tests/unit/recording/old";
   const auto newest = folder / (std::to_string(kVersion) + ".rec");
   if (std::getenv("QW_UPDATE_GOLDEN") != nullptr && !std::filesystem::exists(newest))
     std::ofstream(newest) << write_one(filled_round());

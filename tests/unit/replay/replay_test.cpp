@@ -7,6 +7,7 @@
 #include "daemon/recording/files.hpp"
 #include "daemon/rules/rule_file.hpp"
 #include "daemon/storage/file_series.hpp"
+#include "tests/source_dir.hpp"
 
 namespace qw::replay {
 namespace {
@@ -27,7 +28,7 @@ rules::GroupSettings every_second() {
   return out;
 }
 Result<Outcome> play_trace(const std::string& name, WallTime since, const std::stop_token& stop = {}) {
-  const auto path = std::string(QW_SOURCE_DIR) + "/tests/traces/" + name;
+  const auto path = qw::test::source_dir() + "/tests/traces/" + name;
   const auto read = [&path](recording::Reader& into) { return recording::read_file(path, into); };
   return play(read, since, {read_rules(kRules), read_rules("groups: []")}, every_second(), stop);
 }
@@ -68,7 +69,7 @@ std::string record_flaky_member() {
 
 TEST(Replay, RaisesOneSteadyAlertForAFlakyMemberAndOneForAGap) {
   std::string shipped;
-  ASSERT_TRUE(storage::read_file(std::string(QW_SOURCE_DIR) + "/dashboards/alerts/daemon.rules.yml",
+  ASSERT_TRUE(storage::read_file(qw::test::source_dir() + "/dashboards/alerts/daemon.rules.yml",
                                  [&shipped](std::string_view block) { shipped += block; }));
   const auto read = [](recording::Reader& into) {
     into.add(record_flaky_member());

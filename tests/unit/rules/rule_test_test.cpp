@@ -9,6 +9,7 @@
 #include <regex>
 #include <sstream>
 
+#include "tests/source_dir.hpp"
 #include "tests/unit/upstream.hpp"
 
 namespace qw::rules {
@@ -136,7 +137,8 @@ std::vector<std::string> made_wrong(const std::string& text) {
 // promtool passes the shipped files, too: tests/run has both run them.
 TEST(RuleTest, PassesTheShippedFilesAndFailsOnCopiesWithOneExpectationMadeWrong) {
   std::size_t files = 0;
-  for (const auto& entry : fs::directory_iterator(fs::path(QW_SOURCE_DIR) / "dashboards/alerts/tests")) {
+  for (const auto& entry :
+       fs::directory_iterator(fs::path(qw::test::source_dir()) / "dashboards/alerts/tests")) {
     const auto& file = entry.path();
     const auto text = slurp(file);
     const auto outcome = run(text, file);

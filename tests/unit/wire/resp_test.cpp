@@ -7,6 +7,8 @@
 #include <fstream>
 #include <random>
 
+#include "tests/source_dir.hpp"
+
 namespace qw::wire {
 namespace {
 
@@ -62,7 +64,7 @@ Outcome read(std::string_view bytes, const std::vector<std::size_t>& pieces = {S
 }
 
 std::string recorded(const std::string& name) {
-  std::ifstream in(std::string(QW_SOURCE_DIR) + "/tests/fuzz/corpus/resp/" + name, std::ios::binary);
+  std::ifstream in(qw::test::source_dir() + "/tests/fuzz/corpus/resp/" + name, std::ios::binary);
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
@@ -208,7 +210,7 @@ TEST(Resp, GivesTheSameValuesForAnySplitOfRealReplies) {
   std::mt19937 random(7);
   std::size_t files = 0;
   for (const auto& entry :
-       std::filesystem::directory_iterator(std::string(QW_SOURCE_DIR) + "/tests/fuzz/corpus/resp")) {
+       std::filesystem::directory_iterator(qw::test::source_dir() + "/tests/fuzz/corpus/resp")) {
     const std::string bytes = recorded(entry.path().filename());
     const Outcome whole = read(bytes);
     EXPECT_EQ(whole, read(bytes, {1})) << entry.path();

@@ -14,6 +14,7 @@
 #include "config/config.hpp"
 #include "probes/probe.hpp"
 #include "tests/patience.hpp"
+#include "tests/source_dir.hpp"
 #include "tests/unit/systems/scripted_http.hpp"
 
 namespace qw::probes {
@@ -40,7 +41,8 @@ constexpr std::string_view kLogin = "POST /v3/auth/authenticate";
 constexpr std::string_view kLineage = "d400300872284ec2";  // 15276262748873838274
 
 std::string recorded(std::string_view name) {
-  const std::string path = fmt::format("{}/tests/fuzz/corpus/etcd_reply/{}.json", QW_SOURCE_DIR, name);
+  const std::string path =
+      fmt::format("{}/tests/fuzz/corpus/etcd_reply/{}.json", qw::test::source_dir(), name);
   std::ifstream in(path, std::ios::binary);
   EXPECT_TRUE(in) << path;
   return {std::istreambuf_iterator<char>(in), {}};
@@ -922,7 +924,7 @@ TEST(EtcdOptions, AreCheckedAtLoad) {
 }
 
 TEST(EtcdOptions, AFileThatHoldsNoCertificateIsAnErrorWhenTheProbeIsMade) {
-  auto maker = configure("members: [a], tls: {ca_file: " QW_SOURCE_DIR "/LICENSE}");
+  auto maker = configure("members: [a], tls: {ca_file: " + qw::test::source_dir() + "/LICENSE}");
   ASSERT_TRUE(maker) << maker.error().message();
   asio::io_context io(1);
   net::Resolver resolver(io.get_executor(), {});

@@ -6,6 +6,8 @@
 #include <iterator>
 #include <limits>
 
+#include "tests/source_dir.hpp"
+
 namespace qw::wire {
 namespace {
 
@@ -19,7 +21,7 @@ constexpr std::uint64_t kThird = 0x4999ba532caeb48b;
 constexpr std::uint64_t kLearner = 0x11f618cf5ef185f;  // printed with 15 digits
 
 std::string recorded(const std::string& name) {
-  const std::string path = std::string(QW_SOURCE_DIR "/tests/fuzz/corpus/etcd_reply/") + name + ".json";
+  const std::string path = qw::test::source_dir() + "/tests/fuzz/corpus/etcd_reply/" + name + ".json";
   std::ifstream in(path, std::ios::binary);
   EXPECT_TRUE(in) << path;
   return {std::istreambuf_iterator<char>(in), {}};

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "daemon/base/text.hpp"
+#include "tests/source_dir.hpp"
 
 namespace qw::wire::kafka {
 namespace {
@@ -18,7 +19,7 @@ Api api_named(std::string_view name) {
 }
 
 void load(const std::string& broker, std::vector<Recorded>& into) {
-  std::ifstream in(std::string(QW_SOURCE_DIR) + "/tests/unit/systems/kafka/wire/" + broker + ".txt");
+  std::ifstream in(qw::test::source_dir() + "/tests/unit/systems/kafka/wire/" + broker + ".txt");
   for (std::string line; std::getline(in, line);) {
     if (line.starts_with('#')) continue;
     std::istringstream words(line);

@@ -4,13 +4,15 @@
 
 #include <fstream>
 
+#include "tests/source_dir.hpp"
+
 namespace qw::wire {
 namespace {
 
 using namespace std::chrono_literals;
 
 std::string recorded(const std::string& path) {
-  std::ifstream in(std::string(QW_SOURCE_DIR) + "/tests/fuzz/corpus/" + path, std::ios::binary);
+  std::ifstream in(qw::test::source_dir() + "/tests/fuzz/corpus/" + path, std::ios::binary);
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
