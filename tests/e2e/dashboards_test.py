@@ -32,7 +32,7 @@ NEEDS = {
     "split-brain: panel 'Overlap duration' A": "redis-split",
     "split-brain: panel 'Diverged writes' A": "postgres-split",
     # Counted from the first member that does not answer on.
-    "self: panel 'Members that could not be asked' A": "etcd-kill",
+    "self: panel 'Failed member probes' A": "etcd-kill",
     "leader-elections: panel 'etcd alarms' A": "etcd-alarm",
     "replication-lag: panel 'Synchronous commits' A": "postgres-synchronous",
     "replication-lag: panel 'Synchronous commits' B": "postgres-synchronous",
@@ -62,7 +62,7 @@ SHOWS = [
     {
         "postgres-cut": [("overview", "Max replication lag", 2), ("replication-lag", "Links down", 1)],
         "kafka-rebalance": [("consumer-lag", "Rebalances", 0.5)],
-        "kafka-broker": [("consumer-lag", "Unhealthy partitions", 1), ("self", "Members that could not be asked", 0.5)],
+        "kafka-broker": [("consumer-lag", "Unhealthy partitions", 1), ("self", "Failed member probes", 0.5)],
         "link-delay": [("overview", "Round-trip time (p99)", 0.03), ("round-trip", "Round-trip time (median)", 0.03)],
         # Not beside clock-step: of three clocks no two would agree, and nobody is out of step with a majority.
         "clock-skew": [("overview", "Minimum clock offset", 0.2), ("clock-skew", "Clock outliers", 1)],

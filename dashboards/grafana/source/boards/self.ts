@@ -4,7 +4,7 @@ import { daemons, happened, least, of, worst } from "../query";
 import type { Find } from "./index";
 
 const LOADED: Word[] = [[0, "NOT LOADED", "orange"], [1, "loaded", "green"]];
-const ANSWERS: Word[] = [[0, "SILENT", "red"], [1, "answers", "green"]];
+const ANSWERS: Word[] = [[0, "DOWN", "red"], [1, "up", "green"]];
 const DAEMON = "{{instance}}";
 const NO_DAEMON = "the daemon is not scraped.";
 
@@ -15,17 +15,17 @@ const quantile = (family: string) => `histogram_quantile(0.99, sum by (instance,
 
 export const self = (rule: Find): Board => ({
   name: "self",
-  title: "The daemon itself",
-  question: "Does the daemon see everything, in time, and do its alerts arrive?",
+  title: "Self-monitoring",
+  question: "Does the daemon probe every target on time, and are its alerts delivered?",
   variables: [choice("instance", "Daemon", "quorumwatch_build_info")],
   rows: [
     {
-      title: "Now",
+      title: "Current state",
       panels: [
         verdict(
           {
             title: "Configuration", width: 6,
-            is: "Whether the last attempt to load the configuration succeeded. If not, the one before runs on, and a restart will fail.",
+            is: "Whether the last configuration reload succeeded. If not, the previous configuration is still active, and a restart will fail.",
             absent: NO_DAEMON,
             alerts: [rule("ConfigNotLoaded")],
           },
@@ -34,8 +34,8 @@ export const self = (rule: Find): Board => ({
         ),
         stat(
           {
-            title: "Event loop late, 99 of 100", unit: "s", width: 6,
-            is: "How late the loop ran its timers: what it measures is late by as much. Its own promise is 5 ms.",
+            title: "Event loop lag (p99)", unit: "s", width: 6,
+            is: "How late the event loop ran its timers. Measurements are delayed by the same amount. The design goal is 5 ms.",
             absent: NO_DAEMON,
             alerts: [rule("LoopLag")],
           },
@@ -43,17 +43,17 @@ export const self = (rule: Find): Board => ({
         ),
         stat(
           {
-            title: "Alerts not acknowledged", unit: "short", width: 6,
-            is: "Alerts of which an Alertmanager has yet to acknowledge that they fire or have ended.",
-            absent: "the daemon has no Alertmanager to tell.",
+            title: "Queued notifications", unit: "short", width: 6,
+            is: "Firing or resolved alerts that an Alertmanager has not yet acknowledged.",
+            absent: "no Alertmanager is configured.",
             runbooks: [rule("NotificationsFail")],
           },
           [each(daemons("quorumwatch_notifications_queue_length"), "alertmanager"), "{{instance}} {{alertmanager}}"],
         ),
         stat(
           {
-            title: "Tasks that failed", unit: "short", decimals: 0, width: 6,
-            is: "Tasks that an escaped exception ended, over the dashboard's whole range: each is a bug.",
+            title: "Failed tasks", unit: "short", decimals: 0, width: 6,
+            is: "Tasks that ended with an unhandled exception, over the dashboard's time range. Each one is a bug.",
             absent: NO_DAEMON,
             alerts: [rule("TaskFailed")],
           },
@@ -62,7 +62,7 @@ export const self = (rule: Find): Board => ({
       ],
     },
     {
-      title: "Does it see its targets",
+      title: "Probes",
       panels: [
         states(
           {
@@ -99,25 +99,25 @@ export const self = (rule: Find): Board => ({
         ),
         bars(
           {
-            title: "Members that could not be asked", unit: "short",
-            is: "How often members of each target did not answer, by reason; the alert looks at the rate over five minutes.",
-            absent: "every member has always answered.",
+            title: "Failed member probes", unit: "short",
+            is: "Failed probes of each target's members, by reason. The alert uses the rate over 5 minutes.",
+            absent: "no probe has ever failed.",
             runbooks: [rule("MemberUnanswered")],
           },
           [happened("quorumwatch_probe_members_unanswered_total", "", "reason"), "{{system}} {{target}} {{reason}}"],
         ).noValue("none"),
         lines(
           {
-            title: "Length of a round", unit: "s",
-            is: "How long the last round of each target took. One that takes longer than the interval leaves rounds out.",
+            title: "Probe round duration", unit: "s",
+            is: "How long the last probe round of each target took. If it exceeds the interval, probe rounds are skipped.",
             absent: NO_DAEMON,
           },
           [worst(of("quorumwatch_probe_duration_seconds")), "{{system}} {{target}}"],
         ),
         bars(
           {
-            title: "Rounds left out", unit: "short",
-            is: "Rounds that did not begin because the one before was still under way; the alert counts those of 15 minutes.",
+            title: "Skipped probe rounds", unit: "short",
+            is: "Probe rounds that were skipped because the previous one was still running. The alert counts them over 15 minutes.",
             absent: NO_DAEMON,
             runbooks: [rule("RoundsMissed")],
           },
@@ -126,40 +126,40 @@ export const self = (rule: Find): Board => ({
       ],
     },
     {
-      title: "Who asks what, and where members are found",
+      title: "Placement and service discovery",
       panels: [
         lines(
           {
-            title: "Daemons that ask the target", unit: "short", decimals: 0,
-            is: "Of targets that one daemon at a time asks (placement: one_node): 1, or 2 while one moves and while daemons are cut off from each other. 0 for more than some seconds is a fault.",
-            absent: "no target is placed, or the daemons are not scraped.",
+            title: "Daemons probing the target", unit: "short", decimals: 0,
+            is: "Applies to targets with placement: one_node. Normally 1, or 2 while the target moves or the daemons are partitioned. 0 for more than a few seconds is a fault.",
+            absent: "no target uses placement, or the daemons are not scraped.",
             runbooks: [rule("PeersSilent")],
           },
           [`sum by (system, target) (max by (instance, system, target) (${of("quorumwatch_placement_here")}))`, "{{system}} {{target}}"],
         ),
         lines(
           {
-            title: "Peers that do not answer", unit: "short", decimals: 0,
-            is: "Daemons that come before the one that asks the target, and do not answer it: gone, or cut off and asking it, too.",
-            absent: "no target is placed, or the daemons are not scraped.",
+            title: "Unreachable peers", unit: "short", decimals: 0,
+            is: "Daemons that take precedence over the one probing the target, but do not respond to it. They are either down, or partitioned and probing the target too.",
+            absent: "no target uses placement, or the daemons are not scraped.",
             alerts: [rule("PeersSilent")],
           },
           [worst(of("quorumwatch_placement_silent_peers"), "instance"), "{{instance}} {{system}} {{target}}"],
         ),
         bars(
           {
-            title: "Targets that were taken", unit: "short",
-            is: "How often a daemon began to ask a target that is placed. A target that comes and goes is one whose daemons see each other badly.",
-            absent: "no target is placed, or the daemons are not scraped.",
+            title: "Target takeovers", unit: "short",
+            is: "How often a daemon started probing a shared target. Frequent takeovers indicate unreliable connectivity between the daemons.",
+            absent: "no target uses placement, or the daemons are not scraped.",
             runbooks: [rule("PeersSilent")],
           },
           [happened("quorumwatch_placement_taken_total", "", "instance"), "{{instance}} {{system}} {{target}}"],
         ),
         lines(
           {
-            title: "Members found in files and by DNS", unit: "short", decimals: 0,
-            is: "Addresses of targets whose members are found, and sources that give nothing new (failed): what was found last stays then.",
-            absent: "all members are written in the configuration.",
+            title: "Discovered members", unit: "short", decimals: 0,
+            is: "Addresses discovered from files and DNS, and whether discovery is failing. After a failure, the last known members are kept.",
+            absent: "all members are listed in the configuration.",
             runbooks: [rule("MembersNotFound")],
           },
           [least(of("quorumwatch_members_found"), "instance"), "{{instance}} {{system}} {{target}}"],
@@ -168,22 +168,22 @@ export const self = (rule: Find): Board => ({
       ],
     },
     {
-      title: "Is it in time, and what does it take",
+      title: "Timing and resource use",
       panels: [
         lines(
           {
-            title: "Late, 99 of 100", unit: "s",
-            is: "How late the event loop ran its timers, and how late rounds began.",
+            title: "Scheduling delay (p99)", unit: "s",
+            is: "How late the event loop ran its timers, and how late probe rounds started.",
             absent: NO_DAEMON,
             alerts: [rule("LoopLag")],
           },
           [quantile("quorumwatch_event_loop_lag_seconds"), "{{instance}} loop"],
-          [quantile("quorumwatch_probe_start_lateness_seconds"), "{{instance}} rounds"],
+          [quantile("quorumwatch_probe_start_lateness_seconds"), "{{instance}} probe rounds"],
         ),
         lines(
           {
-            title: "Processor", unit: "percentunit",
-            is: "Processor time that the daemon uses; 100 % is one core.",
+            title: "CPU", unit: "percentunit",
+            is: "CPU time used by the daemon. 100% is one core.",
             absent: NO_DAEMON,
           },
           [each(`rate(${daemons("process_cpu_seconds_total")}[$__rate_interval])`), DAEMON],
@@ -191,7 +191,7 @@ export const self = (rule: Find): Board => ({
         lines(
           {
             title: "Memory", unit: "bytes",
-            is: "Physical memory that the daemon holds.",
+            is: "Resident memory of the daemon.",
             absent: NO_DAEMON,
           },
           [each(daemons("process_resident_memory_bytes")), DAEMON],
@@ -199,41 +199,41 @@ export const self = (rule: Find): Board => ({
         lines(
           {
             title: "Series", unit: "short",
-            is: "Time series of all targets together, and samples left out because there were too many.",
+            is: "Total number of time series of all targets, and samples dropped because the series limit was reached.",
             absent: NO_DAEMON,
             runbooks: [rule("SeriesDropped")],
           },
           [each(daemons("quorumwatch_series")), `${DAEMON} series`],
-          [counted("quorumwatch_series_dropped_total"), `${DAEMON} left out`],
+          [counted("quorumwatch_series_dropped_total"), `${DAEMON} dropped`],
         ),
       ],
     },
     {
-      title: "Does it have room",
+      title: "Capacity",
       panels: [
         lines(
           {
-            title: "Descriptors", unit: "percentunit",
-            is: "File descriptors that are open, of those that may be. Each connection to a member or from a client takes one.",
+            title: "File descriptors", unit: "percentunit",
+            is: "Open file descriptors as a share of the limit. Each connection to a member or from a client uses one.",
             absent: NO_DAEMON,
           },
           [each(`${daemons("process_open_fds")} / ${daemons("process_max_fds")}`), DAEMON],
         ),
         lines(
           {
-            title: "Clients of its pages", unit: "short",
-            is: "Clients that are connected, those that were closed or refused to make room, and those that were closed because they sent or read too slowly.",
+            title: "HTTP clients", unit: "short",
+            is: "Connected clients, clients that were evicted or refused because of the connection limit, and clients that were disconnected for sending or reading too slowly.",
             absent: NO_DAEMON,
           },
           [each(daemons("quorumwatch_http_connections")), "{{instance}} connected"],
-          [counted("quorumwatch_http_evicted_total"), "{{instance}} to make room"],
+          [counted("quorumwatch_http_evicted_total"), "{{instance}} evicted"],
           [counted("quorumwatch_http_timeouts_total"), "{{instance}} too slow"],
         ),
         bars(
           {
-            title: "Events that the journal has not", unit: "short",
-            is: "Events that were never written, as there was no room to wait or too many came at once, and writes that failed and are tried again. The timeline and the incident report lack the former.",
-            absent: "the daemon keeps no journal, or is not scraped.",
+            title: "Dropped journal events", unit: "short",
+            is: "Events that were not written because the queue was full or too many arrived at once, and failed writes that are retried. Unwritten events are missing from the timeline and the incident report.",
+            absent: "the daemon has no journal, or is not scraped.",
           },
           [counted("quorumwatch_journal_events_dropped_total"), "{{instance}} dropped"],
           [counted("quorumwatch_journal_events_left_out_total"), "{{instance}} too many"],
@@ -241,8 +241,8 @@ export const self = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Packets of other nodes", unit: "pps",
-            is: "Packets that the daemon's reflector answers, and those that it does not, by reason. A peer whose packets are refused sees them as lost.",
+            title: "Reflector packets", unit: "pps",
+            is: "Packets from other nodes that the reflector answered, and those that it refused, by reason. The sender counts refused packets as lost.",
             absent: "the daemon has no reflector, or is not scraped.",
             runbooks: [rule("PacketLoss")],
           },
@@ -252,31 +252,31 @@ export const self = (rule: Find): Board => ({
       ],
     },
     {
-      title: "Do its alerts arrive",
+      title: "Alert delivery",
       panels: [
         bars(
           {
-            title: "Alerts told and refused", unit: "short",
-            is: "Alerts that each Alertmanager acknowledged (repetitions among them), requests that failed and are tried again, and alerts that were given up.",
-            absent: "the daemon has no Alertmanager to tell.",
+            title: "Notifications", unit: "short",
+            is: "Alerts that each Alertmanager acknowledged (including repeats), failed requests that are retried, and alerts that were dropped.",
+            absent: "no Alertmanager is configured.",
             runbooks: [rule("NotificationsFail")],
           },
           [counted("quorumwatch_notifications_sent_total", "alertmanager"), "{{instance}} {{alertmanager}} acknowledged"],
           [counted("quorumwatch_notifications_errors_total", "alertmanager"), "{{instance}} {{alertmanager}} failed"],
-          [counted("quorumwatch_notifications_dropped_total", "alertmanager"), "{{instance}} {{alertmanager}} given up"],
+          [counted("quorumwatch_notifications_dropped_total", "alertmanager"), "{{instance}} {{alertmanager}} dropped"],
         ),
         lines(
           {
             title: "Alerts by state", unit: "short",
-            is: "Alerts that the daemon itself has; unknown ones are pending or firing too, and stay so until their question is answered.",
+            is: "The daemon's own alerts. Unknown alerts are also pending or firing, and keep that state until their data returns.",
             absent: NO_DAEMON,
           },
           [each(daemons("quorumwatch_alerts"), "state"), "{{instance}} {{state}}"],
         ),
         bars(
           {
-            title: "What went wrong with rules and their state", unit: "short",
-            is: "Evaluations that failed or came a whole interval late, templates that could not be expanded, saves of the alerts' state that failed, and files of it that could not be read.",
+            title: "Rule and alert state errors", unit: "short",
+            is: "Rule evaluations that failed or were a whole interval late, template expansion failures, failed saves of the alert state, and unreadable state files.",
             absent: "the daemon has no rules.",
             runbooks: [rule("RuleFails"), rule("AlertStateNotSaved")],
           },
@@ -288,7 +288,7 @@ export const self = (rule: Find): Board => ({
         ),
         table(
           {
-            title: "Which program", unit: "none",
+            title: "Version", unit: "none",
             is: "Version, revision and compiler of each daemon.",
             absent: NO_DAEMON,
           },
