@@ -4,16 +4,10 @@
 
 namespace qw::probes {
 
-/// When something was there, read on the loop as soon as it was told.
-struct ReadyAt {
-  SteadyTime steady;
-  WallTime wall;
-};
-
 /// Lends a descriptor to the loop for one wait: a client library may close it and open another between two.
 /// `doing` is a literal for the error: "deadline exceeded while connecting".
-Task<Result<ReadyAt>> wait_for_descriptor(net::Net& net, const Clock& clock, int descriptor,
-                                          asio::posix::stream_descriptor::wait_type what, SteadyTime deadline,
-                                          std::string_view doing);
+Task<Result<void>> wait_for_descriptor(net::Net& net, int descriptor,
+                                       asio::posix::stream_descriptor::wait_type what, SteadyTime deadline,
+                                       std::string_view doing);
 
 }  // namespace qw::probes

@@ -41,9 +41,8 @@ Task<Result<std::string>> read_answer(const ProbeContext& context, int descripto
   constexpr std::size_t kBlock = 64U << 10U, kMostAnswer = 16U << 20U;
   std::string out;
   while (is_whole == nullptr || !is_whole(out)) {
-    const auto ready = co_await wait_for_descriptor(context.net, context.clock, descriptor,
-                                                    asio::posix::stream_descriptor::wait_read, deadline,
-                                                    "reading the answer");
+    const auto ready = co_await wait_for_descriptor(
+        context.net, descriptor, asio::posix::stream_descriptor::wait_read, deadline, "reading the answer");
     if (!ready) co_return std::unexpected(ready.error());
     const auto at = out.size();
     if (at > kMostAnswer) co_return fail(ErrorKind::too_large, "the answer has more than 16 MiB");

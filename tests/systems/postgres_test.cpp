@@ -27,9 +27,6 @@ constexpr Nanoseconds kInterval = 200ms;
 constexpr Nanoseconds kShortTimeout = 2s;
 constexpr WatchedTarget::Pace kPace{.interval = kInterval, .timeout = kLongTimeout};
 
-constexpr Allowed kFalseClockStep{"QuorumwatchClockStepped",
-                                  "a known false alert after a server was frozen or restarted"};
-
 std::optional<double> of_member(const Round& round, std::string_view family, const lab::Node& node) {
   return value(round, family, "member", node.endpoint());
 }
@@ -294,7 +291,7 @@ TEST(Postgres, KnowsOfAStoppedStandbyWhatItsPrimaryKnows) {
   expect_alert(watched, "QuorumwatchReplicationLinkDown");
   ASSERT_TRUE(lab.cont("postgres-2"));
   watched.until(is_healthy);
-  expect_resolved(watched, {kFalseClockStep});
+  expect_resolved(watched);
 }
 
 TEST(Postgres, AStoppedPrimaryIsUnknownAndComesBackAsTheSame) {
@@ -320,7 +317,7 @@ TEST(Postgres, AStoppedPrimaryIsUnknownAndComesBackAsTheSame) {
   const Round back = watched.until(is_healthy);
   EXPECT_EQ(value(back, "quorumwatch_leader_elections_total"), 0);
   EXPECT_EQ(value(back, "quorumwatch_split_brain_overlaps_total"), 0);
-  expect_resolved(watched, {kFalseClockStep});
+  expect_resolved(watched);
 }
 
 TEST(Postgres, ProvesTheSplitBrainOfASecondPrimaryAndMeasuresWhatIsLost) {
@@ -363,9 +360,8 @@ TEST(Postgres, ProvesTheSplitBrainOfASecondPrimaryAndMeasuresWhatIsLost) {
   EXPECT_EQ(value(healed, "quorumwatch_leader_elections_total"), 1);
   EXPECT_EQ(value(healed, "quorumwatch_split_brain_overlaps_total", "kind", "unfenced"), 1);
   EXPECT_EQ(value(healed, "quorumwatch_leader_epoch_regressions_total"), 0);
-  expect_resolved(
-      watched,
-      {{"QuorumwatchDivergedWrites", "the lost bytes are still reported after the split"}, kFalseClockStep});
+  expect_resolved(watched,
+                  {{"QuorumwatchDivergedWrites", "the lost bytes are still reported after the split"}});
 }
 
 TEST(Postgres, WithoutTheRightToReadHistoriesASplitBrainHasNoSize) {

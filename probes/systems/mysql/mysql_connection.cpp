@@ -304,7 +304,7 @@ Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadl
     if (handle.awaited == 0) co_return Result<void>();
     const bool writes = (handle.awaited & MYSQL_WAIT_WRITE) != 0;
     const auto ready = co_await wait_for_descriptor(
-        net_, clock_, socket, writes ? Descriptor::wait_write : Descriptor::wait_read, deadline, doing);
+        net_, socket, writes ? Descriptor::wait_write : Descriptor::wait_read, deadline, doing);
     if (!ready) co_return std::unexpected(ready.error());
     if (writes) keep_receive_buffer_small(socket);
     net::clear_tls_errors();

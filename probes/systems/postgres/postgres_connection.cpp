@@ -225,9 +225,9 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
   co_return Result<void>();
 }
 
-Task<Result<ReadyAt>> PostgresConnection::wait_for(int socket, stream_descriptor::wait_type what,
-                                                   SteadyTime deadline, std::string_view activity) {
-  auto ready = co_await wait_for_descriptor(net_, clock_, socket, what, deadline, activity);
+Task<Result<void>> PostgresConnection::wait_for(int socket, stream_descriptor::wait_type what,
+                                                SteadyTime deadline, std::string_view activity) {
+  auto ready = co_await wait_for_descriptor(net_, socket, what, deadline, activity);
   if (!ready && ready.error().kind() == ErrorKind::timeout)
     limit_->abandon(duplicate_socket(socket), request_name(), ready.error());
   co_return ready;
@@ -319,14 +319,16 @@ Task<Result<void>> PostgresConnection::read_answers(std::size_t wanted, Postgres
   PostgresCollector collector(into, wanted, login_.password);
   bool at_end = false;  // of what belongs to one statement
   while (true) {
-    const auto now =
+    const auto ready =
         co_await wait_for(descriptor, stream_descriptor::wait_read, deadline, "reading the answer");
-    if (!now) co_return std::unexpected(now.error());
+    if (!ready) co_return std::unexpected(ready.error());
     if (bytes_received(descriptor) - before > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));
     }
-    collector.note_time(now->steady, now->wall);
     const auto consumed = consume();
+    // After the read, which also takes what has arrived since the wake-up. An earlier time could precede the
+    // server's own clock reading, and would look like a clock step.
+    collector.note_time(clock_.steady(), clock_.wall());
     while (!collector.complete() && PQisBusy(conn) == 0) {
       const PostgresResult result(PQgetResult(conn));
       if (!result && at_end) co_return fail(ErrorKind::protocol, "the answers end too early");
@@ -350,9 +352,9 @@ Task<Result<PostgresTable>> PostgresConnection::command(std::string text, Steady
     co_return std::unexpected(failure(PQerrorMessage(conn), "could not ask"));
   }
   while (PQisBusy(conn) == 1) {
-    const auto now =
+    const auto ready =
         co_await wait_for(PQsocket(conn), stream_descriptor::wait_read, deadline, "reading the answer");
-    if (!now) co_return std::unexpected(now.error());
+    if (!ready) co_return std::unexpected(ready.error());
     if (bytes_received(PQsocket(conn)) - before > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));
     }

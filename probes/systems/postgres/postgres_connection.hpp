@@ -90,8 +90,8 @@ class PostgresConnection {
   Task<Result<PostgresExchange>> talk(std::vector<std::string> statements, SteadyTime deadline);
   Task<Result<void>> read_answers(std::size_t wanted, PostgresExchange& into, SteadyTime deadline);
   Task<Result<void>> flush(SteadyTime deadline);
-  Task<Result<ReadyAt>> wait_for(int socket, asio::posix::stream_descriptor::wait_type what,
-                                 SteadyTime deadline, std::string_view activity);
+  Task<Result<void>> wait_for(int socket, asio::posix::stream_descriptor::wait_type what, SteadyTime deadline,
+                              std::string_view activity);
   std::string request_name() const { return login_.replication ? "replication" : "statements"; }
   Result<void> consume();
   bool is_usable();
