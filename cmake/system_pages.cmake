@@ -1,4 +1,4 @@
-# Embeds probes/ACCOUNTS.md and the README.md of each kind of target, for `quorumwatch probes SYSTEM`.
+# Embeds docs/accounts.md and the README.md of each kind of target, for `quorumwatch probes SYSTEM`.
 # The name of a page's directory is the name of its system. The Debian package installs QW_SYSTEM_PAGES too.
 file(GLOB QW_SYSTEM_PAGES CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/probes
   probes/systems/*/README.md probes/network/*/README.md probes/host/README.md)
@@ -11,8 +11,8 @@ foreach(page IN LISTS QW_SYSTEM_PAGES)
   string(APPEND system_pages "  if (system == \"${system}\") return R\"page(${text})page\";\n")
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS probes/${page})
 endforeach()
-file(READ probes/ACCOUNTS.md accounts)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS probes/ACCOUNTS.md)
+file(READ docs/accounts.md accounts)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS docs/accounts.md)
 
 file(CONFIGURE OUTPUT accounts.cpp @ONLY CONTENT [[
 #include "daemon/commands/accounts.hpp"

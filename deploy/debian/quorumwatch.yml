@@ -1,20 +1,20 @@
-# The configuration of quorumwatch. As it is, it watches this machine: its clock, and what TCP has to send again.
+# quorumwatch configuration. As shipped, it monitors this host's clock and TCP retransmissions.
 #
-#   quorumwatch check /etc/quorumwatch/quorumwatch.yml   says everything that is wrong with it
-#   systemctl reload quorumwatch                         takes it, all or nothing; systemctl status says which
+#   quorumwatch check /etc/quorumwatch/quorumwatch.yml   reports all errors
+#   systemctl reload quorumwatch                         applies the file if it is valid; see systemctl status
 #   quorumwatch reference                                prints every key with its default
 #
-# /usr/share/doc/quorumwatch/examples/quorumwatch.example.yml has an example of each system. No secrets here: the service's user must be
-# able to read this file, so it is everybody's. Secrets come by LoadCredential= (credentials.conf beside that example).
+# /usr/share/doc/quorumwatch/examples/quorumwatch.example.yml has commented examples. This file is world-readable, so keep secrets out
+# of it. /usr/share/doc/quorumwatch/docs/getting-started.md explains how to give the service a password.
 
 targets:
   - system: host
     name: localhost
 
-# The shipped rules, evaluated here; /api/v1/alerts shows them. They are replaced when the package is: put your own beside this file.
+# Keep this key: without it, no rules are loaded. Upgrades replace the shipped rules, so put your own next to this file.
 rules:
   files: ["/usr/share/quorumwatch/rules/*.rules.yml"]
 
-# Every Alertmanager, each by its own address. Without one, alerts are shown and told to nobody.
+# List every Alertmanager by its own address. Without one, alerts appear on the status page but are not sent.
 # alertmanagers:
 #   - url: http://10.0.8.1:9093

@@ -1,4 +1,4 @@
-# NAME_bench.cpp is a Google Benchmark program; results are ratios to a control in the same run (README.md).
+# NAME_bench.cpp is a Google Benchmark program; results are ratios to a control in the same run (docs/performance.md).
 file(GLOB bench_sources CONFIGURE_DEPENDS *_bench.cpp)
 foreach(source ${bench_sources})
   get_filename_component(name ${source} NAME_WE)

@@ -54,6 +54,11 @@ class Prometheus:
 
 
 @dataclasses.dataclass
+class Alertmanager:
+    """An Alertmanager configuration: goes through `amtool check-config`."""
+
+
+@dataclasses.dataclass
 class Written:
     """A file that the commands after it read, named after the backticks."""
 
@@ -76,7 +81,7 @@ class Figure:
 
 # Documents whose blocks have a test of their own, which reads them.
 OWN_TEST = [
-    (r"probes/(ACCOUNTS|(systems/\w+|network/\w+|host)/README)\.md", Elsewhere("tests/docs/pasting.py", '("probes/ACCOUNTS.md", *SYSTEM_PAGES)')),
+    (r"(docs/accounts|probes/(systems/\w+|network/\w+|host)/README)\.md", Elsewhere("tests/docs/pasting.py", '("docs/accounts.md", *SYSTEM_PAGES)')),
     (r"dashboards/runbooks/Quorumwatch\w+\.md", Elsewhere("tests/e2e/runbooks_test.py", "runbook_pages.pages()")),
     (r"probes/README\.md", Elsewhere("tests/toy/CMakeLists.txt", "extract.py ${PROJECT_SOURCE_DIR}/probes/README.md")),
 ]
@@ -90,14 +95,16 @@ BLOCKS = [
     (r"probes/network/README\.md", r"nodes -> peers", Figure("which part hands what to which")),
     (r"tests/lab/delayline/README\.md", r"ARRIVED LEFT\|lost", Figure("the fields of a line")),
     (r"README\.md", r"etcd control-plane", Figure("what `quorumwatch once` prints")),
-    (r"deploy/RUNNING\.md", r"ARGS=", Figure("a line of /etc/default/quorumwatch")),
+    (r"docs/operations\.md", r"ARGS=", Figure("a line of /etc/default/quorumwatch")),
+    (r"docs/getting-started\.md", r"\[Service\]", Figure("a systemd drop-in; tests/deploy/booted starts the service with one like it")),
     (r"daemon/recording/README\.md", r"quorumwatch-recording 1", Figure("lines of a recording, which tests/unit/recording writes and reads")),
     (r"tests/traces/README\.md", r"# expect last", Figure("lines of a trace, which tests/unit/replay/trace_test.cpp reads from every file")),
-    (r"deploy/helm/quorumwatch/README\.md", r"image:", Written()),
+    (r"docs/kubernetes\.md", r"image:", Written()),
     (r".*", r"(#.*\n)*tls_server_config:", WebConfig()),
     (r".*", r"(#.*\n)*(defaults|targets|rules|alertmanagers|alerting|reflector|journal|placement):", Config()),
     (r".*", r"(#.*\n)*groups:", Rules()),
     (r".*", r"(#.*\n)*scrape_configs:", Prometheus()),
+    (r".*", r"(#.*\n)*route:", Alertmanager()),
     (r".*", r"TEST\(", Cpp()),
 ]
 
@@ -123,7 +130,7 @@ COMMANDS = [
     (r"ctest .*", Instead("ctest", [(r"^ctest", "ctest -N")])),
     (r"lab=tests/lab/lab$", Run()),
     (r"\$lab --dir /tmp/\w+ (up|show|cut|heal|down)\b", Run()),
-    (r"(build/release/tests|tests)/bench/\w+$", ByHand("minutes on a quiet machine; its figures stand beside it")),
+    (r"(build/release/tests|tests)/bench/\w+$", ByHand("minutes on a quiet machine; docs/performance.md has the results")),
     (r"deploy/image/build$", Elsewhere("tests/deploy/image", '"deploy/image/build")')),
     (r"skopeo copy .* docker://YOUR-REGISTRY/", ByHand("a registry is yours to have")),
     (r"ninja -C build/release deb$", Elsewhere("tests/deploy/package", 'run("ninja", "-C", BUILD, "deb")')),
@@ -132,6 +139,8 @@ COMMANDS = [
     (r"apt(-get)? install (-\S+ )*\S*quorumwatch\S*\.deb$", Elsewhere("tests/deploy/booted", '"apt-get", "install", "-y"')),
     (r"apt(-get)? (remove|purge) quorumwatch$", Elsewhere("tests/deploy/booted", '"apt-get", "remove", "-y"')),
     (r"systemctl (status|enable|start|stop|reload|restart)( --now)? quorumwatch", Elsewhere("tests/deploy/booted", '"systemctl", "reload", UNIT')),
+    (r"systemctl daemon-reload$", Elsewhere("tests/deploy/booted", '"systemctl", "daemon-reload"')),
+    (r"install .* /etc/", ByHand("it changes this machine's /etc")),
     (r"amtool --alertmanager", ByHand("it silences an alert of an Alertmanager that pages")),
     (r'curl -nsS "\$QUORUMWATCH_URL', Elsewhere("tests/e2e/runbooks_test.py", "check_variables")),
     (r"curl .*http://127\.0\.0\.1:10979/", Run()),

@@ -1,4 +1,4 @@
-"""Pastes the blocks of probes/ACCOUNTS.md and of each system's README.md into servers of the lab. For tests/e2e and tests/setups."""
+"""Pastes the blocks of docs/accounts.md and of each system's README.md into servers of the lab. For tests/e2e and tests/setups."""
 import glob
 import json
 import os
@@ -16,7 +16,7 @@ ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__))
 BUILD = os.path.abspath(os.environ.get("QW_BUILD_DIR", os.path.join(ROOT, "build/release")))
 DAEMON = os.path.join(BUILD, "quorumwatch")
 SYSTEM_PAGES = sorted(page for folder in ("systems/*", "network/*", "host") for page in glob.glob(f"probes/{folder}/README.md", root_dir=ROOT))
-ALL_BLOCKS = [block for page in ("probes/ACCOUNTS.md", *SYSTEM_PAGES) for block in blocks.of(os.path.join(ROOT, page), page)]
+ALL_BLOCKS = [block for page in ("docs/accounts.md", *SYSTEM_PAGES) for block in blocks.of(os.path.join(ROOT, page), page)]
 BLOCKS = {block.info: block.text for block in ALL_BLOCKS}
 # A machine of two cores may be busy with eight other tests; an answer is waited for, never assumed.
 WITHIN = 30

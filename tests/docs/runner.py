@@ -44,7 +44,7 @@ class Runner:
         os.mkdir(os.path.join(self.folder, "build"))
         os.symlink(BUILD, os.path.join(self.folder, "build/release"))
         os.symlink(os.path.join(ROOT, "dashboards/alerts"), os.path.join(self.folder, "alerts"))
-        for name in ("tools", "state"):
+        for name in ("tools", "state", "credentials"):
             os.mkdir(os.path.join(self.folder, name))
         os.symlink(DAEMON, os.path.join(self.folder, "tools/quorumwatch"))
         self.write("quorumwatch.yml", CONFIG)
@@ -78,7 +78,7 @@ class Runner:
 
     def environment(self):
         return {**os.environ, "PATH": os.path.join(self.folder, "tools") + ":" + os.environ["PATH"], "QW_BUILD_DIR": BUILD,
-                "STATE_DIRECTORY": os.path.join(self.folder, "state")}
+                "STATE_DIRECTORY": os.path.join(self.folder, "state"), "CREDENTIALS_DIRECTORY": os.path.join(self.folder, "credentials")}
 
     def run(self, *command):
         """Nothing, or how it failed."""
@@ -117,12 +117,15 @@ class Runner:
     def checked(self, kind, text):
         if isinstance(kind, kinds.Cpp):
             return self.compiled(text)
+        text = text.replace("/usr/share/quorumwatch/rules", "dashboards/alerts")
         self.make_files(text)
         self.write("block.yml", text)
         if isinstance(kind, kinds.Config):
             return self.run("quorumwatch", "check", "block.yml")
         if isinstance(kind, kinds.Prometheus):
             return self.run("promtool", "check", "config", "block.yml")
+        if isinstance(kind, kinds.Alertmanager):
+            return self.run("amtool", "check-config", "block.yml")
         if isinstance(kind, kinds.WebConfig):
             return (self.run("quorumwatch", "check", "quorumwatch.yml", "--web.config.file=block.yml")
                     or self.run("promtool", "check", "web-config", "block.yml"))
@@ -130,6 +133,8 @@ class Runner:
 
     def make_files(self, text):
         """Secrets, certificates and rule files that a configuration names."""
+        for name in re.findall(r"\bcredential:([\w.-]+)", text):
+            self.write(os.path.join("credentials", name), "a-secret")
         for folder in set(re.findall(r"\b([\w-]+)/\*\.rules\.yml", text)):
             # A link into the checkout has its own rules.
             if not glob.glob(os.path.join(self.folder, folder, "*.rules.yml")):
@@ -177,7 +182,7 @@ class Runner:
             return self.daemon(command)
         if isinstance(kind, kinds.Instead):
             return self.instead(command, kind)
-        command = command.replace("/var/lib/quorumwatch", "state")
+        command = command.replace("/var/lib/quorumwatch", "state").replace("/etc/quorumwatch/", "")
         place = os.path.join(self.folder, "lab")
         moved = re.sub(r"/tmp/\w+", place, command)
         if moved != command:

@@ -81,8 +81,8 @@ TEST(Routes, AreServedWithTheirMethodsAndNoOthers) {
 /// "`/metrics`", but no folder of a machine, nor a path of etcd.
 TEST(Routes, DocumentsNameNoOthers) {
   std::size_t found = 0;
-  for (const std::string page : {"README.md", "SECURITY.md", "deploy/RUNNING.md", "probes/NUMBERS.md",
-                                 "dashboards/alerts/README.md", "dashboards/runbooks/VARIABLES.md"}) {
+  for (const std::string page : {"README.md", "SECURITY.md", "docs/alerting.md", "docs/operations.md",
+                                 "docs/troubleshooting.md", "dashboards/runbooks/VARIABLES.md"}) {
     std::ifstream file(qw::test::source_dir() + "/" + page);
     const std::string text{std::istreambuf_iterator<char>(file), {}};
     for (auto at = text.find("`/"); at != std::string::npos; at = text.find("`/", at + 1)) {
