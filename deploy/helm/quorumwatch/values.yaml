@@ -1,22 +1,21 @@
-# Values of the chart. A key that is not here is refused (values.schema.json).
+# Chart values. Unknown keys are rejected (values.schema.json).
 
 image:
-  # Must be set: where your nodes find the image that deploy/image/build makes. Nobody publishes one.
+  # Required. No image is published: build one with deploy/image/build and push it to your registry.
   repository: ""
-  # Default: the chart's appVersion. A digest ("sha256:...") wins over the tag.
+  # Defaults to the chart's appVersion. A digest ("sha256:...") overrides the tag.
   tag: ""
   digest: ""
   pullPolicy: IfNotPresent
-  # Names of Secrets: [{name: registry}]
+  # Image pull Secrets, for example [{name: registry}].
   pullSecrets: []
 
 nameOverride: ""
 fullnameOverride: ""
 
-# The configuration (config/REFERENCE.md), as it is, and what mesh and rules below add to it. `quorumwatch check` says what is wrong
-# with it; a Pod with a bad one does not start, and the roll-out stops at the first. A target with `placement: one_node` (lag, which is
-# the same seen from everywhere) is asked by one Pod at a time; the Pods find each other as those of the mesh do. With TLS or users on
-# the pages below, `placement` needs its keys tls, username and password_file.
+# The daemon's configuration (config/REFERENCE.md). The mesh and rules values below add to it. Validate it with `quorumwatch check`:
+# an invalid configuration stops the rollout at the first Pod. A target with `placement: one_node` is probed by one Pod at a time,
+# and the chart sets the peers. If the web server uses TLS or authentication, also set tls, username and password_file in `placement`.
 config:
   targets:
     - {system: host, name: host}
@@ -24,81 +23,80 @@ config:
   #   - url: http://alertmanager-0.alertmanager-operated.monitoring.svc:9093
   #   - url: http://alertmanager-1.alertmanager-operated.monitoring.svc:9093
 
-# Every node measures round trip, loss and clock of the others: a `nodes` target whose members are the SRV records of the chart's
-# headless Service, and a reflector.
+# Measures latency, packet loss and clock offset between all nodes. Adds a reflector, and a `nodes` target whose members are the SRV
+# records of the chart's headless Service.
 mesh:
   enabled: true
-  # UDP, on which the nodes answer each other. Above 1023, so that nobody needs a capability for it.
+  # UDP port of the reflector. Ports above 1023 need no capability.
   port: 10862
   clusterDomain: cluster.local
-  # More keys of the target, as in `system: nodes` of the reference.
+  # Additional keys for the target; see `system: nodes` in the configuration reference.
   target: {}
 
-# The shipped rules, evaluated by every daemon itself. More keys of `rules` go to `config`. With podMonitor and prometheusRule below
-# Prometheus evaluates them too: then rules.scrape_labels are what the PodMonitor makes of each Pod (job, namespace, pod, container,
-# endpoint, instance, node), so that Alertmanager takes both alerts for one. What the operator's Prometheus adds besides goes to
+# Loads the shipped rules in every daemon. Put other `rules` keys in `config`. With podMonitor and prometheusRule, Prometheus
+# evaluates the rules too. The chart then sets rules.scrape_labels to the PodMonitor's labels (job, namespace, pod, container,
+# endpoint, instance, node), so that Alertmanager deduplicates the alerts. Also add the external labels of Prometheus, for example
 # config.alerting.external_labels: {prometheus: NAMESPACE/NAME}.
 rules:
   enabled: true
-  # What stands before the alert's name in runbook_url, here and in the PrometheusRules. Default: as in the shipped files.
+  # Prefix of the alert name in runbook_url, for the daemons and the PrometheusRules. Defaults to the prefix in the shipped files.
   runbookUrl: ""
 
-# Where metrics, status page and API are (TCP).
+# TCP port for the metrics, status page and API.
 port: 10979
-# Which of IPv4 and IPv6 Pods have.
+# IP families of the Pods: IPv4, IPv6 or both.
 ipFamilies: [IPv4]
 
 log:
   level: info
   format: logfmt
 
-# TLS and passwords of the daemon's own pages, in the format of Prometheus' exporters: a Secret with the key web-config.yml, and
-# with the files that this names as /etc/quorumwatch/web/NAME.
+# TLS and authentication for the daemon's web server, in the format of the Prometheus exporters. configSecret names a Secret with
+# the key web-config.yml. That file can refer to the Secret's other keys as /etc/quorumwatch/web/NAME.
 web:
   configSecret: ""
   scheme: HTTP
-  # The kubelet knows no password: with true its probes look only whether the port is open.
+  # Set to true if a password is required. The kubelet's probes then only check that the port is open.
   password: false
 
-# Names of Secrets, each mounted as /etc/quorumwatch/secrets/NAME/KEY for the ..._file keys of the configuration.
+# Secrets to mount as /etc/quorumwatch/secrets/NAME/KEY, for the *_file keys in the configuration.
 secrets: []
 
-# Where the state of alerts is kept. Empty: as long as the Pod lives. A folder of the node must exist and belong to runAsUser.
+# Storage for alert state. If hostPath is empty, the state is deleted with the Pod. The directory must exist and be owned by runAsUser.
 state:
   hostPath: ""
   sizeLimit: 64Mi
 
-# true: the node's own network is seen (its TCP, its chronyd on loopback, its routes) instead of the Pod's. The namespace must then
-# admit privileged Pods, and NetworkPolicies do not hold.
+# Monitor the node's network (TCP connections, chronyd on loopback, routes) instead of the Pod's. The namespace must allow privileged
+# Pods, and NetworkPolicies do not apply.
 hostNetwork: false
-# Lets the Pod send echo requests without a capability, to nodes without a reflector. Not with hostNetwork: there the node's own
-# net.ipv4.ping_group_range decides.
+# Allows ICMP echo without a capability, for nodes that have no reflector. With hostNetwork, the node's own
+# net.ipv4.ping_group_range applies instead.
 ping: true
 
-# User, group and the group of mounted files.
-# null where the platform hands out the user, as OpenShift does.
+# User ID, group ID and group of mounted files. Set to null if the platform assigns the user, as OpenShift does.
 runAsUser: 65532
 
 serviceAccount:
   create: true
-  # Default: the release's name. It has a Role, and its token is mounted, only where a target names Leases.
+  # Defaults to the release name. The account gets a Role and a mounted token only if a target names Leases.
   name: ""
   annotations: {}
 
 podLabels: {}
 podAnnotations: {}
 
-# No limit of CPU: a throttled daemon measures its own throttling.
+# There is no CPU limit, because throttling distorts the measurements.
 resources:
   requests: {cpu: 50m, memory: 64Mi}
   limits: {memory: 256Mi}
 
 priorityClassName: ""
 nodeSelector: {kubernetes.io/os: linux}
-# Control plane nodes are part of the mesh too.
+# Include control plane nodes in the mesh.
 tolerations:
   - {effect: NoSchedule, operator: Exists}
-# Where no DaemonSet can run, its Pods would stay pending.
+# Exclude nodes that cannot run DaemonSets, on which Pods would stay pending.
 affinity:
   nodeAffinity:
     requiredDuringSchedulingIgnoredDuringExecution:
@@ -106,34 +104,34 @@ affinity:
         - matchExpressions:
             - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
             - {key: type, operator: NotIn, values: [virtual-kubelet]}
-# Pods that are replaced at the same time: a number or a percentage.
+# Number or percentage of Pods to replace at a time.
 maxUnavailable: 1
 terminationGracePeriodSeconds: 10
 
 livenessProbe: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3}
 readinessProbe: {periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 3}
 
-# As in a Pod: more environment (for env:NAME in the configuration), volumes and mounts (certificate authorities in a ConfigMap).
-# QUORUMWATCH_POD, QUORUMWATCH_NODE, QUORUMWATCH_POD_IP and QUORUMWATCH_INSTANCE (its address and port) are there already.
+# Additional environment variables (for env:NAME in the configuration), volumes and mounts (such as a ConfigMap with CA certificates).
+# The chart sets QUORUMWATCH_POD, QUORUMWATCH_NODE, QUORUMWATCH_POD_IP and QUORUMWATCH_INSTANCE (the Pod's address and port).
 env: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# Both need the Prometheus operator. kube-prometheus-stack selects by {release: NAME}.
+# podMonitor and prometheusRule need the Prometheus Operator. kube-prometheus-stack selects them by the label {release: NAME}.
 podMonitor:
   enabled: false
   labels: {}
   interval: 15s
   scrapeTimeout: 10s
-  # More keys of the endpoint: tlsConfig, basicAuth, metricRelabelings ...
+  # Additional endpoint keys, such as tlsConfig, basicAuth or metricRelabelings.
   endpoint: {}
 prometheusRule:
   enabled: false
   labels: {}
-  # Default: the release's namespace.
+  # Defaults to the release namespace.
   namespace: ""
 
-# One ConfigMap for each dashboard, for Grafana's sidecar.
+# Creates one ConfigMap per dashboard, for Grafana's sidecar.
 dashboards:
   enabled: false
   labels: {grafana_dashboard: "1"}
@@ -142,10 +140,10 @@ dashboards:
 
 networkPolicy:
   enabled: true
-  # Who may reach the pages: peers as in a NetworkPolicy. Empty: everybody. The reflector is the mesh's alone.
+  # NetworkPolicy peers that can reach the HTTP port. Empty allows all. Only the mesh can reach the reflector.
   httpFrom: []
-  # Null: the daemon may ask everybody. A list of egress rules: it may ask only those, the name servers and the mesh.
+  # null allows all egress. A list of egress rules allows only those destinations, DNS and the mesh.
   egress: null
 
-# Any other objects, as mappings or as text that is a template.
+# Additional objects, as mappings or template strings.
 extraManifests: []
