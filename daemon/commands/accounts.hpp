@@ -3,7 +3,7 @@
 
 namespace qw {
 
-/// probes/ACCOUNTS.md, as it was when the program was built (cmake/system_pages.cmake).
+/// docs/accounts.md, as it was when the program was built (cmake/system_pages.cmake).
 std::string_view accounts();
 
 /// The README.md of one kind of target, embedded the same way; empty if it has none.
