@@ -44,7 +44,7 @@ bool eventually(const std::function<bool()>& condition) {
   const auto deadline = std::chrono::steady_clock::now() + 90s;
   while (std::chrono::steady_clock::now() < deadline) {
     if (condition()) return true;
-    std::this_thread::sleep_for(200ms);
+    std::this_thread::sleep_for(20ms);
   }
   return condition();
 }
