@@ -178,6 +178,7 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   WatchedTarget watched(kKafka, kafka_options_of(lab), kPace);
   const Truth truth(watched.until(is_whole));
   for (int warm = 0; warm < 10; ++warm) watched.round();
+  watched.reset_on_call();
   const auto heap = heap_in_use();
   const auto descriptors = open_descriptors();
   const auto coroutines = async::live_tasks();
@@ -206,6 +207,7 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   EXPECT_EQ(async::live_tasks(), coroutines);
   // Each broker that was asked about reassignments keeps a second connection (KafkaBroker::aside).
   EXPECT_LE(open_descriptors(), descriptors + lab.nodes("kafka").size());
+  watched.reset_on_call();
   EXPECT_LT(heap_in_use(), heap + kMostGrowth);
   fmt::print(
       "{} rounds, {} deeds, {} rounds with somebody silent, {} whole, longest {:.0f} ms, heap {:+.1f} KB\n",

@@ -62,7 +62,7 @@ Round WatchedTarget::round() {
     io_.run_one();
   }
   record(*result);
-  on_call_.hear(std::make_shared<const Round>(*result));
+  on_call_->hear(std::make_shared<const Round>(*result));
   return std::move(*result);
 }
 
@@ -73,7 +73,7 @@ Round WatchedTarget::until(const std::function<bool(const Round&)>& wanted, Nano
     if (wanted(now)) return now;
     if (clock_.steady() > end) {
       ADD_FAILURE() << fmt::format("not seen within {} s: {}; active alerts: {}", seconds(limit),
-                                   reasons_in(now), fmt::join(on_call_.active(), ", "));
+                                   reasons_in(now), fmt::join(on_call_->active(), ", "));
       return now;
     }
   }

@@ -49,7 +49,9 @@ class WatchedTarget {
   /// For the rounds from now on: a short one while a server is frozen.
   void set_timeout(Nanoseconds timeout) { pace_.timeout = timeout; }
   /// Whom the shipped rules have paged so far.
-  const test::OnCall& on_call() const { return on_call_; }
+  const test::OnCall& on_call() const { return *on_call_; }
+  /// Drops the alerts and the history that the rules keep, for tests that measure the heap.
+  void reset_on_call() { on_call_.emplace(); }
 
  private:
   Task<void> measure(std::optional<Round>& into);
@@ -61,7 +63,7 @@ class WatchedTarget {
   net::Net net_{io_.get_executor(), resolver_};
   std::unique_ptr<Target> target_;
   SteadyTime due_{};
-  test::OnCall on_call_;
+  std::optional<test::OnCall> on_call_{std::in_place};
   async::TaskGroup tasks_;
 };
 
