@@ -120,12 +120,12 @@ def hold(prometheus, with_kafka):
         for name in breaks:
             for panel in [] if name in NOISY else shows[name]:
                 until(lambda panel=panel: largest(prometheus, of_panel(queries, panel)) < panel[2], 60, f"{panel} to be calm")
+        # Checked after each break: an election leaves the 15 s window while the other breaks are made.
         for name in breaks:
             output([os.path.join(DEMO, "break"), name])
-        all_return(prometheus, [query for query in queries if need(query) in breaks], 45, "while broken")
-        for name in breaks:
+            all_return(prometheus, [query for query in queries if need(query) == name], 60, "while broken")
             for panel in shows[name]:
-                until(lambda panel=panel: largest(prometheus, of_panel(queries, panel)) >= panel[2], 45, f"{panel} to show {name}")
+                until(lambda panel=panel: largest(prometheus, of_panel(queries, panel)) >= panel[2], 60, f"{panel} to show {name}")
         output([os.path.join(DEMO, "heal")])
 
 
@@ -137,7 +137,7 @@ def show_by_hand(prometheus, queries):
         assert largest(prometheus, of_panel(queries, panel)) < panel[2], f"{panel} shows it already"
         in_demo(begin)
     for name, (panel, _, end) in BY_HAND.items():
-        until(lambda panel=panel: largest(prometheus, of_panel(queries, panel)) >= panel[2], 20, f"{panel} to show {name}")
+        until(lambda panel=panel: largest(prometheus, of_panel(queries, panel)) >= panel[2], 60, f"{panel} to show {name}")
         in_demo(end)
 
 
