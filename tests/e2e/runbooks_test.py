@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Runs every command of every runbook in the demo, as printed: exit code 0, and some output. What changes something comes after what only
-looks, and what makes sense only while something is broken, after that break (dashboards/runbooks/README.md)."""
+looks, and what makes sense only while something is broken, after that break (dashboards/runbooks/README.md).
+Blocks that start one of Kafka's tools run only with QW_DEEP=1."""
 import os
 import re
 import shlex
@@ -22,6 +23,8 @@ DEMO = demo_test.DEMO
 PATIENCE, PATIENCE_BROKEN, SETTLING = 10, 40, 60
 # To abort a transaction over six partitions starts a JVM 14 times, each some 5 s.
 COMMAND_LIMIT = 180
+# Kafka's tools take longer than all other commands together. runbooks_hardened_test.py runs those that only read in every test run.
+KAFKA_TOOLS = bool(os.environ.get("QW_DEEP"))
 
 
 def main():
@@ -91,6 +94,8 @@ def unique_blocks(with_kafka):
     found = {}
     for page in runbook_pages.pages().values():
         for block in page.blocks:
+            if not KAFKA_TOOLS and re.search(r"kafka-[a-z-]+\.sh", block.text):
+                continue
             if block.kind in ("look", "fix") and (with_kafka or not re.search(r"\$(KAFKA|ZOOKEEPER)_", block.text)):
                 found.setdefault((block.info, block.text), block)
     return list(found.values())

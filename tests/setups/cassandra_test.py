@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """A ring of Cassandra through a cut with a change of schema, and the replacement of a node."""
 import functools
+import os
+import unittest
 
 from watching import PATIENCE, Watching, ask, cassandra, main, printed, until
 
@@ -35,6 +37,7 @@ class Cassandra(Watching):
             daemon.shows(query, 0)
         daemon.is_quiet()
 
+    @unittest.skipUnless(os.environ.get("QW_DEEP"), "takes minutes of CPU; tests/run deep runs it")
     def test_cut_and_replacement(self):
         first, second, third = self.servers("cassandra")
         run = functools.partial(self.run_until_taken, first)
