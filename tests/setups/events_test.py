@@ -45,6 +45,8 @@ class Events(Watching):
         self.variables = {"REDIS_NODES": f"{self.redis}:6379"}
         self.paste("redis")
         self.paste("redis-streams")
+        # The documented target also names this stream, and a missing stream raises an alert.
+        subprocess.run(["redis-cli", "-h", self.redis, "XADD", "jobs", "*", "job", "1"], check=True, capture_output=True)
         admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": self.broker})
         admin.create_topics([confluent_kafka.admin.NewTopic("video.events", 3, 1)])["video.events"].result(60)
         for send in (self.to_kafka, self.to_redis):
