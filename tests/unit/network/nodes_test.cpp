@@ -115,6 +115,9 @@ TEST_F(NodesTest, MorePacketsGoWhereASignalWantsThem) {
   const auto port = reflect("127.0.0.2");
   make(fmt::format(
       "members: [127.0.0.2], methods: [stamp], port: {}, packets: 4, spacing: 2ms, source_ports: 1", port));
+  // Follow-up timestamps are requested only after a reply. On a busy machine the whole first train leaves
+  // before one arrives.
+  ask();
   ask();
   const auto facts =
       ask(Question(std::vector<TrainQuestion>{{.member = "127.0.0.2", .method = "stamp", .packets = 30}}));
