@@ -123,7 +123,7 @@ COMMANDS = [
     (r"deploy/demo/heal$", Elsewhere("tests/fresh", "deploy/demo/heal")),
     (r"tests/run$", Elsewhere("tests/fresh", "inside tests/run")),
     (r"tests/run (fast|deep)$", ByHand("this is what runs the tests")),
-    (r"tests/fresh$", ByHand("45 minutes, in a tree that it makes; it runs tests/run itself")),
+    (r"tests/fresh$", ByHand("90 minutes, in a tree that it makes; it runs tests/run itself")),
     (r"cmake --preset release$", Elsewhere("tests/fresh", "cmake --preset release")),
     (r"tests/packages$", Elsewhere("tests/run", 'check "packages" tests/packages')),
     (r"tests/lint/tidy build/dev", Elsewhere("tests/run", "tests/lint/tidy build/dev")),
