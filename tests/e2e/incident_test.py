@@ -63,7 +63,7 @@ def check_pages(said):
 
 def check_report(report):
     first = report.partition("## What to do first")[2].partition("\n## ")[0]
-    assert all(name in first for name in ALERTS) and "Stop it" in first and "Runbook: " in first, report
+    assert all(name in first for name in ALERTS) and "Stop this instance" in first and "Runbook: " in first, report
     assert "it leads without the lock, which 10." in report.partition("## Timeline")[2], report
 
 
