@@ -64,6 +64,21 @@ class Fields {
                           const std::function<void(Fields&)>& fields) {
     list(key, doc, fields);
   }
+  /// A key that the user chose, and its position in the file.
+  struct Name {
+    std::string text;
+    std::size_t line = 0, column = 0;
+  };
+  /// A mapping from user-chosen names to mappings; `fields` is called once per name. The describer calls it
+  /// once, with an empty name.
+  virtual void named(std::string_view key, std::string_view doc, std::string_view entry_doc,
+                     const std::function<void(const Name&, Fields&)>& fields) {
+    object(key, doc, [&](Fields& entries) {
+      entries.object("NAME", entry_doc, [&](Fields& entry) { fields(Name(), entry); });
+    });
+  }
+  /// Whether the key is written in the file, for a default that depends on another key.
+  virtual bool is_set(std::string_view /*key*/) const { return false; }
   /// "file:line:column" of the key, else of this mapping: for a problem that shows only when a value is used.
   virtual std::string where(std::string_view /*key*/) const { return {}; }
   /// A list of addresses, for which a mapping may stand that says where they are found (addresses.hpp); then

@@ -1,11 +1,21 @@
 #pragma once
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "config/fields.hpp"
 
 namespace qw::config {
+
+/// One entry of `rules.overrides`. It applies to every rule of that alert name.
+struct RuleOverride {
+  bool enabled = true;
+  std::optional<Nanoseconds> hold = {};            ///< `for`
+  std::map<std::string, std::string> labels = {};  ///< added or replaced
+  std::size_t line = 0, column = 0;                ///< of the name, for errors
+  bool operator==(const RuleOverride&) const = default;
+};
 
 /// The key `rules` of the file: the rule files that the daemon evaluates by itself.
 struct RulesOptions {
@@ -16,6 +26,8 @@ struct RulesOptions {
   Nanoseconds history = std::chrono::minutes(5);
   std::string external_url;                          ///< empty: http://HOST:PORT of the daemon
   std::map<std::string, std::string> scrape_labels;  ///< as they are used: without any env:NAME
+  bool builtin = true;  ///< as it is used: if the key is omitted, true unless `files` is set
+  std::map<std::string, RuleOverride> overrides = {};  ///< by alert name
   bool operator==(const RulesOptions&) const = default;
 };
 
