@@ -219,7 +219,7 @@ int App::Impl::run() {
 
 bool App::Impl::start() {
   if (inputs.config.file.empty()) {
-    log::info("no configuration file is given: watching this host alone");
+    log::info("no configuration file given; monitoring only this host");
   }
   Result<void> configured;
   // Nothing else runs yet, so that the first rounds know whom to ask.
@@ -291,7 +291,8 @@ Task<Result<void>> App::Impl::reload() {
     chronicle.on_rules_missing(idle_text(configuration.idle_rules()));
     log::info("configuration reloaded", {{"targets", std::to_string(targets.size())}});
   } else {
-    log::error("configuration not reloaded, the old one stays", {{"reason", swapped.error().message()}});
+    log::error("configuration reload failed; keeping the previous configuration",
+               {{"reason", swapped.error().message()}});
   }
   co_return swapped;
 }
@@ -314,7 +315,7 @@ Task<void> App::Impl::stop_all() {
   co_await recorder.flush();
   co_await rules.stop();
   // While the notifier can still say what was delivered.
-  co_await chronicle.stop(exit_code == 0 ? "it was told to" : "a task of it failed, which is a bug");
+  co_await chronicle.stop(exit_code == 0 ? "shutdown requested" : "an internal task failed (this is a bug)");
   co_await notifier.stop();
   co_await http.stop(clock.steady() + kDrainWithin);
   co_await tasks.join();
@@ -324,14 +325,15 @@ Task<void> App::Impl::stop_all() {
 
 /// Something ignored its cancellation. The kernel cleans up faster than we can.
 void App::Impl::overdue() {
-  log::error("did not stop in time",
+  log::error("shutdown timed out",
              {{"rounds", std::to_string(targets.in_flight())}, {"tasks", std::to_string(tasks.size())}});
   log::stop();
   std::_Exit(1);
 }
 
 void App::Impl::bug(std::string_view task, const std::string& what) {
-  log::error("a task failed, which is a bug: stopping", {{"task", std::string(task)}, {"what", what}});
+  log::error("an internal task failed (this is a bug); shutting down",
+             {{"task", std::string(task)}, {"what", what}});
   self.task_failed(task);
   begin_stop(1);
 }

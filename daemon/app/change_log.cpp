@@ -21,15 +21,15 @@ void ChangeLog::observe(const Round& round) {
   if (!state.known || state.success != round.success) {
     const auto before = state.known ? lasted(state.since, round.finished) : std::string("unknown");
     if (!state.known && round.success) {
-      log::info("target answers", {{"system", round.target.system}, {"target", round.target.name}});
+      log::info("target is up", {{"system", round.target.system}, {"target", round.target.name}});
     } else if (round.success) {
-      log::info("target answers again",
+      log::info("target recovered",
                 {{"system", round.target.system}, {"target", round.target.name}, {"silent_for", before}});
     } else {
-      log::warning("target does not answer", {{"system", round.target.system},
-                                              {"target", round.target.name},
-                                              {"reason", sanitize(round.reason)},
-                                              {"answered_for", before}});
+      log::warning("target probe failed", {{"system", round.target.system},
+                                           {"target", round.target.name},
+                                           {"reason", sanitize(round.reason)},
+                                           {"answered_for", before}});
     }
     state.known = true;
     state.success = round.success;
@@ -51,18 +51,18 @@ void ChangeLog::observe_members(const Round& round, State& state) {
   for (const auto& one : round.facts.unanswered) silent[one.member] = &one;
   std::erase_if(state.silent, [&](const auto& entry) {
     if (silent.contains(entry.first)) return false;
-    log::info("member answers again", {{"system", round.target.system},
-                                       {"target", round.target.name},
-                                       {"member", sanitize(entry.first)},
-                                       {"silent_for", lasted(entry.second, round.finished)}});
+    log::info("member recovered", {{"system", round.target.system},
+                                   {"target", round.target.name},
+                                   {"member", sanitize(entry.first)},
+                                   {"silent_for", lasted(entry.second, round.finished)}});
     return true;
   });
   for (const auto& [member, one] : silent) {
     if (!state.silent.emplace(member, round.finished).second) continue;
-    log::warning("member does not answer", {{"system", round.target.system},
-                                            {"target", round.target.name},
-                                            {"member", sanitize(member)},
-                                            {"reason", sanitize(one->error.message())}});
+    log::warning("member probe failed", {{"system", round.target.system},
+                                         {"target", round.target.name},
+                                         {"member", sanitize(member)},
+                                         {"reason", sanitize(one->error.message())}});
   }
 }
 

@@ -83,7 +83,7 @@ void Chronicle::start(std::string_view version) {
 Task<void> Chronicle::stop(std::string_view why) {
   if (early_) on_past({});
   look_at_deliveries();
-  tell("stopped", Severity::info, fmt::format("the daemon stops: {}", why));
+  tell("stopped", Severity::info, fmt::format("the daemon is stopping: {}", why));
   tasks_.cancel();
   co_await tasks_.join();
   co_await journal_.flush();
@@ -142,7 +142,7 @@ void Chronicle::on_past(const journal::Journal::Past& past) {
     } else if (targets_.contains(event.target)) {
       conditions.push_back(event);
     } else {
-      gone.push_back(journal::end_of(event, now, "the target is no longer watched"));
+      gone.push_back(journal::end_of(event, now, "the target is no longer monitored"));
     }
   }
   journal_.add(std::move(gone));
@@ -166,24 +166,24 @@ void Chronicle::on_move(const placement::Move& move, const placement::Standing& 
   const bool silent = !standing.silent.empty();
   std::string text;
   if (!move.taken) {
-    text = "it is asked by " + move.other + " from now on";
+    text = "the target is now probed by " + move.other;
   } else if (silent) {
-    text = fmt::format("it is asked from here from now on: {} does not answer ({})", standing.silent.front(),
-                       standing.reason);
+    text = fmt::format("the target is now probed by this daemon because {} is unreachable ({})",
+                       standing.silent.front(), standing.reason);
   } else {
-    text = "it is asked from here from now on";
+    text = "the target is now probed by this daemon";
   }
   auto event = event_of(clock_.wall(), move.taken ? "taken" : "let_go",
                         move.taken && silent ? Severity::warning : Severity::info, std::move(text));
   event.target = move.target;
   if (!move.other.empty())
-    event.evidence.emplace_back(move.taken ? "asked before by" : "asked now by", move.other);
+    event.evidence.emplace_back(move.taken ? "previously probed by" : "now probed by", move.other);
   for (const auto& peer : standing.silent) {
     if (event.evidence.size() > kMostSilent) break;
     event.evidence.emplace_back("silent", peer);
   }
   journal::make_safe(event);
-  log::info(move.taken ? "target taken" : "target let go",
+  log::info(move.taken ? "target taken over" : "target handed over",
             {{"system", move.target.system}, {"target", move.target.name}, {"why", event.text}});
   record({std::move(event)});
 }
@@ -204,7 +204,7 @@ void Chronicle::settle_alerts() {
   std::vector<Event> ends;
   for (const auto& event : left_open_) {
     if (open.contains({event.target, event.subject, event.what})) continue;
-    ends.push_back(journal::end_of(event, clock_.wall(), "it was over when the daemon was back"));
+    ends.push_back(journal::end_of(event, clock_.wall(), "resolved while the daemon was down"));
   }
   left_open_.clear();
   record(std::move(ends));
@@ -232,7 +232,8 @@ void Chronicle::on_reload(const Result<void>& reloaded) {
          fmt::format("the configuration was reloaded: {} targets", targets_.size()));
   } else {
     tell("not_reloaded", Severity::warning,
-         "the configuration was not reloaded, the old one stays: " + reloaded.error().message());
+         "the configuration reload failed and the previous configuration stays in effect: " +
+             reloaded.error().message());
   }
 }
 
@@ -250,16 +251,16 @@ void Chronicle::on_members(const members::News& news) {
   switch (news.kind) {
     case Of::changed:
       event.what = "members_changed";
-      event.text = "its members are now " + news.text;
+      event.text = "the members are now " + news.text;
       break;
     case Of::failed:
       event.severity = Severity::warning;
       event.what = "members_not_found";
-      event.text = "its members cannot be found, those that are known stay: " + news.text;
+      event.text = "service discovery failed and the known members are kept: " + news.text;
       break;
     case Of::found_again:
       event.what = "members_found_again";
-      event.text = "its members are found again";
+      event.text = "service discovery recovered";
       break;
   }
   record({std::move(event)});

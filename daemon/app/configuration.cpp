@@ -103,7 +103,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
     const auto reflecting = reflect(next.config.reflector);
     // Nobody asked for it where there is no file: another daemon on this host has the port.
     if (!reflecting && !next.config.file.empty()) return reflecting;
-    if (!reflecting) log::error("cannot reflect", {{"reason", reflecting.error().message()}});
+    if (!reflecting) log::error("cannot start the reflector", {{"reason", reflecting.error().message()}});
   }
   if (const auto errors = parts_.targets.replace(next.config); !errors.empty())
     return fail(ErrorKind::config, join(errors, [](const auto& one) { return one.message(); }));
@@ -112,7 +112,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   for (const auto& warning : config::web_warnings(next.web))
     log::warning("insecure web configuration", {{"file", files_.web}, {"reason", warning}});
   if (next.rules.empty())
-    log::info("no rules are loaded: no alert can fire", {{"cure", "rules.files names rule files"}});
+    log::info("no rules are loaded, so no alert can fire", {{"cure", "set rules.files"}});
   notify->alert_names = alert_names(next.rules);
   notify->url = page_url(next.config, own_url(listening_, next.web.tls));
   parts_.notifier.configure(std::move(*notify));
@@ -176,7 +176,8 @@ Task<void> Configuration::renew_secrets() {
     if (taken) {
       log::info("renewed secrets are in use");
     } else {
-      log::error("renewed secrets cannot be used, the old ones stay", {{"reason", taken.error().message()}});
+      log::error("cannot use the renewed secrets; keeping the previous ones",
+                 {{"reason", taken.error().message()}});
     }
   }
 }
@@ -211,7 +212,7 @@ Result<void> Configuration::listen(bool tls) {
     listening_.push_back(*bound);
     log::info("listening", {{"address", bound->print()}, {"tls", tls ? "true" : "false"}});
     if (!tls && !is_loopback(bound->host)) {
-      log::warning("the page can be read from other machines without TLS; see --web.config.file",
+      log::warning("the HTTP server is reachable from other hosts without TLS; see --web.config.file",
                    {{"address", bound->print()}});
     }
   }

@@ -193,7 +193,7 @@ Task<void> PlacementService::look(std::vector<std::string> names) {
 Task<placement::Look> PlacementService::look_at(std::shared_ptr<Peer> peer) {
   placement::Look out;
   if (peer->found.addresses.empty()) {
-    out.reason = peer->found.error ? peer->found.error->message() : "it has no address";
+    out.reason = peer->found.error ? peer->found.error->message() : "the peer has no address";
     co_return out;
   }
   for (unsigned i = 0; i < kTries; ++i) {
@@ -216,7 +216,7 @@ Task<Result<std::string>> PlacementService::get(std::shared_ptr<Peer> peer, std:
   auto reply = co_await peer->client.exchange(std::move(request), deadline);
   if (!reply) co_return std::unexpected(reply.error());
   if (reply->status != 200)
-    co_return fail(ErrorKind::rejected, fmt::format("answered with status {}", reply->status));
+    co_return fail(ErrorKind::rejected, fmt::format("returned HTTP status {}", reply->status));
   co_return std::move(reply->body);
 }
 
@@ -240,9 +240,10 @@ Task<bool> PlacementService::copy_alerts_of(std::string asker, std::vector<Targe
     auto body = co_await get(peer, std::move(path), parts_.clock.steady() + kLookWithin);
     auto alerts = body ? read_alerts(*body) : Result<rules::SavedState>(std::unexpected(body.error()));
     if (!alerts) {
-      log::debug("the alerts of a target cannot be copied", {{"target", target.system + " " + target.name},
-                                                             {"peer", asker},
-                                                             {"reason", alerts.error().message()}});
+      log::debug("cannot copy a target's alert state from its peer",
+                 {{"target", target.system + " " + target.name},
+                  {"peer", asker},
+                  {"reason", alerts.error().message()}});
       co_return false;
     }
     copies_[target] = {.asker = asker, .at = parts_.clock.steady(), .alerts = std::move(*alerts)};
@@ -298,7 +299,7 @@ net::ServerReply PlacementService::alerts_reply(std::string_view query) const {
     reply.headers.emplace_back("Cache-Control", "no-store");
     return reply;
   }
-  return net::json_reply(404, exporting::error_json("not_found", "the target is not asked here"));
+  return net::json_reply(404, exporting::error_json("not_found", "this daemon does not probe the target"));
 }
 
 }  // namespace qw

@@ -36,7 +36,7 @@ std::string times(std::size_t count) {
 std::string sum_of(const std::vector<Fired>& fired, const ReplayedWeek& week) {
   Nanoseconds all{};
   for (const auto& one : fired) all += one.lasted(week.outcome.span.to);
-  return times(fired.size()) + ", for " + spoken_duration(seconds(all)) + " in all";
+  return times(fired.size()) + ", for " + spoken_duration(seconds(all)) + " in total";
 }
 
 void write_rows(const std::vector<Fired>& rows, const std::vector<Fired>& others, std::string_view other,
@@ -66,7 +66,7 @@ void write_rows(const std::vector<Fired>& rows, const std::vector<Fired>& others
         }
         into.leaf(
             "td", {{"data-n", "for"}},
-            spoken_duration(seconds(fired.lasted(week.outcome.span.to))) + (fired.to ? "" : ", and goes on"));
+            spoken_duration(seconds(fired.lasted(week.outcome.span.to))) + (fired.to ? "" : ", ongoing"));
         into.leaf("td", {{"data-n", other}}, find_same(fired, others, replay::kSlack) ? "yes" : "no");
       };
       if (!list.add(write)) break;
@@ -84,36 +84,37 @@ std::string replay_page(std::string_view alert, std::string_view path, const Rep
   {
     const auto section = status::begin_section(html, "week", "This week");
     if (!span.from) {
-      html.leaf("p",
-                "The recording has nothing of this week: it has just begun, or recording.max_bytes is 0.");
+      html.leaf(
+          "p",
+          "No data was recorded this week. Either recording has just started or recording.max_bytes is 0.");
     } else {
       const auto now = of_alert(week.outcome.fired.front(), alert);
       const auto then = of_alert(week.then, alert);
       {
         const auto line = html.in("p");
-        html.text(now.empty()
-                      ? "With the rules of today it would not have fired since "
-                      : "With the rules of today it would have fired " + sum_of(now, week) + ", since ");
+        html.text(now.empty() ? "With the current rules, this alert would not have fired since "
+                              : "With the current rules, this alert would have fired " + sum_of(now, week) +
+                                    ", since ");
         status::write_time(html, *span.from, week.made);
-        html.text(", when the recording begins. ");
-        html.text(then.empty() ? "It was not raised in that time."
-                               : "It was raised " + sum_of(then, week) + ".");
+        html.text(" (the start of the recording). ");
+        html.text(then.empty() ? "The alert did not actually fire in that period."
+                               : "The alert actually fired " + sum_of(then, week) + ".");
       }
-      if (!now.empty()) write_rows(now, then, "was raised then", week, html);
+      if (!now.empty()) write_rows(now, then, "actually fired", week, html);
       std::vector<Fired> gone;
       std::ranges::copy_if(then, std::back_inserter(gone),
                            [&now](const Fired& fired) { return !find_same(fired, now, replay::kSlack); });
       if (!gone.empty()) {
-        html.leaf("h3", "Raised then, and not with the rules of today");
-        write_rows(gone, now, "would fire today", week, html);
+        html.leaf("h3", "Fired, but would not fire with the current rules");
+        write_rows(gone, now, "would fire now", week, html);
       }
     }
     const auto hint = html.in("p", {{"class", "soft"}});
-    html.text("Other rules can be tried on the same recording with ");
+    html.text("To test other rules against this recording, run ");
     html.leaf("code", "quorumwatch replay --compare=FILE");
     html.text(".");
   }
-  html.leaf("a", {{"href", rules::alert_path(alert)}}, "Why it fires or not now");
+  html.leaf("a", {{"href", rules::alert_path(alert)}}, "Current evaluation of this alert");
   return status::page_head(std::string(alert) + " \xE2\x80\x93 quorumwatch", path, "", week.made) +
          html.take() + status::page_tail();
 }

@@ -48,14 +48,14 @@ bool Replays::is_fresh(const std::vector<rules::RuleGroup>& groups) const {
 Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleGroup> groups,
                                      rules::GroupSettings settings) {
   if (parts_.folder.empty())
-    co_return net::text_reply(404, "nothing is recorded: there is no --storage.path\n");
+    co_return net::text_reply(404, "recording is disabled because --storage.path is not set\n");
   const auto known = std::ranges::any_of(groups, [&](const rules::RuleGroup& group) {
     return std::ranges::any_of(
         group.rules, [&](const rules::RulePtr& rule) { return rule->alerting && rule->name == alert; });
   });
-  if (!known) co_return net::text_reply(404, "no rule raises an alert of this name\n");
+  if (!known) co_return net::text_reply(404, "no rule defines an alert with this name\n");
   const auto held = co_await one_->acquire();
-  if (!held) co_return net::text_reply(503, "the daemon stops\n");
+  if (!held) co_return net::text_reply(503, "the daemon is shutting down\n");
   if (!is_fresh(groups)) {
     if (!worker_) worker_.emplace(1);
     co_await parts_.recorder.flush();

@@ -77,85 +77,90 @@ std::string_view name_in(const ServerRequest& request, std::string_view folder) 
 
 constexpr Route kRoutes[] = {
     {"/", kGet,
-     "The status page, for people: what is wrong now and since when, who leads, who is behind, round trips, "
-     "clocks, alerts, what changed. It stays up to date while it is open.",
+     "Status page: current problems, leaders, lag, round-trip times, clocks, alerts and recent events. "
+     "Updates live.",
      [](Responders& by, ServerRequest request) { return by.site.status_page(std::move(request)); }},
-    {"/target/SYSTEM/NAME", kGet, "The same of one target, with all its facts and samples.",
+    {"/target/SYSTEM/NAME", kGet, "Status page for one target, with all its probe results and samples.",
      [](Responders& by, ServerRequest request) { return by.site.target_page(std::move(request)); }},
-    {"/alert/NAME", kGet, "Why an alert fires or not, for people. Alertmanager links to it as the source.",
+    {"/alert/NAME", kGet,
+     "Explains why an alert is or is not firing. This is the alert's source link in Alertmanager.",
      [](Responders& by, ServerRequest request) {
        return at_once(by.rules.alert_page(name_in(request, rules::kAlertPages)));
      }},
     {"/replay/NAME", kGet,
-     "How often the alert would have fired this week with the rules of today, beside what was raised: from "
-     "the recording, so it takes some seconds.",
+     "Compares how often the alert would have fired this week under the current rules with how often it did. "
+     "Replays the recording, which takes a few seconds.",
      [](Responders& by, ServerRequest request) {
        const auto& configuration = by.configuration;
        return by.replays.page(std::string(name_in(request, rules::kReplayPages)), by.rules.groups(),
                               settings_of(configuration.config(), configuration.url()));
      }},
     {"/runbooks/NAME", kGet,
-     "What to do about an alert, with what is known of those that fire; without a name, all runbooks.",
+     "The alert's runbook, with details of its active instances. Without a name, lists all runbooks.",
      runbook},
     {"/runbooks", kGet, "Redirects to `/runbooks/`.", runbook},
-    {"/metrics", kGet, "All metrics, for Prometheus: text or OpenMetrics, gzip.",
+    {"/metrics", kGet, "All metrics in the Prometheus text or OpenMetrics format. Supports gzip.",
      [](Responders& by, ServerRequest request) { return by.site.metrics(std::move(request)); }},
     {"/api/v1/targets", kGet,
-     "The last round of each target as JSON: facts, samples, and the reason of each failure.",
+     "The latest probe round of each target as JSON: facts, samples and failure reasons.",
      [](Responders& by, ServerRequest request) { return by.site.targets(std::move(request)); }},
     {"/api/v1/journal", kGet,
-     "What changed, days back. Parameters: `since`, `until`, `target`, `kind`, `limit`.",
+     "Journal events as JSON. Parameters: `since`, `until`, `target`, `kind`, `limit`.",
      [](Responders& by, ServerRequest request) { return by.chronicle.answer(std::move(request)); }},
-    {"/api/v1/placement", kGet, "Who asks the targets that one daemon at a time asks.",
+    {"/api/v1/placement", kGet, "Shows which daemon probes each target that is assigned to a single daemon.",
      [](Responders& by, ServerRequest) { return at_once(by.targets.placing().claims_reply()); }},
     {"/api/v1/placement/alerts", kGet,
-     "The alerts of a target that is asked here, for the daemon that may have to go on with them. "
+     "Alert state of a target that this daemon probes. Peers copy it for failover. "
      "Parameters: "
      "`system`, `target`.",
      [](Responders& by, ServerRequest request) {
        return at_once(by.targets.placing().alerts_reply(request.query));
      }},
     {"/api/v1/local/SYSTEM", kGet,
-     "What `pacemaker` says on this host now, for the daemons that have this one among their `peers`.",
+     "Current `pacemaker` status on this host, for daemons that list this daemon in `peers`.",
      [](Responders& by, ServerRequest request) {
        return by.targets.local_reply(std::string(name_in(request, "/api/v1/local/")));
      }},
-    {"/api/v1/rules", kGet, "All rules and how they fared, as Prometheus answers it.",
+    {"/api/v1/rules", kGet, "All rules and their health, in the Prometheus API format.",
      [](Responders& by, ServerRequest request) { return at_once(by.rules.all_rules(request.query)); }},
-    {"/api/v1/alerts", kGet, "What is pending or fires, as Prometheus answers it.",
+    {"/api/v1/alerts", kGet, "Pending and firing alerts, in the Prometheus API format.",
      [](Responders& by, ServerRequest) { return at_once(by.rules.active_alerts()); }},
-    {"/api/v1/explain", kGet, "Why an alert fires or not, as text. Parameter: `alert`.",
+    {"/api/v1/explain", kGet, "Explains in plain text why an alert is or is not firing. Parameter: `alert`.",
      [](Responders& by, ServerRequest request) { return at_once(by.rules.explain(request.query)); }},
     {"/api/v1/query", kGetOrPost,
-     "A PromQL expression at one instant. This and the next six are as in Prometheus, so that Grafana can "
-     "use "
-     "the daemon as a data source.",
+     "PromQL instant query. This endpoint and the next six are compatible with Prometheus, so Grafana can "
+     "use the daemon as a data source.",
      query},
-    {"/api/v1/query_range", kGetOrPost, "The same over a time, as far back as `rules.history`.", query},
-    {"/api/v1/labels", kGetOrPost, "The names of labels.", query},
+    {"/api/v1/query_range", kGetOrPost, "PromQL range query, limited to `rules.history`.", query},
+    {"/api/v1/labels", kGetOrPost, "Label names.", query},
     {"/api/v1/label/NAME/values", kGet, "The values of one label.", query},
-    {"/api/v1/series", kGetOrPost, "Series by their labels.", query},
-    {"/api/v1/metadata", kGet, "Type, unit and help of metrics.", query},
-    {"/api/v1/status/buildinfo", kGet, "The version, in the fields of Prometheus.", query},
+    {"/api/v1/series", kGetOrPost, "Series that match label selectors.", query},
+    {"/api/v1/metadata", kGet, "Metric type, unit and help text.", query},
+    {"/api/v1/status/buildinfo", kGet, "Build information, in the Prometheus API format.", query},
     {"/graph", kGet,
-     "Redirects to the page of the alert that has the expression `g0.expr`, or to its value: links of "
-     "Prometheus' templates lead here.",
+     "Redirects to the alert whose expression is `g0.expr`, or to the expression's value. Links generated by "
+     "Prometheus template functions point here.",
      [](Responders& by, ServerRequest request) { return at_once(by.rules.graph(request.query)); }},
-    {"/-/healthy", kGet, "200 as long as the daemon answers.", is_healthy},
-    {"/-/ready", kGet, "200 once each target had its first round or time enough for it, else 503.", is_ready},
+    {"/-/healthy", kGet, "Health check. Always returns 200.", is_healthy},
+    {"/-/ready", kGet,
+     "Readiness check. Returns 200 once every target's first probe round has finished or timed out, and 503 "
+     "before that.",
+     is_ready},
     {"/-/reload", "POST",
-     "Reads the configuration again, as SIGHUP does. A bad one changes nothing: 500 and the reason.", reload},
-    {"/events", kGet, "What changes on the status page while it is open, as server-sent events.",
+     "Reloads the configuration, like SIGHUP. An invalid configuration changes nothing and returns 500 with "
+     "the reason.",
+     reload},
+    {"/events", kGet, "Live updates for the status page, as server-sent events.",
      [](Responders& by, ServerRequest request) { return by.site.events(std::move(request)); }},
     {"/status.css", kGet, "The status page's style sheet.",
      [](Responders&, ServerRequest) {
        return at_once(exporting::asset(status::style_sheet(), "text/css; charset=utf-8"));
      }},
-    {"/status.js", kGet, "Its script.",
+    {"/status.js", kGet, "The status page's script.",
      [](Responders&, ServerRequest) {
        return at_once(exporting::asset(status::script(), "text/javascript; charset=utf-8"));
      }},
-    {"/status.svg", kGet, "Its icon.",
+    {"/status.svg", kGet, "The status page's icon.",
      [](Responders&, ServerRequest) { return at_once(exporting::asset(status::icon(), "image/svg+xml")); }},
 };
 
@@ -221,33 +226,31 @@ Task<ServerReply> answer(Responders& by, ServerRequest request) {
 constexpr std::string_view kFields = R"(
 ## Fields
 
-Numbers that are not known are `null` or absent. Epochs, positions and offsets are texts, since a double could not carry them.
+Unknown numbers are `null` or absent. Epochs, positions and offsets are strings, because they can exceed the precision of a double.
 
 **`/api/v1/targets`**: `now`, and `targets`, each with
 
-| field | what |
+| field | description |
 |---|---|
-| `system`, `target` | its name |
-| `round`, `at`, `duration_seconds`, `age_seconds` | the last round: its number, when it began, how long it took, how long ago |
-| `success`, `reason` | whether anybody answered, and why nobody did |
-| `facts` | what the members said: `claims`, `memberships`, `positions`, `groups`, `topics`, `offsets`, `round_trips`, `trains`, `clocks`, `readings`, `warnings`, and `unanswered` with a `reason` each |
-| `consumers`, `peers` | why each group is behind, and the way to each node: the worst first, with a `cause` in words |
-| `samples` | what `/metrics` has of it: `name`, `labels`, `value` |
+| `system`, `target` | Identify the target. |
+| `round`, `at`, `duration_seconds`, `age_seconds` | Number, start time, duration and age of the latest probe round. |
+| `success`, `reason` | Whether any member responded and, if not, why. |
+| `facts` | Data reported by the members: `claims`, `memberships`, `positions`, `groups`, `topics`, `offsets`, `round_trips`, `trains`, `clocks`, `readings`, `warnings`, and `unanswered` with a `reason` each |
+| `consumers`, `peers` | Status of each consumer group and of the network path to each node, worst first. `cause` is a readable explanation. |
+| `samples` | The target's series in `/metrics`: `name`, `labels`, `value` |
 
-**`/api/v1/journal`**: `data.events`, each with `at`, `kind`, `change` (`began`, `ended`, `happened`), `severity`, `system`, `target`, `subject` (a member, a
-group, an alert), `what` (a fixed word), `text` and `evidence` (pairs of a metric and its value).
+**`/api/v1/journal`**: `data.events`, each with `at`, `kind`, `change` (`began`, `ended`, `happened`), `severity`, `system`, `target`, `subject` (a member,
+group or alert), `what` (a stable identifier), `text` and `evidence` (pairs of a metric and its value).
 
-**The log**, a line each: `time`, `level` (`debug`, `info`, `warn`, `error`), `msg`, then what belongs to it, such as `system`, `target`, `member` and
-`reason`. `--log.format=json` has the same names.
+**Log lines** have `time`, `level` (`debug`, `info`, `warn`, `error`) and `msg`, followed by context such as `system`, `target`, `member` and
+`reason`. `--log.format=json` uses the same field names.
 )";
 
 std::string print_routes() {
   std::string out =
-      "# What the daemon serves over HTTP\n\n"
-      "A word in capitals stands for any text. Other paths are answered with 404, other methods with 405; "
-      "with "
-      "users in the\nweb configuration every path wants a password.\n\n| path | methods | what it answers "
-      "|\n|---|---|---|\n";
+      "# HTTP API\n\nWords in capitals are placeholders. Unknown paths return 404 and unsupported methods "
+      "return 405. If the web\nconfiguration defines users, every path requires authentication.\n\n| path | "
+      "methods | description |\n|---|---|---|\n";
   for (const auto& route : kRoutes)
     out += fmt::format("| `{}` | {} | {} |\n", route.path, route.methods, route.what);
   return out + std::string(kFields);

@@ -61,8 +61,8 @@ LoadedRules load_rules(const std::vector<std::string>& patterns) {
 std::string idle_text(const std::vector<std::string>& idle) {
   if (idle.empty()) return {};
   return fmt::format(
-      "rules.files: no rule is loaded by {}, so that no alert of it can fire: name the rule files from the "
-      "configuration's own folder, or with their whole path, or leave the entry out",
+      "rules.files: no rules found in {}; use an absolute path or one relative to the configuration file, or "
+      "remove the entry",
       fmt::join(idle, ", "));
 }
 

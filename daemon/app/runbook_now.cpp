@@ -31,7 +31,7 @@ void write_alert(status::Html& html, const status::AlertView& alert, WallTime no
     html.leaf("strong", alert.target.name);
   }
   for (const auto& [name, value] : alert.labels) html.text(fmt::format(" {} {}", name, value));
-  html.text(alert.firing ? ", fires since " : ", pending since ");
+  html.text(alert.firing ? ", firing, active since " : ", pending since ");
   status::write_time(html, alert.since, now);
   html.text(alert.description.empty() ? "" : ": " + alert.description);
 }
@@ -60,10 +60,11 @@ std::string runbook_now(std::string_view page, const status::AlertViews& alerts,
   status::Html html;
   html.leaf("h2", {{"id", "now"}}, "Now");
   if (alerts.shown.empty()) {
-    html.leaf("p", alerts.any_rules ? "It does not fire here." : "This daemon has no rule that raises it.");
+    html.leaf("p", alerts.any_rules ? "This alert is not firing on this daemon."
+                                    : "This daemon has no rule for this alert.");
     return html.take();
   }
-  html.leaf("p", "Paste the lines of yours, then every command below works as it stands.");
+  html.leaf("p", "Paste the variables for your alert into a shell before you run the commands below.");
   auto out = html.take();
   const auto shown = std::min(kMostShown, alerts.shown.size());
   for (std::size_t i = 0; i < shown; ++i) {

@@ -43,20 +43,20 @@ StorageFolder::~StorageFolder() {
 
 Result<void> StorageFolder::claim(const std::string& path) {
   if (path.empty()) return {};
-  if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) warn("the storage folder cannot be made", path);
+  if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) warn("cannot create the storage directory", path);
   const auto file = path + "/lock";
   lock_ = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
   if (lock_ < 0) {
-    warn("the storage folder cannot be locked", path);
+    warn("cannot lock the storage directory", path);
     return {};
   }
   if (::flock(lock_, LOCK_EX | LOCK_NB) != 0) {
     if (errno == EWOULDBLOCK) {
       return fail(ErrorKind::config,
-                  fmt::format("{} keeps its state in {}: each needs a --storage.path of its own",
+                  fmt::format("{} is already using {}; give each daemon its own --storage.path",
                               owner_of(lock_), path));
     }
-    warn("the storage folder cannot be locked", path);
+    warn("cannot lock the storage directory", path);
     return {};
   }
   const auto before = text_of(lock_);
@@ -64,12 +64,13 @@ Result<void> StorageFolder::claim(const std::string& path) {
   if (!boot_id().empty() && before.ends_with(" " + boot_id())) disorder_ = true;
   const auto own = fmt::format("{} {}\n", ::getpid(), boot_id());
   if (::ftruncate(lock_, 0) != 0 || ::pwrite(lock_, own.data(), own.size(), 0) < 0)
-    warn("the storage folder's lock cannot be written", path);
+    warn("cannot write the lock file in the storage directory", path);
   return {};
 }
 
 void StorageFolder::leave() {
-  if (lock_ >= 0 && ::ftruncate(lock_, 0) != 0) log::warning("the storage folder's lock cannot be written");
+  if (lock_ >= 0 && ::ftruncate(lock_, 0) != 0)
+    log::warning("cannot write the lock file in the storage directory");
 }
 
 }  // namespace qw

@@ -122,10 +122,10 @@ void WatchedTargets::on_member_news(const members::News& news) {
     case Kind::changed:
       return log::info("members changed", {{"system", system}, {"target", name}, {"members", news.text}});
     case Kind::failed:
-      return log::warning("members cannot be found, those that are known stay",
+      return log::warning("service discovery failed; keeping the known members",
                           {{"system", system}, {"target", name}, {"reason", news.text}});
     case Kind::found_again:
-      return log::info("members are found again", {{"system", system}, {"target", name}});
+      return log::info("service discovery recovered", {{"system", system}, {"target", name}});
   }
 }
 
@@ -148,7 +148,7 @@ void WatchedTargets::on_move(const placement::Move& move, std::optional<rules::S
   }
   if (move.taken) parts_.rules.take(move.target, std::move(alerts));
   const auto errors = schedule(*config_);
-  for (const auto& error : errors) log::error("target cannot be made", {{"reason", error.message()}});
+  for (const auto& error : errors) log::error("cannot create target", {{"reason", error.message()}});
   parts_.chronicle.on_move(move, placement().at(move.target));
 }
 
@@ -199,7 +199,7 @@ void WatchedTargets::on_removed(const TargetId& id) {
   changes_.forget(id);
   leaving_.erase(id);
   parts_.chronicle.on_removed(
-      id, moved ? "another daemon asks the target now" : "the target is no longer watched");
+      id, moved ? "another daemon now probes the target" : "the target is no longer monitored");
   parts_.self.target_removed(id);
   if (moved) return parts_.rules.let_go(id);
   parts_.rules.on_removed(id);

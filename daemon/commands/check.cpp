@@ -49,10 +49,8 @@ bool make_all(const Inputs& inputs) {
 /// Whoever names his first Alertmanager learns of it here, and not from his pager.
 void tell_watchdog(const config::AlertingOptions& alerting) {
   if (alerting.alertmanagers.empty() || !alerting.watchdog) return;
-  std::cout << notify::kWatchdog
-            << " will always fire there, so that its absence shows that alerts do not arrive: route it to "
-               "what watches "
-               "for that, not to people, or set alerting.watchdog to false\n";
+  std::cout << "note: " << notify::kWatchdog
+            << " always fires. Route it to a dead man's switch, or set alerting.watchdog: false.\n";
 }
 
 /// The files that members are found in. One that is not there yet may come; one that is wrong is a problem.

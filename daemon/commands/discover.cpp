@@ -15,7 +15,7 @@ namespace qw {
 int discover_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   const auto view = discover::read_host(flags.root);
   if (view.processes.empty()) {
-    err << fmt::format("quorumwatch: no process is to be seen under {}/proc\n",
+    err << fmt::format("quorumwatch: no processes are visible in {}/proc\n",
                        flags.root == "/" ? "" : flags.root);
     return kBadUsage;
   }

@@ -71,18 +71,20 @@ Task<void> ask(net::Net& net, const Clock& clock, const notify::HttpEndpoint& da
 std::string trouble(const notify::HttpEndpoint& daemon, const Result<net::HttpReply>& reply) {
   const auto& host = daemon.url.to.host;
   const auto try_tls =
-      fmt::format(". If it speaks TLS: export QUORUMWATCH_URL=https://{}", daemon.url.to.print());
+      fmt::format(". If the daemon uses TLS, run: export QUORUMWATCH_URL=https://{}", daemon.url.to.print());
   if (!reply) {
     const auto why = reply.error().message();
     const bool answers = why.contains(net::kClosedByPeer) || reply.error().kind() == ErrorKind::protocol;
     return daemon.url.tls() || !answers ? why : why + try_tls;
   }
   // What a port with TLS says to a client without.
-  if (reply->status == 400 && !daemon.url.tls()) return "the daemon answered 400" + try_tls;
-  if (reply->status == 401 && !daemon.username.empty()) return "refuses the login of ~/.netrc";
+  if (reply->status == 400 && !daemon.url.tls()) return "the daemon returned HTTP 400" + try_tls;
+  if (reply->status == 401 && !daemon.username.empty())
+    return "the daemon rejected the credentials in ~/.netrc";
   if (reply->status == 401)
-    return fmt::format("wants a login; put it into ~/.netrc: machine {} login USER password PASSWORD", host);
-  return reply->status == 404 ? reply->body : fmt::format("the daemon answered {}", reply->status);
+    return fmt::format(
+        "authentication required; add this line to ~/.netrc: machine {} login USER password PASSWORD", host);
+  return reply->status == 404 ? reply->body : fmt::format("the daemon returned HTTP {}", reply->status);
 }
 
 }  // namespace

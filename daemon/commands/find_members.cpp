@@ -24,7 +24,7 @@ void find_members(std::vector<config::TargetConfig>& targets, std::ostream& err)
   async::WorkerPool pool(1);
   members::Watch watch({.clock = clock, .resolver = resolver, .pool = pool},
                        {.changed = {}, .news = [&err](const members::News& news) {
-                          err << fmt::format("quorumwatch: {} {}: not all members can be found: {}\n",
+                          err << fmt::format("quorumwatch: {} {}: service discovery is incomplete: {}\n",
                                              news.id.system, news.id.name, news.text);
                         }});
   config::Config config;

@@ -24,30 +24,29 @@ struct CommandWord {
 };
 
 constexpr std::array<CommandWord, 15> kCommands{{
-    {"run", Command::run, "", "watch the targets of the configuration until told to stop"},
-    {"check", Command::check, " [FILE]", "read the configuration and say everything that is wrong with it"},
+    {"run", Command::run, "", "run the daemon and monitor the configured targets"},
+    {"check", Command::check, " [FILE]", "validate the configuration and report all errors"},
     {"once", Command::once, " [TARGET]",
-     "measure each target once: who leads, who is behind, who did not answer"},
+     "probe each target once and print its leader, lag and unreachable members"},
     {"check-rules", Command::check_rules, " FILE...",
-     "say what is wrong with rule files, and what in them can never do what it says"},
-    {"test-rules", Command::test_rules, " FILE...", "run rule tests as promtool does"},
+     "validate rule files and report rules that can never match"},
+    {"test-rules", Command::test_rules, " FILE...", "run rule unit tests in promtool's format"},
     {"explain", Command::explain, " ALERT",
-     "why an alert of the running daemon ($QUORUMWATCH_URL, or this machine's) fires or not, and since when"},
+     "show why an alert is or is not firing in the daemon at $QUORUMWATCH_URL (default: this host)"},
     {"report", Command::report, " [TARGET]",
-     "what was wrong and what changed, as Markdown, from the journal of the daemon"},
+     "print an incident report in Markdown from the daemon's journal"},
     {"record", Command::record, " [TARGET...]",
-     "write what the members of targets say to standard output, packed: for replay, or to be sent"},
+     "write probe results to stdout (gzip), for replay or a bug report"},
     {"replay", Command::replay, " [FILE]",
-     "say which alerts would have fired in what was recorded, by any rules"},
+     "evaluate rules against a recording and list the alerts that would have fired"},
     {"discover", Command::discover, "",
-     "print a configuration of what runs on this host; reads files only, connects to nothing"},
+     "print a configuration for the services on this host; reads files and opens no connections"},
     {"metrics", Command::metrics, "", "print the metric reference as Markdown"},
     {"probes", Command::probes, " [SYSTEM]",
-     "print what each kind of target measures, asks and cannot see; of one also its account and keys"},
+     "list the supported systems, or print the setup guide for one system"},
     {"reference", Command::reference, "", "print the configuration reference as Markdown"},
     {"man", Command::manual, "", "print the manual page"},
-    {"completion", Command::completion, " SHELL",
-     "print what completes commands and flags in bash, zsh or fish"},
+    {"completion", Command::completion, " SHELL", "print the completion script for bash, zsh or fish"},
 }};
 
 using Setter = Result<void> (*)(Flags&, const std::string&);
@@ -145,7 +144,7 @@ Result<void> set_root(Flags& flags, const std::string& value) {
 Result<void> set_duration(std::optional<Nanoseconds>& into, const std::string& value) {
   const auto read = parse_duration(value);
   if (!read) return std::unexpected(read.error());
-  if (*read <= Nanoseconds(0)) return bad("must be longer than nothing");
+  if (*read <= Nanoseconds(0)) return bad("must be greater than 0");
   into = *read;
   return {};
 }
@@ -172,88 +171,99 @@ const std::vector<Flag>& all_flags() {
   static const std::vector<Flag> kFlags{
       {"config.file",
        "FILE",
-       "the configuration (keys: quorumwatch reference); without it the daemon watches its own host",
+       "configuration file (see quorumwatch reference); without it, only this host is monitored",
        false,
        set_config,
        {Command::run, Command::check, Command::once, Command::record, Command::replay}},
       {"web.listen-address",
        "ADDR:PORT",
-       "where to serve; may be repeated (127.0.0.1:10979)",
+       "HTTP listen address; repeatable (default: 127.0.0.1:10979)",
        true,
        add_listen,
        {Command::run, Command::explain}},
       {"storage.path",
        "DIR",
-       "where the daemon keeps alerts, journal and recording ($STATE_DIRECTORY)",
+       "directory for alert state, journal and recording (default: $STATE_DIRECTORY)",
        false,
        set_storage,
        {Command::run, Command::report, Command::record, Command::replay}},
       {"since",
        "DURATION",
-       "how far back to go (1h)",
+       "how much history to read (default: 1h)",
        false,
        set_since,
        {Command::report, Command::record, Command::replay}},
-      {"for", "DURATION", "how long to record from now on (1m)", false, set_for, {Command::record}},
+      {"for",
+       "DURATION",
+       "how long to record, starting now (default: 1m)",
+       false,
+       set_for,
+       {Command::record}},
       {"anonymous",
        "",
-       "put words such as member-3 in the place of names, addresses and texts of servers",
+       "replace names, addresses and server messages with placeholders such as member-3",
        false,
        set_anonymous,
        {Command::record}},
       {"rules",
        "FILE",
-       "rules to try; may be repeated (those of the configuration)",
+       "rule file to evaluate; repeatable (default: the configured rules)",
        true,
        add_rules,
        {Command::replay}},
       {"compare",
        "FILE",
-       "other rules: only what they say otherwise is shown; may be repeated",
+       "second, complete rule set; only the alerts that differ are shown; repeatable",
        true,
        add_compare,
        {Command::replay}},
       {"root",
        "DIR",
-       "root folder of the host to look at, with its /proc (/)",
+       "root directory of the host to inspect, including /proc (default: /)",
        false,
        set_root,
        {Command::discover}},
       {"lint",
        "MODE",
-       "warn or fatal: whether warnings are an error, exit code 3 (warn)",
+       "warn or fatal; with fatal, warnings cause exit code 3 (default: warn)",
        false,
        set_lint,
        {Command::check_rules},
        {"warn", "fatal"}},
       {"promql.version",
        "N",
-       "2 or 3: whose ranges rule tests are held to (3, and where that fails 2)",
+       "use the range semantics of Prometheus 2 or 3 (default: 3, falling back to 2)",
        false,
        set_promql_version,
        {Command::test_rules},
        {"2", "3"}},
       {"web.config.file",
        "FILE",
-       "TLS and passwords of the server, as exporter-toolkit defines them",
+       "TLS and basic authentication for the HTTP server, in exporter-toolkit format",
        false,
        set_web_config,
        {Command::run, Command::check}},
       {"log.level",
        "LEVEL",
-       "debug, info, warn or error (info)",
+       "debug, info, warn or error (default: info)",
        false,
        set_level,
        {Command::run},
        {"debug", "info", "warn", "error"}},
       {"log.format",
        "FORMAT",
-       "logfmt or json (logfmt)",
+       "logfmt or json (default: logfmt)",
        false,
        set_format,
        {Command::run},
        {"logfmt", "json"}},
-      {"output", "FORMAT", "text or json (text)", false, set_output, {Command::once}, {"text", "json"}},
+      {"output",
+       "FORMAT",
+       "text or json (default: text)",
+       false,
+       set_output,
+       {Command::once},
+       {"text", "json"}},
   };
   return kFlags;
 }
@@ -299,7 +309,7 @@ class Parser {
                                            ? spelled.size()
                                            : spelled.find_first_not_of('-'));
       auto meant = did_you_mean(name, names, "--");
-      if (meant.empty() && takes_a_name()) meant = "; a name that begins so stands after '--'";
+      if (meant.empty() && takes_a_name()) meant = "; put '--' before a name that starts with '-'";
       return bad(fmt::format("unknown flag '{}'{}", spelled, meant));
     }
     if (!given_.insert(known->name).second && !known->repeatable)
@@ -361,7 +371,7 @@ class Parser {
   }
 
   Result<Flags> finish() {
-    if (!command_) return fail(ErrorKind::config, "no command is given; see quorumwatch --help");
+    if (!command_) return fail(ErrorKind::config, "no command given; see quorumwatch --help");
     flags_.command = *command_;
     const bool needs_files = *command_ == Command::check_rules || *command_ == Command::test_rules;
     if (needs_files && flags_.files.empty())
@@ -373,7 +383,7 @@ class Parser {
     for (const auto name : given_) {
       const auto* known = find("--" + std::string(name));
       if (!belongs(*known, *command_)) {
-        return fail(ErrorKind::config, fmt::format("--{} has no meaning for '{}'", name, word_of(*command_)));
+        return fail(ErrorKind::config, fmt::format("--{} does not apply to '{}'", name, word_of(*command_)));
       }
     }
     if (flags_.listen.empty()) flags_.listen.push_back({.host = "127.0.0.1", .port = kDefaultPort});
@@ -439,9 +449,9 @@ std::string help_text(std::optional<Command> of) {
     out = fmt::format("usage: quorumwatch {}{} [FLAGS]\n\n{}\n", known->word, known->argument, known->doc);
   } else {
     out =
-        "quorumwatch watches leader elections, split brain, replication lag and clocks of quorum systems.\n\n"
-        "usage: quorumwatch COMMAND [FLAGS]; quorumwatch COMMAND --help shows the flags of "
-        "one\n\ncommands:\n";
+        "quorumwatch is a Prometheus exporter and alerting daemon for clustered systems.\n\n"
+        "usage: quorumwatch COMMAND [FLAGS]; quorumwatch COMMAND --help shows a command's flags\n\n"
+        "commands:\n";
     for (const auto& known : kCommands) {
       out += fmt::format("  {:<20} {}\n", std::string(known.word) + std::string(known.argument), known.doc);
     }
@@ -456,8 +466,7 @@ std::string help_text(std::optional<Command> of) {
   if (!of) out += fmt::format("  {:<34} {}\n", "--version", "print the version");
   out += fmt::format("  {:<34} {}\n", "--help", "print this text");
   out +=
-      "\nexit codes: 0 good, 1 a bug or a lost resource (once: a target that could not be asked), 2 bad "
-      "usage or configuration\n";
+      "\nexit codes: 0 success, 1 runtime error (once: a probe failed), 2 invalid usage or configuration\n";
   return out;
 }
 

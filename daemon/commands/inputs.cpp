@@ -24,7 +24,7 @@ bool read_inputs(const Flags& flags, Inputs& into) {
   for (const auto& file : into.config.secrets) {
     if (file.has_blank)
       std::cerr << sanitize(file.path, file.path.size())
-                << ": the blank at its beginning or end is part of the secret\n";
+                << ": leading or trailing whitespace is treated as part of the secret\n";
   }
   return into.problems.empty();
 }

@@ -9,87 +9,87 @@ namespace qw {
 namespace {
 
 constexpr std::string_view kHead = R"(.SH NAME
-quorumwatch \- watches leader elections, split brain, replication lag and clocks
+quorumwatch \- Prometheus exporter and alerting daemon for clustered systems
 .SH SYNOPSIS
 .B quorumwatch
 .I COMMAND
 .RI [ FLAGS ]
 .SH DESCRIPTION
 .B quorumwatch
-asks every member of a quorum system itself who leads, how far it is behind and what its clock says, and keeps what they
-answer apart. It serves metrics, a page and an API on one port, evaluates alert rules without a Prometheus, and tells
-Alertmanagers itself. Without a configuration it watches its own host.
+probes each member of a cluster directly to detect split brain, lost quorum, leader elections, replication lag, consumer lag
+and clock skew. It serves metrics, a status page and an API on one port. It evaluates alerting rules and sends alerts to
+Alertmanager without depending on Prometheus. Without a configuration file, it monitors only the local host.
 .PP
-Every key of the configuration is printed by
-.BR "quorumwatch reference" ,
-every metric by
-.BR "quorumwatch metrics" ,
-and what each kind of target asks and needs by
+For the configuration keys, run
+.BR "quorumwatch reference" .
+For the metrics, run
+.BR "quorumwatch metrics" .
+For the supported systems and the permissions they require, run
 .BR "quorumwatch probes" .
 )";
 
 constexpr std::string_view kTail = R"(.SH EXIT STATUS
 .TP
 .B 0
-Good.
+Success.
 .TP
 .B 1
-A bug or a lost resource; of
+Runtime error. For
 .BR once ,
-a target that could not be asked.
+the probe of a target failed.
 .TP
 .B 2
-Bad usage or configuration.
+Invalid usage or configuration.
 .SH SIGNALS
 .TP
 .B SIGHUP
-Reads the configuration again. All of it is taken, or nothing: then the log and the line in
+Reloads the configuration. If the new configuration is invalid, the previous one stays in effect, and the log and
 .B systemctl status
-say why, and the old one stays.
+show the reason.
 .TP
 .BR SIGTERM ", " SIGINT
-Ends within 5 seconds; the state of alerts is kept for the next start.
+Shuts down within 5 seconds and saves the alert state for the next start.
 .SH ENVIRONMENT
 .TP
 .B STATE_DIRECTORY
-Where the state of alerts and the journal are kept, unless
+Directory for the alert state, journal and recording, unless
 .B \-\-storage.path
-says so.
+is set.
 .TP
 .B CREDENTIALS_DIRECTORY
-Where
-.BI credential: NAME
-in the configuration looks for a secret; unless it is set, where the service has its own.
+Directory that contains the secrets configured as
+.BI credential: NAME\fR.
+Defaults to the credentials directory of the systemd service.
 .TP
 .BR QUORUMWATCH_URL ", " QUORUMWATCH_CERT ", " QUORUMWATCH_KEY
-The daemon that
+URL of the daemon that
 .B explain
-asks, and the client certificate that it shows there. The login is taken from
+queries, and the client certificate and key to present. The username and password are read from
 .IR ~/.netrc .
 .TP
 .BR NOTIFY_SOCKET ", " WATCHDOG_USEC ", " WATCHDOG_PID
-The protocol of
+See
 .BR sd_notify (3).
 .TP
 .B NO_COLOR
-Not empty: no colours.
+Disables coloured output if not empty.
 .SH FILES
-As the Debian package has them:
+The Debian package uses these paths:
 .TP
 .I /etc/quorumwatch/quorumwatch.yml
 The configuration.
 .TP
 .I /etc/default/quorumwatch
-Flags of the service.
+Command-line flags for the service.
 .TP
 .I /usr/share/quorumwatch
 Alert rules and dashboards.
 .TP
 .I /usr/share/doc/quorumwatch
-A table of all alerts, their runbooks, and examples of configuration and drop-ins.
+The manual, runbooks, example configurations and systemd drop-ins.
 .TP
 .I /var/lib/quorumwatch
-The state of alerts and the journal.
+Alert state, journal and recording.
 .SH SEE ALSO
 .BR systemd (1),
 .BR systemd.exec (5),
@@ -127,9 +127,9 @@ std::string print_manual() {
     out += fmt::format(".TP\n\\fB{}\\fI{}\\fR\n{}.\n", roff(command.word), roff(command.argument),
                        roff(command.doc));
   }
-  out += ".SH OPTIONS\nA value follows after '=' or as the next word.\n";
+  out += ".SH OPTIONS\nGive a value after '=' or as the next argument.\n";
   for (const auto& flag : flag_helps()) {
-    out += fmt::format(".TP\n\\fB\\-\\-{}\\fR{}\\fI{}\\fR\n{}. Of {}.\n", roff(flag.name),
+    out += fmt::format(".TP\n\\fB\\-\\-{}\\fR{}\\fI{}\\fR\n{}. Applies to {}.\n", roff(flag.name),
                        flag.value.empty() ? "" : "=", roff(flag.value), roff(flag.doc), commas(flag.of));
   }
   out += ".TP\n\\fB\\-\\-version\\fR\nPrint the version.\n.TP\n\\fB\\-\\-help\\fR\nPrint a summary.\n";

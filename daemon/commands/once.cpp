@@ -26,7 +26,7 @@ Result<std::vector<config::TargetConfig>> choose(const config::Config& config, c
   }
   if (!chosen.empty()) return chosen;
   const auto near = nearest(wanted, names);
-  return fail(ErrorKind::config, fmt::format("there is no target '{}'{}", wanted,
+  return fail(ErrorKind::config, fmt::format("unknown target '{}'{}", wanted,
                                              near ? fmt::format("; did you mean '{}'?", *near) : ""));
 }
 
@@ -74,7 +74,7 @@ Result<std::vector<Round>> measure_all(const std::vector<config::TargetConfig>& 
   return rounds;
 }
 
-/// "2 of 300 targets did not answer: etcd a, redis b"; empty: all did.
+/// "probe failed for 2 of 300 targets: etcd a, redis b"; empty: all did.
 std::string silent_ones(const std::vector<Round>& rounds) {
   constexpr std::size_t kMost = 20;
   std::size_t count = 0;
@@ -85,7 +85,7 @@ std::string silent_ones(const std::vector<Round>& rounds) {
         fmt::format("{}{} {}", names.empty() ? "" : ", ", round.target.system, sanitize(round.target.name));
   }
   if (count == 0) return "";
-  return fmt::format("{} of {} target{} did not answer: {}{}", count, rounds.size(),
+  return fmt::format("probe failed for {} of {} target{}: {}{}", count, rounds.size(),
                      rounds.size() == 1 ? "" : "s", names,
                      count > kMost ? fmt::format(" and {} more", count - kMost) : "");
 }

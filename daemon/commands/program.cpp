@@ -35,8 +35,7 @@ bool wants_color() {
 
 bool print_kinds(const std::string& system) {
   const auto text = system.empty() ? print_probes() : print_probe(system);
-  if (text.empty())
-    std::cerr << "quorumwatch: there is no system '" << system << "'; see quorumwatch probes\n";
+  if (text.empty()) std::cerr << "quorumwatch: unknown system '" << system << "'; see quorumwatch probes\n";
   std::cout << text;
   return !text.empty();
 }

@@ -74,7 +74,7 @@ class Sink {
     std::string names;
     for (const auto& target : targets_)
       names += fmt::format("{}{} {}", names.empty() ? "" : ", ", target.system, sanitize(target.name));
-    return fmt::format("{} round{} of {}", rounds_, rounds_ == 1 ? "" : "s", names);
+    return fmt::format("{} probe round{} of {}", rounds_, rounds_ == 1 ? "" : "s", names);
   }
 
  private:
@@ -151,13 +151,12 @@ class Asking final : public schedule::Observer {
 
 int record_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   if (&out == &std::cout && ::isatty(STDOUT_FILENO)) {
-    err << "quorumwatch: record writes a packed file to standard output: add '> FILE'\n";
+    err << "quorumwatch: record writes gzip data to stdout; redirect it with '> FILE'\n";
     return kBadUsage;
   }
   if (flags.anonymous) {
-    err << "names, addresses and what servers wrote become words such as member-3; times, numbers, states "
-           "and "
-           "the kinds of systems stay\n";
+    err << "names, addresses and server messages are replaced with placeholders such as member-3; "
+           "timestamps, numbers, states and system types are kept\n";
   }
   const auto folder = recording::recording_folder(state_folder(flags.storage_path));
   Sink sink(flags, out);
@@ -171,7 +170,7 @@ int record_command(const Flags& flags, std::ostream& out, std::ostream& err) {
                   [&flags](const config::TargetConfig& target) { return !is_wanted(flags, id_of(target)); });
     find_members(inputs.config.targets, err);
     const auto time = flags.record_for.value_or(std::chrono::minutes(1));
-    err << fmt::format("asking {} target{} for {}\n", inputs.config.targets.size(),
+    err << fmt::format("probing {} target{} for {}\n", inputs.config.targets.size(),
                        inputs.config.targets.size() == 1 ? "" : "s", format_duration(time));
     Asking asking(sink);
     taken = asking.ask(inputs.config, time);
@@ -183,7 +182,7 @@ int record_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     return 1;
   }
   for (const auto& name : sink.missing())
-    err << fmt::format("quorumwatch: nothing was recorded of a target '{}'\n", sanitize(name));
+    err << fmt::format("quorumwatch: nothing was recorded for target '{}'\n", sanitize(name));
   if (sink.rounds() == 0) {
     err << fmt::format("quorumwatch: nothing was recorded{}\n", folder.empty() ? "" : " in " + folder);
     return 1;

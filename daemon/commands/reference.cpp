@@ -73,7 +73,7 @@ std::vector<MetricFamily> values(std::span<const MetricFamily* const> families) 
 }
 
 std::string about(const probes::ProbeKind& kind) {
-  return fmt::format("{}\n\n* Measures: {}\n* Asks: {}\n* Cannot see: {}\n", sentence(kind.summary),
+  return fmt::format("{}\n\n* Measures: {}\n* Queries: {}\n* Limits: {}\n", sentence(kind.summary),
                      sentence(kind.measures), sentence(kind.asks), sentence(kind.cannot_see));
 }
 
@@ -101,7 +101,7 @@ std::string own_alerts(const probes::ProbeKind& kind) {
     if (std::ranges::any_of(kind.metrics, [rule](const auto* family) { return rule.contains(family->name); }))
       out += fmt::format("* `{}`\n", alert);
   }
-  return out.empty() ? out : "\nBesides those of the signals:\n\n" + out;
+  return out.empty() ? out : "\nIn addition to the alerts common to all systems:\n\n" + out;
 }
 
 /// Of those labels that have a few fixed values.
@@ -115,16 +115,16 @@ std::string label_values() {
     reasons += fmt::format("{}`{}`", reasons.empty() ? "" : ", ", name(kind));
   return fmt::format(
       R"(
-## Values of labels
+## Label values
 
 | label | values |
 |---|---|
-| `status` | {}: the runbook of `QuorumwatchConsumerLagging` says what each means |
-| `reason` | {}: the runbook of `QuorumwatchTargetDown` says what to look for |
-| `cause` | `planned` (a transfer, a switch-over), `unplanned`, `unknown` (it may be either), `failed` (an epoch in which nobody led) |
-| `scope` | a shard by its slots, a partition or a lock; only series of such a part of a target have this label |
+| `status` | {}. See the `QuorumwatchConsumerLagging` runbook. `poison`: a message is redelivered repeatedly. `parked`: the queue intentionally has no consumers. |
+| `reason` | {}. See the `QuorumwatchTargetDown` runbook. |
+| `cause` | `planned` (leadership transfer or switchover), `unplanned`, `unknown` (either of the two), `failed` (an epoch without a leader) |
+| `scope` | A shard (named by its slots), a partition or a lock. Only series about such a part of a target have this label. |
 | `window` | `1m`, `15m` |
-| `port_class` | the system of the target that is asked at this port, or `other` |
+| `port_class` | The system of the target that is probed on this port, or `other`. |
 | `what` | `topic`, `partition` |
 )",
       statuses, reasons);
@@ -161,31 +161,31 @@ std::vector<MetricFamily> all_families() {
 
 std::string print_metrics() {
   std::string out =
-      "# Metrics\n\nPrinted by `quorumwatch metrics`. A number that is not known is absent, never 0.\n";
-  out += table("Every target", "Labels `system` and `target` (the configured name) on each.",
+      "# Metrics\n\nPrinted by `quorumwatch metrics`. A series whose value is unknown is absent, never 0.\n";
+  out += table("Every target", "Every series has the labels `system` and `target` (the configured name).",
                values(probes::target_families()));
-  out += table(
-      "Signals",
-      "The same for every system that has what they measure; labels `system` and `target` besides those "
-      "listed. Names without `quorumwatch` are there only where a target asks for them (`compatibility`).",
-      values(signals::signal_families()));
+  out += table("Signals",
+               "These metrics mean the same for every system that supports them. They also have the labels "
+               "`system` and `target`. Metrics without the `quorumwatch` prefix are exported only if the "
+               "target sets `compatibility`.",
+               values(signals::signal_families()));
   for (const auto* kind : probes::probe_kinds()) {
-    out += table(fmt::format("Only {}", kind->system), "Values as the system itself gives them.",
+    out += table(fmt::format("Only {}", kind->system), "Metrics specific to this system.",
                  values(kind->metrics));
   }
-  out += table("The daemon itself", "Without `system` and `target` unless listed.", own_families());
+  out += table("The daemon itself", "These metrics have no `system` or `target` label unless listed.",
+               own_families());
   return out + label_values();
 }
 
 std::string print_probes() {
   std::string out =
-      "# Kinds of target\n\nPrinted by `quorumwatch probes`. `quorumwatch probes SYSTEM` prints all about "
-      "one: the account that "
-      "it\nneeds, as commands to paste, its keys and its metrics.\n";
+      "# Supported systems\n\nPrinted by `quorumwatch probes`. Run `quorumwatch probes SYSTEM` for a "
+      "system's account setup,\nconfiguration keys and metrics.\n";
   for (const auto* kind : probes::probe_kinds()) {
     out += fmt::format("\n## {}\n\n{}", kind->system, about(*kind));
     if (kind->metrics.empty()) continue;
-    out += "* Metrics of its own:";
+    out += "* System-specific metrics:";
     for (const auto* family : kind->metrics) out += fmt::format(" `{}`", family->name);
     out += '\n';
   }
@@ -200,13 +200,13 @@ std::string print_probe(std::string_view system) {
   if (const auto account = account_of(system); !account.empty()) out += "\n## Account\n" + account;
   const auto described = config_kinds();
   const auto keys = std::ranges::find(described, system, &config::Kind::system);
-  out += fmt::format("\n## Keys\n\nBesides those that every target has (`quorumwatch reference`).\n\n{}",
-                     config::print_keys(*keys));
-  out += table("Metrics",
-               "Besides those of the signals, which are the same for every system (`quorumwatch metrics`).",
+  out += fmt::format(
+      "\n## Keys\n\nIn addition to the keys common to all targets (`quorumwatch reference`).\n\n{}",
+      config::print_keys(*keys));
+  out += table("Metrics", "In addition to the metrics common to all systems (`quorumwatch metrics`).",
                values((*kind)->metrics));
   return out + "\n## Alerts\n" + own_alerts(**kind) +
-         "\nWhat may fire, and what to do then: /runbooks/ of the running daemon.\n";
+         "\nThe daemon serves a runbook for every alert at /runbooks/.\n";
 }
 
 }  // namespace qw

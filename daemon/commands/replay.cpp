@@ -31,13 +31,13 @@ std::string length_of(const Fired& fired, const Span& span) {
 }
 std::vector<Cell> cells_of(const Fired& fired, const Span& span) {
   return {sanitize(fired.subject), fmt::format("{} {}", fired.target.system, sanitize(fired.target.name)),
-          time_of(fired.from), fired.to ? time_of(*fired.to) : "goes on", length_of(fired, span)};
+          time_of(fired.from), fired.to ? time_of(*fired.to) : "ongoing", length_of(fired, span)};
 }
 
 void print_fired(const std::vector<Fired>& now, const std::optional<std::vector<Fired>>& then,
                  const Span& span, std::ostream& out) {
-  std::vector<Cell> header{"ALERT", "TARGET", "FIRES FROM", "TO", "LASTS"};
-  if (then) header.emplace_back("RAISED THEN");
+  std::vector<Cell> header{"ALERT", "TARGET", "FROM", "TO", "DURATION"};
+  if (then) header.emplace_back("FIRED ORIGINALLY");
   TextTable table(std::move(header));
   for (const auto& fired : now) {
     auto row = cells_of(fired, span);
@@ -49,14 +49,14 @@ void print_fired(const std::vector<Fired>& now, const std::optional<std::vector<
   }
   if (table.size() > 0) out << table.print(false);
   if (!then) return;
-  TextTable gone({"RAISED THEN, AND NOT NOW", "TARGET", "FROM", "TO", "LASTED"});
+  TextTable gone({"FIRED ORIGINALLY, NOT IN REPLAY", "TARGET", "FROM", "TO", "DURATION"});
   for (const auto& fired : *then) {
     if (!find_same(fired, now, replay::kSlack)) gone.add(cells_of(fired, span));
   }
   if (gone.size() > 0) {
     out << '\n'
         << gone.print(false)
-        << "\nThe daemon's own metrics are not recorded: what it says of itself is not raised again.\n";
+        << "\nAlerts about quorumwatch itself are not replayed, because its own metrics are not recorded.\n";
   }
 }
 
@@ -67,7 +67,7 @@ void print_sums(const std::vector<Fired>& now, const Span& span, std::ostream& o
     ++count;
     time += fired.lasted(span.to);
   }
-  TextTable table({"RULE", "FIRES", "IN ALL"});
+  TextTable table({"RULE", "FIRED", "TOTAL DURATION"});
   for (const auto& [alert, sum] : sums)
     table.add({sanitize(alert), fmt::format("{} time{}", sum.first, sum.first == 1 ? "" : "s"),
                spoken_duration(seconds(sum.second))});
@@ -77,7 +77,7 @@ void print_sums(const std::vector<Fired>& now, const Span& span, std::ostream& o
 /// What only one of both raises, or one for longer than the other.
 void print_differences(const std::vector<Fired>& first, const std::vector<Fired>& second, const Span& span,
                        std::ostream& out) {
-  TextTable table({"ALERT", "TARGET", "FIRES FROM", "TO", "LASTS", "WITH"});
+  TextTable table({"ALERT", "TARGET", "FROM", "TO", "DURATION", "FIRES"});
   const auto add = [&](const std::vector<Fired>& all, const std::vector<Fired>& others,
                        std::string_view with) {
     for (const auto& fired : all) {
@@ -87,9 +87,9 @@ void print_differences(const std::vector<Fired>& first, const std::vector<Fired>
       table.add(std::move(row));
     }
   };
-  add(second, first, "--compare alone");
-  add(first, second, "not with --compare");
-  out << (table.size() > 0 ? table.print(false) : "Both raise the same alerts.\n");
+  add(second, first, "only with --compare");
+  add(first, second, "only without --compare");
+  out << (table.size() > 0 ? table.print(false) : "Both rule sets fire the same alerts.\n");
 }
 
 bool load(const std::vector<std::string>& files, std::vector<rules::RuleGroup>& into, std::ostream& err) {
@@ -104,9 +104,8 @@ bool load(const std::vector<std::string>& files, std::vector<rules::RuleGroup>& 
 int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   const auto state = flags.target.empty() ? state_folder(flags.storage_path) : flags.storage_path;
   if (flags.target.empty() && state.empty()) {
-    err << "quorumwatch: replay needs a FILE of `quorumwatch record`, or --storage.path, where the daemon "
-           "keeps "
-           "its recording: for the service /var/lib/quorumwatch\n";
+    err << "quorumwatch: replay needs a FILE written by `quorumwatch record`, or the daemon's --storage.path "
+           "(/var/lib/quorumwatch for the systemd service)\n";
     return kBadUsage;
   }
   Inputs inputs;
@@ -115,9 +114,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   if (!flags.rules.empty() && !load(flags.rules, inputs.rules, err)) return kBadUsage;
   if (!flags.compare.empty() && !load(flags.compare, compared, err)) return kBadUsage;
   if (inputs.rules.empty()) {
-    err << "quorumwatch: there are no rules to try: name them with --rules, or a configuration that has some "
-           "with "
-           "--config.file\n";
+    err << "quorumwatch: no rules to evaluate; pass --rules, or a --config.file that loads rules\n";
     return kBadUsage;
   }
   std::vector<std::vector<rules::RuleGroup>> tried{std::move(inputs.rules)};
@@ -141,12 +138,12 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
                        outcome.skipped == 1 ? "" : "s", outcome.problem);
   }
   if (span.rounds == 0) {
-    err << "quorumwatch: there is nothing of that time in the recording\n";
+    err << "quorumwatch: the recording has no data for that time range\n";
     return 1;
   }
-  out << fmt::format("{} round{} of {} target{}, {} to {}\n\n", span.rounds, span.rounds == 1 ? "" : "s",
-                     span.targets.size(), span.targets.size() == 1 ? "" : "s", time_of(*span.from),
-                     time_of(span.to));
+  out << fmt::format("{} probe round{} of {} target{}, {} to {}\n\n", span.rounds,
+                     span.rounds == 1 ? "" : "s", span.targets.size(), span.targets.size() == 1 ? "" : "s",
+                     time_of(*span.from), time_of(span.to));
   const auto& now = fired.front();
   if (fired.size() > 1) {
     print_differences(now, fired[1], span, out);

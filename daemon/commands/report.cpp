@@ -17,7 +17,7 @@
 namespace qw {
 namespace {
 
-/// That the journal has nothing about a target may mean that all was well, or that it is another one.
+/// That the journal has no events for a target may mean that all was well, or that it is another one.
 void say_what_is_meant(const std::string& wanted, const std::set<TargetId>& known, std::ostream& err) {
   std::vector<std::string_view> names;
   for (const auto& target : known) {
@@ -25,7 +25,7 @@ void say_what_is_meant(const std::string& wanted, const std::set<TargetId>& know
     names.push_back(target.name);
   }
   const auto near = nearest(wanted, names);
-  err << fmt::format("quorumwatch: the journal has nothing about '{}'{}\n", sanitize(wanted),
+  err << fmt::format("quorumwatch: the journal has no events for '{}'{}\n", sanitize(wanted),
                      near ? fmt::format("; did you mean '{}'?", *near) : "");
 }
 
@@ -34,8 +34,8 @@ void say_what_is_meant(const std::string& wanted, const std::set<TargetId>& know
 int report_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   const auto folder = state_folder(flags.storage_path);
   if (folder.empty()) {
-    err << "quorumwatch: report needs --storage.path, where the daemon keeps its journal: for the service "
-           "/var/lib/quorumwatch\n";
+    err << "quorumwatch: report needs the daemon's --storage.path (/var/lib/quorumwatch for the systemd "
+           "service)\n";
     return kBadUsage;
   }
   const auto journal = journal_folder(folder);

@@ -111,8 +111,8 @@ Cell claim_cell(const Member& member, bool others_claim) {
   if (!member.answered) return {kUnknown, Tone::bad};
   if (!member.claim) return {kNone, Tone::faint};
   const auto& claim = *member.claim;
-  if (claim.campaigning) return {"standing for election", Tone::bad};
-  if (claim.handing_over) return {"handing over", Tone::bad};
+  if (claim.campaigning) return {"candidate", Tone::bad};
+  if (claim.handing_over) return {"transferring leadership", Tone::bad};
   switch (claim.claim) {
     case Claim::leader:
       return {"leader", others_claim ? Tone::bad : Tone::good};
@@ -135,7 +135,7 @@ class Printer {
         fmt::format("{} {}   {}, took {}\n", round_.target.system, shown(round_.target.name),
                     exact_time(round_.at), small_time(seconds(round_.finished - round_.started)));
     if (!round_.success) {
-      out += fmt::format("  {}\n", paint("NOBODY ANSWERED", Tone::bad, color_));
+      out += fmt::format("  {}\n", paint("PROBE FAILED", Tone::bad, color_));
       out += fmt::format("  {}\n", sanitize(round_.reason, 500));
     } else {
       out += leader_line();
@@ -160,8 +160,8 @@ class Printer {
     claimants_ = leaders.size();
     if (leaders.empty()) {
       const auto known = judged_.find(metric::kLeaders);
-      if (known && *known == 0) return "  leader: " + paint("NOBODY leads", Tone::bad, color_) + "\n";
-      note("? leader: nobody of those who answered says that it leads");
+      if (known && *known == 0) return "  leader: " + paint("NO LEADER", Tone::bad, color_) + "\n";
+      note("? leader: none of the members that responded claims to be the leader");
       return "  leader: " + paint(kUnknown, Tone::bad, color_) + "\n";
     }
     std::string out;
@@ -171,9 +171,7 @@ class Printer {
       if (leader->tenure.epoch) out += fmt::format(", epoch {}", *leader->tenure.epoch);
       out += ", since ?\n";
     }
-    note(
-        "? since: one round cannot see when a leader took office; a running daemon counts it from the "
-        "epochs");
+    note("? since: a single probe cannot determine when the leader was elected; the daemon tracks this");
     return out;
   }
 
@@ -196,9 +194,11 @@ class Printer {
       const auto leaders = judged_.find(metric::kLeaders);
       const auto text =
           leaders && *leaders > 1
-              ? fmt::format("{:.0f} members led at the same instant, as yet within what a fail-over takes",
-                            *leaders)
-              : std::string("more than one member claims to lead, but not provably at the same instant");
+              ? fmt::format(
+                    "{:.0f} members were leader at the same time, so far for no longer than a failover takes",
+                    *leaders)
+              : std::string(
+                    "several members claim to be the leader, but an overlap in time is not confirmed");
       out += "  " + paint(text, Tone::bad, color_) + "\n";
     }
     return out + quorum_line();
@@ -209,15 +209,15 @@ class Printer {
     const auto tolerated = judged_.find(metric::kQuorumFailuresTolerated);
     if (!voters || !tolerated) return "";
     const auto text =
-        *tolerated < 0 ? std::string("QUORUM LOST") : fmt::format("{:.0f} more may fail", *tolerated);
+        *tolerated < 0 ? std::string("QUORUM LOST") : fmt::format("failure tolerance {:.0f}", *tolerated);
     return fmt::format("  quorum: {:.0f} voter{}, {}\n", *voters, *voters == 1 ? "" : "s",
                        paint(text, *tolerated <= 0 ? Tone::bad : Tone::plain, color_));
   }
 
   std::string member_table() {
     TextTable table(relevant({{"MEMBER", Tone::faint},
-                              {"ANSWER", Tone::faint},
-                              {"CLAIM", Tone::faint},
+                              {"UP", Tone::faint},
+                              {"ROLE", Tone::faint},
                               {"FOLLOWS", Tone::faint},
                               {"EPOCH", Tone::faint},
                               {"POSITION", Tone::faint},
@@ -229,8 +229,8 @@ class Printer {
     std::string out = table.print(color_);
     for (const auto& [name, member] : members_) {
       if (!member.unanswered) continue;
-      out += fmt::format("  {} did not answer{}: {}\n", paint(shown(name), Tone::bad, color_),
-                         member.answered ? " every time" : "", sanitize(member.unanswered->error.message()));
+      out += fmt::format("  {}: probe {}failed: {}\n", paint(shown(name), Tone::bad, color_),
+                         member.answered ? "partly " : "", sanitize(member.unanswered->error.message()));
     }
     return out;
   }
@@ -244,7 +244,7 @@ class Printer {
                      {"LAG", Tone::faint},
                      {"BEHIND", Tone::faint},
                      {"STATUS", Tone::faint},
-                     {"WHY", Tone::faint}});
+                     {"REASON", Tone::faint}});
     for (const auto& consumer : consumers) {
       if (table.size() == kMaxConsumers) break;
       std::vector<Cell> row{shown(consumer.group), shown(consumer.topic), lag_cell(consumer),
@@ -263,9 +263,9 @@ class Printer {
     const bool well = consumer.status >= ConsumerStatus::parked;
     const bool waits = consumer.messages.value_or(0) > 0;
     if (consumer.status == ConsumerStatus::ok && waits && consumer.members && *consumer.members == 0) {
-      note("? status: messages wait; a running daemon sees whether somebody comes to read them");
+      note("? status: there is a backlog; a single probe cannot determine whether a consumer will connect");
       row.emplace_back(kUnknown);
-      row.emplace_back(consumer.queue ? "no consumer is there" : "nobody is in the group");
+      row.emplace_back(consumer.queue ? "the queue has no consumers" : "the group has no members");
       return;
     }
     row.emplace_back(name(consumer.status), well ? Tone::good : Tone::bad);
@@ -288,7 +288,7 @@ class Printer {
                      {"RTT", Tone::faint},
                      {"JITTER", Tone::faint},
                      {"LOST", Tone::faint},
-                     {"WHAT IS WRONG", Tone::faint}});
+                     {"PROBLEM", Tone::faint}});
     for (const auto& wire : wires) {
       if (table.size() == kMaxWires) break;
       const auto words = describe(wire);
@@ -319,7 +319,7 @@ class Printer {
   Cell lag_cell(const ConsumerRow& consumer) {
     if (!consumer.messages) return {kUnknown, Tone::bad};
     const bool at_least = consumer.unknown_partitions.value_or(0) > 0;
-    if (at_least) note(">= lag: some partitions could not be asked");
+    if (at_least) note(">= lag: some partitions could not be queried");
     return (at_least ? ">= " : "") + count(*consumer.messages);
   }
 
@@ -328,7 +328,7 @@ class Printer {
     if (*consumer.seconds == 0) return "0 s";
     const auto error = consumer.error_seconds.value_or(0);
     const bool at_least = std::isinf(error);
-    if (at_least) note(">= behind: it began before this round; a running daemon knows from its history");
+    if (at_least) note(">= behind: the lag began before this probe; the daemon measures it from its history");
     return fmt::format("{}{}{}", at_least ? ">= " : "", small_time(*consumer.seconds),
                        at_least || error < 0.01 ? "" : fmt::format(" +- {}", small_time(error)));
   }
@@ -336,7 +336,7 @@ class Printer {
   std::vector<Cell> row(const std::string& name, const Member& member) {
     const bool silent = !member.answered && member.unanswered;
     const bool told = !member.answered && !member.unanswered;  // only others speak of it
-    if (told) note("- answer: not asked, others speak of it");
+    if (told) note("- up: the member was not probed and is only reported by other members");
     return {shown(name),
             silent ? Cell("NO", Tone::bad)
             : told ? Cell(kNone, Tone::faint)
@@ -386,13 +386,14 @@ class Printer {
     if (const auto lag = judged_.find(metric::kReplicationLagSeconds, "member", name); lag && !out.empty()) {
       const bool at_least =
           judged_.find(metric::kReplicationLagIsLowerBound, "member", name).value_or(0) == 1;
-      if (at_least) note(">= behind: it began before this round; a running daemon knows from its history");
+      if (at_least)
+        note(">= behind: the lag began before this probe; the daemon measures it from its history");
       out += fmt::format(", {}{}", at_least ? ">= " : "", *lag == 0 ? "0 s" : small_time(*lag));
     }
     if (!out.empty()) return out;
     if (!member.position) return missing(member);
-    note(member.position->lineage.empty() ? "? behind: it does not tell its position"
-                                          : "? behind: the leader's position is not known");
+    note(member.position->lineage.empty() ? "? behind: the member does not report its position"
+                                          : "? behind: the leader's position is unknown");
     return kUnknown;
   }
 
@@ -424,8 +425,8 @@ class Printer {
     if (state == "proved_skewed") return {text + ", SKEWED", Tone::bad};
     if (state == "proved_in_sync") return {text + ", in sync", Tone::plain};
     note(
-        "? clock: it can be proved neither to be within the limit of the target's clock_profile nor beyond "
-        "it");
+        "? clock: the error bound is too wide to confirm that the offset is within the clock_profile "
+        "tolerance");
     return {text + ", ?", Tone::faint};
   }
 
@@ -433,9 +434,9 @@ class Printer {
   Cell claimed_clock_cell(const std::string& name, const Member& member) {
     const auto offset = judged_.find(metric::kClockClaimedOffsetSeconds, "member", name);
     const auto bound = judged_.find(metric::kClockClaimedBoundSeconds, "member", name);
-    if (offset && bound) return interval_text(*offset, *bound) + " from true time, as it says";
+    if (offset && bound) return interval_text(*offset, *bound) + " from true time (self-reported)";
     const auto synchronised = judged_.find(metric::kClockSynchronised, "member", name);
-    if (synchronised && *synchronised == 0) return {"not synchronised, as it says", Tone::bad};
+    if (synchronised && *synchronised == 0) return {"not synchronised (self-reported)", Tone::bad};
     return missing(member);
   }
 

@@ -54,8 +54,8 @@ bool test_file(const std::string& file, const Flags& flags, std::ostream& out, s
       out << fmt::format("{}: SUCCESS, {} test groups, {} expectations\n", file, other.groups,
                          other.expectations);
       err << fmt::format(
-          "{}: warning: passes as Prometheus 2 evaluates, whose ranges have both ends; as Prometheus 3 and "
-          "this daemon evaluate (--promql.version=3), {} expectations are not met\n",
+          "{}: warning: passes only with Prometheus 2 semantics, where ranges include both ends; with the "
+          "semantics of Prometheus 3 and quorumwatch (--promql.version=3), {} expectations fail\n",
           file, outcome.failures.size());
       return true;
     }
@@ -80,7 +80,7 @@ int check_rules_command(const Flags& flags, std::ostream& out, std::ostream& err
     text.text = "warning: " + text.text;
     err << text.print() << '\n';
   }
-  for (const auto& idle : loaded.idle) err << fmt::format("{}: no rule is loaded by it\n", idle);
+  for (const auto& idle : loaded.idle) err << fmt::format("{}: no rules found\n", idle);
   if (!loaded.problems.empty() || !loaded.idle.empty()) return kBadUsage;
   out << fmt::format("{} files good, {} rules, {} warnings\n", loaded.files.size(),
                      count_rules(loaded.groups), findings.size());

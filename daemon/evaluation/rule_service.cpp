@@ -66,7 +66,7 @@ RuleService::RuleService(const Parts& parts)
       silenced_(parts.silenced),
       tasks_(parts.executor, parts.on_bug) {
   if (parts.folder.empty()) {
-    log::info("the state of alerts is not kept over restarts: there is no --storage.path");
+    log::info("alert state will not survive a restart because --storage.path is not set");
   }
 }
 
@@ -215,9 +215,9 @@ std::string RuleService::not_known(std::string_view alert) const {
       if (rule->alerting) names.push_back(rule->name);
     }
   }
-  if (names.empty()) return "no rules are loaded that could raise any alert: rules.files names them";
+  if (names.empty()) return "no alerting rules are loaded; check rules.builtin and rules.files";
   const auto near = nearest(alert, std::vector<std::string_view>(names.begin(), names.end()));
-  return "no rule raises an alert of this name" +
+  return "no rule defines an alert with this name" +
          (near ? "; did you mean '" + std::string(*near) + "'?" : "");
 }
 

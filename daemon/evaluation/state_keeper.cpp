@@ -33,14 +33,13 @@ Task<std::optional<rules::SavedState>> StateKeeper::restore() {
   co_await parts_.pool.run([loaded, store = store_] { *loaded = store.load(); });
   restored_ = true;
   if (!*loaded) {
-    log::error("the state of alerts cannot be read; alerts begin anew",
-               {{"reason", loaded->error().message()}});
+    log::error("cannot read the alert state; starting without it", {{"reason", loaded->error().message()}});
     co_return std::nullopt;
   }
   auto& read = **loaded;
   if (!read.set_aside.empty()) {
     parts_.metrics.state_was_corrupt();
-    log::error("the state of alerts was damaged and is set aside; alerts begin anew",
+    log::error("the alert state file is corrupt and was moved aside; starting without it",
                {{"file", store_.file()}, {"reason", read.set_aside}});
   }
   if (read.state) rules::resume_state(*read.state, parts_.now(), boot_id(), boot_time());
@@ -91,7 +90,7 @@ Task<void> StateKeeper::save() {
       what.boot_time = time;
       *saved = store.save(what);
     } catch (const std::bad_alloc&) {
-      *saved = fail(ErrorKind::too_large, "there is no memory for it at the moment");
+      *saved = fail(ErrorKind::too_large, "out of memory");
     }
   });
   const auto ended = parts_.clock.steady();
@@ -105,8 +104,7 @@ Task<void> StateKeeper::save() {
   parts_.metrics.state_save_failed();
   if (ended - failure_logged_ < kLogAgainAfter) co_return;
   failure_logged_ = ended;
-  log::error("the state of alerts cannot be saved; alerts go out all the same",
-             {{"reason", saved->error().message()}});
+  log::error("cannot save the alert state; alerts are still sent", {{"reason", saved->error().message()}});
 }
 
 }  // namespace qw

@@ -48,7 +48,7 @@ TEST(App, WithoutAConfigurationItWatchesItsHost) {
   Child daemon({"run", "--web.listen-address=127.0.0.1:0"});
   const auto address = daemon.address();
   ASSERT_NE(address, "") << daemon.output();
-  EXPECT_THAT(daemon.output(), HasSubstr("no configuration file is given"));
+  EXPECT_THAT(daemon.output(), HasSubstr("no configuration file given"));
   EXPECT_EQ(http(address, "GET", "/-/healthy").status, 200);
   EXPECT_TRUE(page_comes_to(address, "/-/ready", [](const test::Reply& reply) {
     return reply.status == 200;
@@ -77,7 +77,7 @@ TEST(App, ATargetThatDoesNotAnswerIsOneZeroOneWarningAndNoOtherSeries) {
   }));
   daemon.signal(SIGTERM);
   EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
-  EXPECT_EQ(daemon.count("target does not answer"), 1U) << daemon.output();
+  EXPECT_EQ(daemon.count("target probe failed"), 1U) << daemon.output();
 }
 
 TEST(App, SigtermEndsItInTimeWithAHundredHungTargets) {
@@ -91,7 +91,7 @@ TEST(App, SigtermEndsItInTimeWithAHundredHungTargets) {
   const auto address = daemon.address();
   ASSERT_NE(address, "") << daemon.output();
   EXPECT_EQ(http(address, "GET", "/-/ready").status, 503) << "the hung ones have had no round";
-  EXPECT_TRUE(daemon.wait_for("target does not answer"));
+  EXPECT_TRUE(daemon.wait_for("target probe failed"));
   const auto start = steady_clock::now();
   daemon.signal(SIGTERM);
   EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
@@ -218,10 +218,10 @@ TEST(Once, SaysWhoDidNotAnswerAndWhy) {
       folder.write("q.yml", "targets:\n" + target("dead", test::closed_port()) + target("hung", mute.port()));
   Child all({"once", "--config.file=" + file});
   EXPECT_EQ(all.wait_exit(), 1) << all.output();
-  EXPECT_THAT(all.output(), HasSubstr("NOBODY ANSWERED"));
+  EXPECT_THAT(all.output(), HasSubstr("PROBE FAILED"));
   EXPECT_THAT(all.output(), HasSubstr("connection refused"));
   EXPECT_THAT(all.output(), HasSubstr("redis hung"));
-  EXPECT_THAT(all.output(), testing::EndsWith("\n2 of 2 targets did not answer: redis dead, redis hung\n"));
+  EXPECT_THAT(all.output(), testing::EndsWith("\nprobe failed for 2 of 2 targets: redis dead, redis hung\n"));
   EXPECT_THAT(all.output(), Not(HasSubstr("\x1b"))) << "no colours in a pipe";
   Child one({"once", "hung", "--config.file=" + file, "--output=json"});
   EXPECT_EQ(one.wait_exit(), 1);

@@ -56,10 +56,10 @@ TEST_F(ChangeLogTest, AChangeIsOneLineWithReasonAndDurationAndRepetitionIsNone) 
     observe(101, true);
   });
   ASSERT_EQ(logged.size(), 3U);
-  EXPECT_THAT(logged[0], HasSubstr("target answers"));
-  EXPECT_THAT(logged[1], testing::AllOf(HasSubstr("target does not answer"), HasSubstr("connection refused"),
+  EXPECT_THAT(logged[0], HasSubstr("target is up"));
+  EXPECT_THAT(logged[1], testing::AllOf(HasSubstr("target probe failed"), HasSubstr("connection refused"),
                                         HasSubstr("answered_for=1m"), HasSubstr("warn")));
-  EXPECT_THAT(logged[2], testing::AllOf(HasSubstr("target answers again"), HasSubstr("silent_for=30s")));
+  EXPECT_THAT(logged[2], testing::AllOf(HasSubstr("target recovered"), HasSubstr("silent_for=30s")));
 }
 
 TEST_F(ChangeLogTest, AMemberThatFallsSilentAndComesBackIsTwoLines) {
@@ -70,9 +70,9 @@ TEST_F(ChangeLogTest, AMemberThatFallsSilentAndComesBackIsTwoLines) {
     observe(12, true);
   });
   ASSERT_EQ(logged.size(), 3U);
-  EXPECT_THAT(logged[1], testing::AllOf(HasSubstr("member does not answer"), HasSubstr("b:1"),
+  EXPECT_THAT(logged[1], testing::AllOf(HasSubstr("member probe failed"), HasSubstr("b:1"),
                                         HasSubstr("deadline exceeded")));
-  EXPECT_THAT(logged[2], testing::AllOf(HasSubstr("member answers again"), HasSubstr("silent_for=10s")));
+  EXPECT_THAT(logged[2], testing::AllOf(HasSubstr("member recovered"), HasSubstr("silent_for=10s")));
 }
 
 TEST_F(ChangeLogTest, AMemberThatIsNoneAnyMoreDoesNotAnswerAgain) {

@@ -167,7 +167,7 @@ TEST_F(PlacementServiceTest, WhenTheOneBeforeFallsSilentItsAlertsGoOnHere) {
   rules::resume_state(*handed, 1'000'000, boot_id(), boot_time());
   EXPECT_NEAR(static_cast<double>(handed->rules[0].alerts[0].active_at), 940'000, 2'000)
       << "a minute ago, as there";
-  EXPECT_EQ(service.placement().standings().at(kShop).reason, "answered with status 500");
+  EXPECT_EQ(service.placement().standings().at(kShop).reason, "returned HTTP status 500");
 
   other.status = 200;
   other.asks(5);

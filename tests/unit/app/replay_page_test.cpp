@@ -37,8 +37,8 @@ TEST(ReplayPage, SaysHowOftenAndHowLongAndWhatWasRaised) {
       week({fired("Lag member=x", 5h, 10min), fired("Lag member=y", 3h, 20min), fired("Unlike", 3h, 1h)},
            {fired("Lag member=x", 5h, 10min), fired("Lag member=z", 9h, 2min)}));
   EXPECT_THAT(page, HasSubstr("would have fired 2 times, for 30 min"));
-  EXPECT_THAT(page, HasSubstr("It was raised 2 times, for 12 min"));
-  EXPECT_THAT(page, HasSubstr("Raised then, and not with the rules of today"));
+  EXPECT_THAT(page, HasSubstr("The alert actually fired 2 times, for 12 min"));
+  EXPECT_THAT(page, HasSubstr("Fired, but would not fire with the current rules"));
   EXPECT_THAT(page, HasSubstr("a&lt;b"));
   EXPECT_THAT(page, Not(HasSubstr("Unlike")));
   // The last one first.
@@ -50,7 +50,7 @@ TEST(ReplayPage, WhatWasNotRecordedIsNotNeverFired) {
   ReplayedWeek empty;
   empty.made = kNow;
   const auto page = replay_page("Lag", "/replay/Lag", empty);
-  EXPECT_THAT(page, HasSubstr("has nothing of this week"));
+  EXPECT_THAT(page, HasSubstr("No data was recorded this week"));
   EXPECT_THAT(page, Not(HasSubstr("would not have fired")));
 }
 

@@ -213,12 +213,12 @@ TEST_F(Restarts, RuleFilesThatAreNotThereAreToldAndRefusedByCheck) {
   const auto config = folder_.write("none.yml", "targets: []\nrules: {files: ['alerts/*.rules.yml']}\n");
   Child check({"check", config});
   EXPECT_EQ(check.wait_exit(), 2);
-  EXPECT_THAT(check.output(), HasSubstr("alerts/*.rules.yml, so that no alert of it can fire"));
+  EXPECT_THAT(check.output(), HasSubstr("alerts/*.rules.yml; use an absolute path"));
   auto daemon = start(config);
   const auto address = daemon->address();
   ASSERT_NE(address, "") << "it started before: " << daemon->output();
   EXPECT_TRUE(
-      alertmanager_.comes([&] { return http(address, "GET", "/").body.contains("no rule is loaded by"); }));
+      alertmanager_.comes([&] { return http(address, "GET", "/").body.contains("no rules found in"); }));
 }
 
 TEST_F(Restarts, ASecretThatIsGoneKeepsNoOtherFromBeingRenewed) {

@@ -81,15 +81,15 @@ TEST(RunbookNow, WhatATargetCallsItsPartsIsTextToAShell) {
 TEST(RunbookNow, NamesEachAlertWithItsTargetAndItsLines) {
   const auto targets = load("  - {system: etcd, name: a, members: [m]}\n");
   status::AlertViews alerts;
-  EXPECT_THAT(runbook_now("", alerts, targets, "", {}), HasSubstr("has no rule that raises it"));
+  EXPECT_THAT(runbook_now("", alerts, targets, "", {}), HasSubstr("has no rule for this alert"));
   alerts.any_rules = true;
-  EXPECT_THAT(runbook_now("", alerts, targets, "", {}), HasSubstr("It does not fire here."));
+  EXPECT_THAT(runbook_now("", alerts, targets, "", {}),
+              HasSubstr("This alert is not firing on this daemon."));
   alerts.shown = std::vector(12, alert(targets, Labels{{"member", "<m>"}}));
   alerts.firing = 12;
   const auto html = runbook_now("$TARGET $QUORUMWATCH_URL", alerts, targets, "http://h:1", {});
-  EXPECT_THAT(
-      html,
-      HasSubstr("<a href=\"../target/etcd/a\">etcd <strong>a</strong></a> member &lt;m&gt;, fires since "));
+  EXPECT_THAT(html, HasSubstr("<a href=\"../target/etcd/a\">etcd <strong>a</strong></a> member &lt;m&gt;, "
+                              "firing, active since "));
   EXPECT_THAT(
       html,
       HasSubstr("<pre>export QUORUMWATCH_URL=&#39;http://h:1&#39;\nexport TARGET=&#39;etcd/a&#39;\n</pre>"));

@@ -90,13 +90,13 @@ TEST(Flags, BadUsageIsRefusedWithTheNearestWord) {
     const char* message;
   };
   for (const auto& test : {
-           Case{{}, "no command is given"},
-           Case{{"--config.file=a.yml"}, "no command is given"},
+           Case{{}, "no command given"},
+           Case{{"--config.file=a.yml"}, "no command given"},
            Case{{"chekc"}, "unknown command 'chekc'; did you mean 'check'?"},
            Case{{"zzzzzzzz"}, "unknown command 'zzzzzzzz'"},
            Case{{"run", "--config.fil=a.yml"}, "unknown flag '--config.fil'; did you mean '--config.file'?"},
            Case{{"run", "-config.file=a.yml"}, "unknown flag '-config.file'; did you mean '--config.file'?"},
-           Case{{"once", "-x"}, "unknown flag '-x'; a name that begins so stands after '--'"},
+           Case{{"once", "-x"}, "unknown flag '-x'; put '--' before a name that starts with '-'"},
            Case{{"run", "--", "--web.listen-address=1"}, "unexpected argument '--web.listen-address=1'"},
            Case{{"run", "--config.file"}, "--config.file needs a value"},
            Case{{"run", "--config.file="}, "--config.file needs a value"},
@@ -106,8 +106,8 @@ TEST(Flags, BadUsageIsRefusedWithTheNearestWord) {
            Case{{"run", "--log.level=loud"}, "--log.level: expected debug, info, warn or error, got 'loud'"},
            Case{{"run", "--log.format=xml"}, "--log.format: expected logfmt or json, got 'xml'"},
            Case{{"once", "--output=xml"}, "--output: expected text or json, got 'xml'"},
-           Case{{"run", "--output=json"}, "--output has no meaning for 'run'"},
-           Case{{"metrics", "--config.file=a"}, "--config.file has no meaning for 'metrics'"},
+           Case{{"run", "--output=json"}, "--output does not apply to 'run'"},
+           Case{{"metrics", "--config.file=a"}, "--config.file does not apply to 'metrics'"},
            Case{{"run", "a.yml"}, "unexpected argument 'a.yml'"},
            Case{{"once", "a", "b"}, "unexpected argument 'b'"},
            Case{{"run", "--web.listen-address=nowhere:99999"}, "--web.listen-address: "},

@@ -44,7 +44,7 @@ TEST(SystemPage, HasAccountKeysAndMetricsOfOneSystem) {
     const auto page = print_probe(kind.system);
     EXPECT_TRUE(page.starts_with("# " + std::string(kind.system) + "\n")) << page;
     for (const auto* part :
-         {"\n* Cannot see: ", "\n## Account\n\n", "\n```yaml ", "\n## Keys\n", "| key | type |"})
+         {"\n* Limits: ", "\n## Account\n\n", "\n```yaml ", "\n## Keys\n", "| key | type |"})
       EXPECT_NE(page.find(part), std::string::npos) << kind.system << part;
   }
   EXPECT_FALSE(print_probe("redis").contains("## Limits"));

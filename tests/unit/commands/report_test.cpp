@@ -60,8 +60,8 @@ TEST(Report, NeedsAJournal) {
   const auto file = folder.write("x", "");
   Child nowhere({"report"});
   EXPECT_EQ(nowhere.wait_exit(), 2);
-  EXPECT_THAT(nowhere.output(), HasSubstr("report needs --storage.path"));
-  EXPECT_THAT(nowhere.output(), HasSubstr("for the service /var/lib/quorumwatch"));
+  EXPECT_THAT(nowhere.output(), HasSubstr("report needs the daemon's --storage.path"));
+  EXPECT_THAT(nowhere.output(), HasSubstr("/var/lib/quorumwatch for the systemd service"));
   Child empty({"report", "--storage.path=" + file.substr(0, file.rfind('/'))});
   EXPECT_EQ(empty.wait_exit(), 1);
   EXPECT_THAT(empty.output(), HasSubstr("there is no journal in"));
@@ -69,9 +69,9 @@ TEST(Report, NeedsAJournal) {
     const auto flags = parse_flags(args);
     return flags ? "" : flags.error().message();
   };
-  EXPECT_THAT(refused({"report", "--since=0s"}), HasSubstr("--since: must be longer than nothing"));
+  EXPECT_THAT(refused({"report", "--since=0s"}), HasSubstr("--since: must be greater than 0"));
   EXPECT_THAT(refused({"report", "--since=soon"}), HasSubstr("--since: "));
-  EXPECT_THAT(refused({"run", "--since=1h"}), HasSubstr("has no meaning for 'run'"));
+  EXPECT_THAT(refused({"run", "--since=1h"}), HasSubstr("does not apply to 'run'"));
   EXPECT_EQ(refused({"report", "a", "--since=1h30m"}), "");
 }
 

@@ -108,7 +108,7 @@ TEST_F(TableTest, AMemberThatIsSilentIsUnknownNotZero) {
   position("a:1", Role::leader, 100);
   silent("c:1", "connection refused");
   const auto text = print();
-  EXPECT_THAT(text, HasSubstr("c:1 did not answer: connection refused"));
+  EXPECT_THAT(text, HasSubstr("c:1: probe failed: connection refused"));
   const auto at = text.find("\n  c:1");
   const auto row = text.substr(at + 1, text.find('\n', at + 1) - at - 1);
   EXPECT_THAT(row, HasSubstr("NO"));
@@ -149,7 +149,7 @@ TEST_F(TableTest, NodesHaveTheWayToEachAndNoColumnsOfLeaders) {
 TEST_F(TableTest, WhenNobodyAnsweredTheReasonIsThere) {
   silent("a", "connection refused");
   const auto text = print();
-  EXPECT_THAT(text, HasSubstr("NOBODY ANSWERED"));
+  EXPECT_THAT(text, HasSubstr("PROBE FAILED"));
   EXPECT_THAT(text, HasSubstr("no member answered: connection refused (a)"));
 }
 
@@ -157,8 +157,8 @@ TEST_F(TableTest, WhenNobodyLeadsThatIsNotHidden) {
   claim("a:1", Claim::not_leader);
   claim("b:1", Claim::not_leader).campaigning = true;
   const auto text = print();
-  EXPECT_THAT(text, testing::AnyOf(HasSubstr("leader: NOBODY leads"), HasSubstr("leader: ?")));
-  EXPECT_THAT(text, HasSubstr("standing for election"));
+  EXPECT_THAT(text, testing::AnyOf(HasSubstr("leader: NO LEADER"), HasSubstr("leader: ?")));
+  EXPECT_THAT(text, HasSubstr("candidate"));
 }
 
 TEST_F(TableTest, AProvenOverlapIsASplitBrain) {
@@ -183,7 +183,7 @@ TEST_F(TableTest, TwoLeadersThatNobodyFollowedUpAreAClaimOnly) {
   claim("a:1", Claim::leader, 7);
   claim("b:1", Claim::leader, 8);
   const auto text = print();
-  EXPECT_THAT(text, HasSubstr("not provably at the same instant"));
+  EXPECT_THAT(text, HasSubstr("an overlap in time is not confirmed"));
   EXPECT_THAT(text, Not(HasSubstr("SPLIT BRAIN")));
 }
 
@@ -196,7 +196,7 @@ TEST_F(TableTest, TwoLeadersWithinTheTimeOfAFailOverAreSaidToBeSo) {
   second_looks.push_back(take());
   facts = std::move(first);
   const auto text = print();
-  EXPECT_THAT(text, HasSubstr("2 members led at the same instant"));
+  EXPECT_THAT(text, HasSubstr("2 members were leader at the same time"));
   EXPECT_THAT(text, Not(HasSubstr("SPLIT BRAIN")));
 }
 
@@ -250,7 +250,7 @@ TEST_F(TableTest, ConsumersAreListedTheWorstFirstWithTheReason) {
   EXPECT_THAT(text, HasSubstr("60 messages were deleted before it read them: retention has overtaken it"));
   EXPECT_THAT(text, HasSubstr("400"));
   EXPECT_THAT(text, HasSubstr("it has read everything"));
-  EXPECT_THAT(text, HasSubstr("?       nobody is in the group")) << "who comes later one round cannot see";
+  EXPECT_THAT(text, HasSubstr("?       the group has no members")) << "who comes later one round cannot see";
 }
 
 // In Kubernetes a Redis and its Sentinel differ in their ports alone.
@@ -305,7 +305,7 @@ TEST_F(TableTest, AClaimAboutAClockIsShownAsOne) {
   told.offset = -milliseconds(250);
   told.bound = std::chrono::microseconds(2);
   facts.clock_states.push_back(told);
-  EXPECT_THAT(print(), HasSubstr("-250.0 ms +- 2 us from true time, as it says"));
+  EXPECT_THAT(print(), HasSubstr("-250.0 ms +- 2 us from true time (self-reported)"));
 }
 
 }  // namespace
