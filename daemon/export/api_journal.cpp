@@ -79,7 +79,7 @@ Task<net::ServerReply> journal_reply(const journal::Journal& journal, net::Serve
   }
   std::vector<std::string> warnings;
   if (!found) {
-    warnings.push_back("the journal cannot be read, and this is what is in memory: " +
+    warnings.push_back("cannot read the journal, so only events in memory are returned: " +
                        found.error().message());
     found = journal::newest_of(*journal.recent(), *wanted);
   }

@@ -9,20 +9,19 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kBytes{"quorumwatch_journal_bytes", gauge, "What the files of the journal take.", ""};
-constexpr MetricFamily kDropped{
-    "quorumwatch_journal_events_dropped_total", counter,
-    "Events that were never written to the journal, as there was no room to wait.", ""};
-constexpr MetricFamily kLeftOut{
-    "quorumwatch_journal_events_left_out_total", counter,
-    "Changes that became no event, as there were too many in one round or the same came too often.", ""};
+constexpr MetricFamily kBytes{"quorumwatch_journal_bytes", gauge, "Size of the journal files in bytes.", ""};
+constexpr MetricFamily kDropped{"quorumwatch_journal_events_dropped_total", counter,
+                                "Journal events dropped because they could not be written or queued.", ""};
+constexpr MetricFamily kLeftOut{"quorumwatch_journal_events_left_out_total", counter,
+                                "Changes omitted from the journal because a probe round had too many or the "
+                                "same change repeated too often.",
+                                ""};
 constexpr MetricFamily kWritten{"quorumwatch_journal_events_written_total", counter,
-                                "Events that are on disk in the journal.", ""};
-constexpr MetricFamily kSkipped{
-    "quorumwatch_journal_lines_skipped_total", counter,
-    "Lines of the journal that were torn or damaged when it was read at the start.", ""};
+                                "Events written to the journal on disk.", ""};
+constexpr MetricFamily kSkipped{"quorumwatch_journal_lines_skipped_total", counter,
+                                "Truncated or corrupt journal lines skipped at startup.", ""};
 constexpr MetricFamily kErrors{"quorumwatch_journal_write_errors_total", counter,
-                               "Writes to the journal that failed; they are tried again.", ""};
+                               "Failed journal writes. They are retried.", ""};
 constexpr std::array kFamilies{kBytes, kDropped, kLeftOut, kWritten, kSkipped, kErrors};
 
 }  // namespace

@@ -11,12 +11,12 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kFailed{"quorumwatch_members_discovery_failed", gauge,
-                               "Whether a file or a name that the target's members are found by gives "
-                               "nothing new: what was found last stays.",
-                               "system target"};
+constexpr MetricFamily kFailed{
+    "quorumwatch_members_discovery_failed", gauge,
+    "1 if service discovery for the target is failing. The last discovered members stay in use.",
+    "system target"};
 constexpr MetricFamily kFound{"quorumwatch_members_found", gauge,
-                              "Addresses of a target whose members are found in files or by DNS.",
+                              "Number of member addresses of a target that uses service discovery.",
                               "system target"};
 constexpr std::array kFamilies{kFailed, kFound};
 

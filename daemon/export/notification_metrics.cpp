@@ -12,28 +12,29 @@ namespace {
 using enum MetricType;
 
 constexpr MetricFamily kDiscovered{"quorumwatch_notifications_alertmanagers_discovered", gauge,
-                                   "Alertmanagers that are told of alerts.", ""};
+                                   "Number of Alertmanagers that alerts are sent to.", ""};
 constexpr MetricFamily kDropped{
     "quorumwatch_notifications_dropped_total", counter,
-    "Alerts that the Alertmanager refused for good, or that there was no room for.", "alertmanager"};
+    "Alerts dropped because the Alertmanager rejected them permanently or the queue was full.",
+    "alertmanager"};
 constexpr MetricFamily kErrors{metric::kNotificationsErrorsTotal, counter,
-                               "Requests to the Alertmanager that failed; what they carried is sent again.",
+                               "Failed requests to the Alertmanager. Their alerts are resent.",
                                "alertmanager"};
-constexpr MetricFamily kLastSuccess{"quorumwatch_notifications_last_success_timestamp_seconds", gauge,
-                                    "When the Alertmanager last took alerts; absent before the first time.",
-                                    "alertmanager"};
+constexpr MetricFamily kLastSuccess{
+    "quorumwatch_notifications_last_success_timestamp_seconds", gauge,
+    "Unix time of the last successful delivery to the Alertmanager. Absent before the first one.",
+    "alertmanager"};
 constexpr MetricFamily kLatency{"quorumwatch_notifications_latency_seconds", gauge,
-                                "How long the last request took that the Alertmanager answered with success.",
+                                "Duration of the last successful request to the Alertmanager.",
                                 "alertmanager"};
-constexpr MetricFamily kQueue{
-    metric::kNotificationsQueueLength, gauge,
-    "Alerts of which the Alertmanager has yet to acknowledge that they fire or have ended.", "alertmanager"};
+constexpr MetricFamily kQueue{metric::kNotificationsQueueLength, gauge,
+                              "Firing or resolved alerts that the Alertmanager has not yet acknowledged.",
+                              "alertmanager"};
 constexpr MetricFamily kSent{metric::kNotificationsSentTotal, counter,
-                             "Alerts that the Alertmanager acknowledged, repetitions among them.",
-                             "alertmanager"};
+                             "Alerts acknowledged by the Alertmanager, including resends.", "alertmanager"};
 constexpr MetricFamily kSilent{
     "quorumwatch_notifications_silent", gauge,
-    "Whether alerts are left to a Prometheus that evaluates the same rules (mode shadow).", ""};
+    "1 if the daemon is not sending alerts because Prometheus evaluates the same rules (shadow mode).", ""};
 constexpr std::array kFamilies{kDiscovered, kDropped, kErrors, kLastSuccess,
                                kLatency,    kQueue,   kSent,   kSilent};
 

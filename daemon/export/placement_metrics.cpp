@@ -11,20 +11,20 @@ namespace {
 using enum MetricType;
 
 constexpr MetricFamily kHere{"quorumwatch_placement_here", gauge,
-                             "Whether this daemon asks the target, of those that one daemon at a time asks. "
-                             "Summed over all daemons: 1, or 2 while it moves and while they are cut off "
-                             "from each other; 0 for longer than a few seconds is a fault.",
+                             "1 if this daemon probes the target, for targets probed by one daemon at a "
+                             "time. The sum over all daemons is 1, or 2 during a handover or network "
+                             "partition. A sum of 0 for more than a few seconds is a fault.",
                              "system target"};
 constexpr MetricFamily kAskers{"quorumwatch_placement_askers", gauge,
-                               "Daemons that are known to ask the target now, this one or another; 2: both. "
-                               "Absent before the first look at the peers.",
+                               "Number of daemons known to probe the target: 2 if both this daemon and "
+                               "another do. Absent until the peers have been polled.",
                                "system target"};
 constexpr MetricFamily kSilent{"quorumwatch_placement_silent_peers", gauge,
-                               "Daemons that come before the one that asks the target, and do not answer: "
-                               "gone, or cut off and asking it too.",
+                               "Unreachable daemons that rank ahead of the one probing the target. They are "
+                               "either down, or partitioned and also probing it.",
                                "system target"};
 constexpr MetricFamily kTaken{"quorumwatch_placement_taken_total", counter,
-                              "How often this daemon has begun to ask the target.", "system target"};
+                              "Number of times this daemon has started probing the target.", "system target"};
 constexpr std::array kFamilies{kHere, kAskers, kSilent, kTaken};
 
 double askers(const placement::Standing& standing) {

@@ -16,16 +16,17 @@ namespace qw::exporting {
 namespace {
 
 constexpr MetricFamily kCpu{"process_cpu_seconds_total", MetricType::counter,
-                            "User and system CPU time that the daemon has used.", ""};
+                            "Total user and system CPU time spent in seconds.", ""};
 constexpr MetricFamily kResident{"process_resident_memory_bytes", MetricType::gauge,
-                                 "Physical memory that the daemon holds.", ""};
+                                 "Resident memory size in bytes.", ""};
 constexpr MetricFamily kVirtual{"process_virtual_memory_bytes", MetricType::gauge,
-                                "Address space that the daemon has reserved.", ""};
-constexpr MetricFamily kOpenFds{"process_open_fds", MetricType::gauge, "File descriptors that are open.", ""};
-constexpr MetricFamily kMaxFds{"process_max_fds", MetricType::gauge, "File descriptors that may be open.",
-                               ""};
+                                "Virtual memory size in bytes.", ""};
+constexpr MetricFamily kOpenFds{"process_open_fds", MetricType::gauge, "Number of open file descriptors.",
+                                ""};
+constexpr MetricFamily kMaxFds{"process_max_fds", MetricType::gauge,
+                               "Maximum number of open file descriptors.", ""};
 constexpr MetricFamily kStart{"process_start_time_seconds", MetricType::gauge,
-                              "When the daemon was started, in seconds since the Unix epoch.", ""};
+                              "Start time of the process in seconds since the Unix epoch.", ""};
 constexpr std::array kFamilies{kCpu, kMaxFds, kOpenFds, kResident, kStart, kVirtual};
 
 void add(std::vector<prometheus::MetricFamily>& out, const MetricFamily& family,

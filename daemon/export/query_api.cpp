@@ -44,7 +44,7 @@ ApiError too_many_samples(std::size_t most) {
   return {
       422, "execution",
       fmt::format("query processing would load too many samples into memory in query execution: more than "
-                  "{}; ask for fewer series, a shorter time or a longer step",
+                  "{}; select fewer series, a shorter range or a larger step",
                   most)};
 }
 
@@ -117,7 +117,7 @@ Task<ServerReply> QueryApi::answer(ServerRequest request) {
   const bool compressed = accepts_gzip(request.accept_encoding);
   if (rest == "status/buildinfo") co_return net::json_reply(200, buildinfo_json());
   if (impl_->in_flight >= impl_->settings.max_in_flight)
-    co_return error_reply(ApiError(503, "unavailable", "too many queries are being answered"));
+    co_return error_reply(ApiError(503, "unavailable", "too many concurrent queries"));
   ++impl_->in_flight;
   const std::shared_ptr<void> guard(nullptr, [this](void*) { --impl_->in_flight; });
   try {
@@ -127,7 +127,7 @@ Task<ServerReply> QueryApi::answer(ServerRequest request) {
   } catch (const std::bad_alloc&) {
     // What it had is free again: nobody else has to suffer for it.
   }
-  co_return error_reply(ApiError(503, "unavailable", "there is not enough memory for this query"));
+  co_return error_reply(ApiError(503, "unavailable", "not enough memory for this query"));
 }
 
 /// Wall minus steady time, as it is now: so that "now" of who asks is now here, whatever the clock did

@@ -72,10 +72,9 @@ void append_result(std::string& out, const promql::Text& text) {
 }
 
 std::unexpected<Error> too_long() {
-  return fail(ErrorKind::too_large,
-              fmt::format("the answer would have more than {} MiB: ask for fewer series, a shorter time or a "
-                          "longer step, or set a limit",
-                          kMostBytes >> 20U));
+  return fail(ErrorKind::too_large, fmt::format("the response would exceed {} MiB; select fewer series, a "
+                                                "shorter range or a larger step, or set a limit",
+                                                kMostBytes >> 20U));
 }
 
 void append_result(std::string& out, const promql::Vector& vector) {

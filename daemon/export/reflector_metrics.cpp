@@ -11,13 +11,13 @@ namespace {
 using enum MetricType;
 
 constexpr MetricFamily kReflected{"quorumwatch_reflector_reflected_total", counter,
-                                  "Packets of other nodes that the reflector answered.", ""};
+                                  "Packets from other nodes that the reflector replied to.", ""};
 constexpr MetricFamily kRefused{"quorumwatch_reflector_refused_total", counter,
-                                "Packets that the reflector did not answer: malformed, an answer themselves "
-                                "(reflected), over a limit, not sent.",
+                                "Packets that the reflector did not reply to, by reason: malformed, already "
+                                "a reply (reflected), rate-limited, or the send failed.",
                                 "reason"};
 constexpr MetricFamily kSessions{"quorumwatch_reflector_sessions", gauge,
-                                 "Senders whose packets the reflector counts.", ""};
+                                 "Number of senders tracked by the reflector.", ""};
 constexpr std::array kFamilies{kReflected, kRefused, kSessions};
 
 /// A counter and the total that it has seen.

@@ -11,32 +11,34 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kAlerts{"quorumwatch_alerts", gauge,
-                               "Alerts by state; unknown ones are pending or firing too.", "state"};
+constexpr MetricFamily kAlerts{
+    "quorumwatch_alerts", gauge,
+    "Number of alerts by state. Unknown alerts are also counted as pending or firing.", "state"};
 constexpr MetricFamily kCorrupt{"quorumwatch_alert_state_corrupt_total", counter,
-                                "Files with the state of alerts that could not be read and were set aside.",
-                                ""};
+                                "Unreadable alert state files that were moved aside.", ""};
 constexpr MetricFamily kSaveDuration{"quorumwatch_alert_state_save_duration_seconds", gauge,
-                                     "How long the last save of the state of alerts took.", ""};
+                                     "Duration of the last save of the alert state.", ""};
 constexpr MetricFamily kSaveErrors{"quorumwatch_alert_state_save_errors_total", counter,
-                                   "Saves of the state of alerts that failed.", ""};
+                                   "Failed saves of the alert state.", ""};
 constexpr MetricFamily kSaved{"quorumwatch_alert_state_last_save_timestamp_seconds", gauge,
-                              "When the state of alerts was last saved; 0 before the first time.", ""};
+                              "Unix time of the last save of the alert state, or 0 before the first one.",
+                              ""};
 constexpr MetricFamily kFailures{"quorumwatch_rule_evaluation_failures_total", counter,
-                                 "Evaluations of rules that failed.", "rule_group"};
-constexpr MetricFamily kEvaluations{"quorumwatch_rule_evaluations_total", counter, "Evaluations of rules.",
+                                 "Failed rule evaluations.", "rule_group"};
+constexpr MetricFamily kEvaluations{"quorumwatch_rule_evaluations_total", counter, "Total rule evaluations.",
                                     "rule_group"};
 constexpr MetricFamily kInterval{"quorumwatch_rule_group_interval_seconds", gauge,
-                                 "How often the group is evaluated at least.", "rule_group"};
+                                 "Maximum interval between evaluations of the rule group.", "rule_group"};
 constexpr MetricFamily kMissed{"quorumwatch_rule_group_iterations_missed_total", counter,
-                               "Evaluations of the group that came a whole interval late.", "rule_group"};
+                               "Rule group evaluations that were at least one interval late.", "rule_group"};
 constexpr MetricFamily kIterations{"quorumwatch_rule_group_iterations_total", counter,
-                                   "Evaluations of the group.", "rule_group"};
+                                   "Total evaluations of the rule group.", "rule_group"};
 constexpr MetricFamily kDuration{"quorumwatch_rule_group_last_duration_seconds", gauge,
-                                 "How long the last evaluation of the group took.", "rule_group"};
+                                 "Duration of the last evaluation of the rule group.", "rule_group"};
 constexpr MetricFamily kLast{"quorumwatch_rule_group_last_evaluation_timestamp_seconds", gauge,
-                             "When the group was last evaluated.", "rule_group"};
-constexpr MetricFamily kRules{"quorumwatch_rule_group_rules", gauge, "Rules of the group.", "rule_group"};
+                             "Unix time of the last evaluation of the rule group.", "rule_group"};
+constexpr MetricFamily kRules{"quorumwatch_rule_group_rules", gauge, "Number of rules in the group.",
+                              "rule_group"};
 constexpr MetricFamily kTemplates{"quorumwatch_template_text_expansion_failures_total", counter,
                                   "Labels and annotations whose template could not be expanded.", ""};
 constexpr std::array kFamilies{kAlerts,   kCorrupt,     kSaveDuration, kSaveErrors, kSaved,

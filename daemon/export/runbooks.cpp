@@ -41,11 +41,11 @@ std::string_view between(std::string_view text, std::string_view before, std::st
   return end == std::string_view::npos ? std::string_view() : text.substr(begin, end - begin);
 }
 
-/// Each with the two sentences that it begins with: what users notice, and whether it can wait.
+/// Each with the two sentences that it begins with: impact, and whether it can wait.
 net::ServerReply index() {
   std::string body =
-      "<h1>Runbooks</h1>\n<p><a href=\"VARIABLES\">What the variables of the commands hold</a></p>\n<table>\n"
-      "<thead><tr><th>alert</th><th>what users notice</th><th>can it wait until "
+      "<h1>Runbooks</h1>\n<p><a href=\"VARIABLES\">Variables used in the commands</a></p>\n<table>\n"
+      "<thead><tr><th>alert</th><th>impact</th><th>can it wait until "
       "morning?</th></tr></thead>\n<tbody>\n";
   for (const auto& source : runbook_sources()) {
     if (source.name == kVariables) continue;
@@ -60,7 +60,7 @@ net::ServerReply not_found(std::string_view wanted) {
   std::vector<std::string_view> names;
   for (const auto& source : runbook_sources()) names.push_back(source.name);
   const auto near = nearest(wanted, names);
-  auto body = fmt::format("<h1>There is no runbook of this name</h1>\n<p>{}</p>\n", status::escaped(wanted));
+  auto body = fmt::format("<h1>Runbook not found</h1>\n<p>{}</p>\n", status::escaped(wanted));
   if (near) body += fmt::format("<p>Did you mean <a href=\"{0}\">{0}</a>?</p>\n", status::escaped(*near));
   return page(404, "No such runbook", body);
 }

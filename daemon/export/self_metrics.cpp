@@ -18,62 +18,68 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kBuildInfo{"quorumwatch_build_info", gauge,
-                                  "Always 1; its labels say which program this is.",
-                                  "version revision compiler"};
+constexpr MetricFamily kBuildInfo{
+    "quorumwatch_build_info", gauge,
+    "Always 1. The labels give the version, revision and compiler of the build.",
+    "version revision compiler"};
 constexpr MetricFamily kConfigSuccessful{"quorumwatch_config_last_reload_successful", gauge,
                                          "Whether the last attempt to load the configuration succeeded.", ""};
 constexpr MetricFamily kConfigTimestamp{"quorumwatch_config_last_reload_success_timestamp_seconds", gauge,
-                                        "When the configuration was last loaded with success.", ""};
+                                        "Unix time of the last successful configuration load.", ""};
 constexpr MetricFamily kTaskFailures{"quorumwatch_coroutine_failures_total", counter,
-                                     "Tasks that an escaped exception ended: each is a bug.", ""};
+                                     "Tasks terminated by an unhandled exception. Each one is a bug.", ""};
 constexpr MetricFamily kDnsCacheAge{
     "quorumwatch_dns_cache_age_seconds", gauge,
-    "Age of the oldest DNS answer that is still in use; absent while none is.", ""};
-constexpr MetricFamily kDnsInFlight{"quorumwatch_dns_in_flight", gauge, "Name look-ups under way.", ""};
+    "Age of the oldest DNS answer that is still in use. Absent if none is in use.", ""};
+constexpr MetricFamily kDnsInFlight{"quorumwatch_dns_in_flight", gauge, "DNS lookups in progress.", ""};
 constexpr MetricFamily kLoopLag{
     "quorumwatch_event_loop_lag_seconds", histogram,
-    "How late the event loop ran a timer: the time in which nothing else could run.", ""};
+    "Delay of an event loop timer, which shows how long the event loop was blocked.", ""};
 constexpr MetricFamily kLiveCoroutines{
     "quorumwatch_live_coroutines", gauge,
-    "Tasks that have not ended: one a connection, one a round, and those of the daemon itself.", ""};
-constexpr MetricFamily kHttpAcceptFailures{"quorumwatch_http_accept_failures_total", counter,
-                                           "Clients that could not be accepted for want of descriptors.", ""};
-constexpr MetricFamily kHttpConnections{"quorumwatch_http_connections", gauge, "Clients that are connected.",
-                                        ""};
+    "Number of running tasks: one per connection, one per probe round, and the daemon's background tasks.",
+    ""};
+constexpr MetricFamily kHttpAcceptFailures{
+    "quorumwatch_http_accept_failures_total", counter,
+    "HTTP connections not accepted because no file descriptors were available.", ""};
+constexpr MetricFamily kHttpConnections{"quorumwatch_http_connections", gauge,
+                                        "Number of open HTTP client connections.", ""};
 constexpr MetricFamily kHttpEvicted{"quorumwatch_http_evicted_total", counter,
-                                    "Clients that were closed or refused to make room.", ""};
+                                    "HTTP connections closed or refused because of the connection limit.",
+                                    ""};
 constexpr MetricFamily kHttpTimeouts{"quorumwatch_http_timeouts_total", counter,
-                                     "Clients that were closed because they sent or read too slowly.", ""};
+                                     "HTTP connections closed because the client sent or read too slowly.",
+                                     ""};
 constexpr MetricFamily kLogDropped{"quorumwatch_log_dropped_total", counter,
-                                   "Log lines lost because their reader was too slow.", ""};
-constexpr MetricFamily kDuration{"quorumwatch_probe_duration_seconds", gauge, "How long the last round took.",
-                                 "system target"};
-constexpr MetricFamily kLastSuccess{"quorumwatch_probe_last_success_timestamp_seconds", gauge,
-                                    "When the last successful round began; absent before the first one.",
-                                    "system target"};
+                                   "Log lines dropped because the log reader was too slow.", ""};
+constexpr MetricFamily kDuration{"quorumwatch_probe_duration_seconds", gauge,
+                                 "Duration of the last probe round.", "system target"};
+constexpr MetricFamily kLastSuccess{
+    "quorumwatch_probe_last_success_timestamp_seconds", gauge,
+    "Unix time at which the last successful probe round started. Absent before the first one.",
+    "system target"};
 constexpr MetricFamily kUnanswered{"quorumwatch_probe_members_unanswered_total", counter,
-                                   "Members that could not be asked, each time that happened.",
-                                   "system target reason"};
+                                   "Failed probes of individual members.", "system target reason"};
 constexpr MetricFamily kFailures{"quorumwatch_probe_round_failures_total", counter,
-                                 "Rounds in which no member could be asked.", "system target reason"};
+                                 "Probe rounds in which the probes of all members failed.",
+                                 "system target reason"};
 constexpr MetricFamily kMissed{"quorumwatch_probe_rounds_missed_total", counter,
-                               "Rounds left out because the one before was still under way.",
+                               "Probe rounds skipped because the previous one was still running.",
                                "system target"};
-constexpr MetricFamily kRounds{"quorumwatch_probe_rounds_total", counter, "Rounds that ended.",
+constexpr MetricFamily kRounds{"quorumwatch_probe_rounds_total", counter, "Completed probe rounds.",
                                "system target"};
 constexpr MetricFamily kLateness{"quorumwatch_probe_start_lateness_seconds", histogram,
-                                 "How long after its due time a round began.", ""};
-constexpr MetricFamily kInFlight{"quorumwatch_probes_in_flight", gauge, "Rounds under way.", ""};
-constexpr MetricFamily kSeries{"quorumwatch_series", gauge, "Time series of all targets together.", ""};
+                                 "Delay between the scheduled and actual start of a probe round.", ""};
+constexpr MetricFamily kInFlight{"quorumwatch_probes_in_flight", gauge, "Probe rounds in progress.", ""};
+constexpr MetricFamily kSeries{"quorumwatch_series", gauge, "Number of time series across all targets.", ""};
 constexpr MetricFamily kSeriesDropped{"quorumwatch_series_dropped_total", counter,
-                                      "Samples left out because there were too many series.", ""};
-constexpr MetricFamily kTargets{"quorumwatch_targets", gauge, "Targets that are being watched.", ""};
+                                      "Samples dropped because the series limit was reached.", ""};
+constexpr MetricFamily kTargets{"quorumwatch_targets", gauge, "Number of monitored targets.", ""};
 constexpr MetricFamily kLastJump{
     "quorumwatch_wall_clock_last_jump_seconds", gauge,
-    "By how much the last jump moved the local wall clock; absent before the first one.", ""};
+    "Size of the last step of the local wall clock. Absent before the first step.", ""};
 constexpr MetricFamily kJumps{"quorumwatch_wall_clock_jumps_total", counter,
-                              "How often the local wall clock left the monotonic one.", ""};
+                              "Steps of the local wall clock relative to the monotonic clock.", ""};
 
 constexpr std::array kFamilies{kBuildInfo,
                                kConfigSuccessful,

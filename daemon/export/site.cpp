@@ -218,14 +218,14 @@ Task<ServerReply> Site::target_page(ServerRequest request) {
   auto id = target_of(request.path);
   LivePage::Body body;
   if (id) body = co_await impl_->live.target(std::move(*id), compressed);
-  if (!body) co_return net::text_reply(404, "there is no such target\n");
+  if (!body) co_return net::text_reply(404, "target not found\n");
   co_return html_reply(std::move(body), compressed);
 }
 
 Task<ServerReply> Site::events(ServerRequest request) {
   auto stream = co_await impl_->live.open(std::move(request.query));
   if (!stream) {
-    co_return with_header(net::text_reply(503, "too many look at the page\n"), "Retry-After", "10");
+    co_return with_header(net::text_reply(503, "too many status page viewers\n"), "Retry-After", "10");
   }
   ServerReply reply;
   reply.content_type = "text/event-stream";

@@ -5,11 +5,10 @@
 namespace qw::exporting {
 namespace {
 
-constexpr MetricFamily kAfterFailure{
-    "quorumwatch_started_after_failure", MetricType::gauge,
-    "Whether the daemon before this one ended without order: by a fault, or killed. Absent without "
-    "--storage.path, and after an end of the whole machine.",
-    ""};
+constexpr MetricFamily kAfterFailure{"quorumwatch_started_after_failure", MetricType::gauge,
+                                     "1 if the previous process crashed or was killed. Absent without "
+                                     "--storage.path and after a host restart.",
+                                     ""};
 
 }  // namespace
 

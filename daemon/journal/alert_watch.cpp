@@ -82,22 +82,23 @@ class Tell {
     const auto text = alert.annotations.get("summary");
     const auto summary = text.empty() ? "" : ": " + sanitize(text, kMaxText / 2);
     if (was_unknown && !is_unknown)
-      tell(alert, kUnknown, Change::ended, Severity::info, "it is known again whether it holds");
+      tell(alert, kUnknown, Change::ended, Severity::info, "data is available again");
     if (before == AlertState::pending && now != before)
       tell(alert, kPending, Change::ended, Severity::info,
-           now == AlertState::firing ? "it fires now" : "its condition did not hold for long enough");
+           now == AlertState::firing ? "the alert is now firing"
+                                     : "the condition cleared before the alert fired");
     if (before == AlertState::firing && now != before)
       tell(alert, kFiring, Change::ended, Severity::info,
            !fresh && engine_.is_handed_over(alert.labels)
-               ? "another daemon asks the target now, and tells of it"
-               : "it has ended" + summary);
+               ? "another daemon now probes the target and sends its alerts"
+               : "resolved" + summary);
     if (now == AlertState::pending && now != before)
-      tell(alert, kPending, Change::began, Severity::info, "it is pending" + summary);
+      tell(alert, kPending, Change::began, Severity::info, "pending" + summary);
     if (now == AlertState::firing && now != before)
-      tell(alert, kFiring, Change::began, severity_of(alert.labels), "it fires" + summary);
+      tell(alert, kFiring, Change::began, severity_of(alert.labels), "firing" + summary);
     if (is_unknown && !was_unknown)
       tell(alert, kUnknown, Change::began, Severity::warning,
-           "what it looks at does not answer: it keeps its state, and nobody knows whether it still holds");
+           "the target or member is unreachable, so the alert keeps its last state");
   }
 
   void tell(const ActiveAlert& alert, std::string_view what, Change change, Severity severity,

@@ -26,7 +26,7 @@ void find_member(const ClockRow& row, const ClocksRow& all, Findings& out) {
                .text = describe(row, all),
                .evidence = evidence_of(row, all)});
   } else if (row.proof == ClockProof::proved_in_sync && out.is_open("skewed", member)) {
-    out.fine(Kind::clock, "skewed", member, "its clock is proved to be right again", evidence_of(row, all));
+    out.fine(Kind::clock, "skewed", member, "clock is back in sync", evidence_of(row, all));
   }
   const auto judge = [&](const std::optional<double>& flag, std::string_view what, std::string_view text) {
     if (!out.matters(flag, what, member)) return;
@@ -37,11 +37,11 @@ void find_member(const ClockRow& row, const ClocksRow& all, Findings& out) {
                      .text = std::string(text),
                      .evidence = evidence_of(row, all)});
   };
-  judge(row.outlier, "outlier", "its clock is proved to be out of step with every majority of the members");
-  judge(row.slewing, "slewing", "its clock runs so much too fast or too slow that it must be slewed");
+  judge(row.outlier, "outlier", "clock disagrees with the majority of members");
+  judge(row.slewing, "slewing", "clock runs so fast or slow that it is probably being slewed");
   const auto unsynchronised =
       row.synchronised ? std::optional(*row.synchronised == 0 ? 1.0 : 0.0) : std::nullopt;
-  judge(unsynchronised, "unsynchronised", "it says itself that nothing keeps its clock right");
+  judge(unsynchronised, "unsynchronised", "member reports that its clock is not synchronised");
 }
 
 /// The size of a step is no sample; what the offset moved by since the last round says it, give or take.
@@ -51,10 +51,10 @@ std::string step_words(const ClocksRow& all, const std::string& member, const Me
   for (const auto& row : all.members) {
     if (subject_of(row.member) != member || !row.offset_seconds || before == memory.clock_offset.end())
       continue;
-    return fmt::format("its clock was set {}; its offset moved by {}", direction,
+    return fmt::format("clock was stepped {}; its offset changed by {}", direction,
                        spoken_duration(*row.offset_seconds - before->second));
   }
-  return fmt::format("its clock was set {}", direction);
+  return fmt::format("clock was stepped {}", direction);
 }
 
 void find_steps(const Picked& samples, const ClocksRow& all, Memory& memory, Findings& out) {
@@ -83,15 +83,14 @@ void find_own_steps(const Picked& samples, Memory& memory, Findings& out) {
   for (const auto& sample : samples.clocks) {
     if (sample.series->family->name != metric::kClockOwnStepsTotal) continue;
     if (memory.counters.rise(sample) <= 0) continue;
-    out.happened(
-        {.kind = Kind::clock,
-         .severity = Severity::warning,
-         .what = std::string(kOwnStep),
-         .subject = std::string(sample.series->labels.get("direction")),
-         .text = fmt::format("the clock of the daemon's own machine was set {}: times here before and after "
-                             "it do not fit together",
-                             sample.series->labels.get("direction")),
-         .evidence = {{std::string(metric::kClockOwnStepsTotal), print_number(sample.value)}}});
+    out.happened({.kind = Kind::clock,
+                  .severity = Severity::warning,
+                  .what = std::string(kOwnStep),
+                  .subject = std::string(sample.series->labels.get("direction")),
+                  .text = fmt::format("the quorumwatch host's clock was stepped {}, so earlier and later "
+                                      "timestamps are not comparable",
+                                      sample.series->labels.get("direction")),
+                  .evidence = {{std::string(metric::kClockOwnStepsTotal), print_number(sample.value)}}});
   }
 }
 
@@ -107,13 +106,13 @@ void find_apart(const Picked& samples, const ClocksRow& all, Findings& out) {
   Evidence evidence;
   add_evidence(evidence, series_name(metric::kClockSkewSeconds, "bound", "lower"), all.skew_lower_seconds);
   add_evidence(evidence, series_name(metric::kClockSkewSeconds, "bound", "upper"), all.skew_upper_seconds);
-  if (together == 1.0) return out.fine(Kind::clock, "apart", "", "all are proved to agree again", evidence);
+  if (together == 1.0) return out.fine(Kind::clock, "apart", "", "all clocks agree again", evidence);
   if (apart != 1.0) return;
   out.holds({.kind = Kind::clock,
              .severity = Severity::critical,
              .what = "apart",
              .subject = "",
-             .text = fmt::format("two members' clocks are proved to be at least {} apart",
+             .text = fmt::format("the clocks of two members are at least {} apart",
                                  spoken_duration(all.skew_lower_seconds.value_or(0))),
              .evidence = std::move(evidence)});
 }
@@ -130,7 +129,7 @@ void find_clocks(const Picked& samples, Memory& memory, Findings& out) {
                                .severity = Severity::warning,
                                .what = "own_outlier",
                                .subject = "",
-                               .text = "it is the daemon's own clock that is proved to be out of step",
+                               .text = "the quorumwatch host's clock disagrees with the members' clocks",
                                .evidence = {}});
   find_steps(samples, *all, memory, out);
   find_apart(samples, *all, out);

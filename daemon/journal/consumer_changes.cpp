@@ -81,10 +81,10 @@ std::vector<ConsumerRow> rows_of(const Picked& samples, const std::set<Pair>& wa
 std::string name_culprit(const ConsumerRow& row, const Backlog* said) {
   if (said == nullptr) return "";
   if (row.status == ConsumerStatus::poison && !said->message.empty())
-    return fmt::format(" ({}, {} times)", said->message, said->deliveries);
-  return said->holder.empty()
-             ? ""
-             : fmt::format("; {} has held one for {}", said->holder, spoken_duration(seconds(said->held)));
+    return fmt::format(" ({}, delivered {} times)", said->message, said->deliveries);
+  return said->holder.empty() ? ""
+                              : fmt::format("; {} has held a message for {}", said->holder,
+                                            spoken_duration(seconds(said->held)));
 }
 
 /// Each status is a condition of its own: when one takes the place of another, one ends and one begins.
@@ -95,7 +95,7 @@ void find_status(const ConsumerRow& row, const Backlog* said, Findings& out) {
   for (std::size_t i = 0; i < kConsumerStatuses; ++i) {
     const auto status = static_cast<ConsumerStatus>(i);
     if (status == row.status || !severity_of(status)) continue;
-    const auto now = severity_of(row.status) ? fmt::format("now it is {}: ", name(row.status)) : "";
+    const auto now = severity_of(row.status) ? fmt::format("status is now {}: ", name(row.status)) : "";
     out.fine(Kind::consumer, name(status), subject, now + describe(row), evidence_of(row));
   }
   const auto severity = severity_of(row.status);
@@ -125,8 +125,8 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
          .severity = Severity::info,
          .what = "rebalanced",
          .subject = subject_of(pair_of(*sample).first),
-         .text = fmt::format("the group has shared out its partitions again{}",
-                             count == 1 ? "" : fmt::format(", {:.0f} times", count)),
+         .text = fmt::format("consumer group rebalanced{}",
+                             count == 1 ? "" : fmt::format(" {:.0f} times", count)),
          .evidence = {{std::string(metric::kConsumerRebalancesTotal), print_number(sample->value)}}});
   }
   for (const auto* sample : samples.lost) {

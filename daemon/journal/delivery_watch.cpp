@@ -56,30 +56,30 @@ void DeliveryWatch::look(Known& known, const Delivery& now, WallTime at, std::ve
   const bool success = now.last_success != before.last_success && now.last_success;
   if (success) {
     if (known.failing) {
-      out.push_back(event_of(url, kTakesNone, Change::ended, Severity::info, "it takes alerts again", at,
-                             evidence_of(now)));
+      out.push_back(event_of(url, kTakesNone, Change::ended, Severity::info,
+                             "Alertmanager accepts alerts again", at, evidence_of(now)));
     }
     known.failing = false;
   } else if (!known.failing && now.errors > before.errors && now.waiting > 0) {
     known.failing = true;
     out.push_back(event_of(url, kTakesNone, Change::began, Severity::critical,
-                           fmt::format("it does not take alerts: {} wait{} for it", alerts(now.waiting),
-                                       now.waiting == 1 ? "s" : ""),
+                           fmt::format("delivery to Alertmanager is failing: {} queued", alerts(now.waiting)),
                            at, evidence_of(now)));
   }
   if (now.dropped > before.dropped) {
     const auto count = now.dropped - before.dropped;
-    out.push_back(event_of(url, "dropped", Change::happened, Severity::warning,
-                           fmt::format("{} {} refused for good, or there was no room for {}", alerts(count),
-                                       count == 1 ? "was" : "were", count == 1 ? "it" : "them"),
-                           at, evidence_of(now)));
+    out.push_back(
+        event_of(url, "dropped", Change::happened, Severity::warning,
+                 fmt::format("{} dropped: rejected by Alertmanager, or the queue was full", alerts(count)),
+                 at, evidence_of(now)));
   }
   if (known.owed && now.waiting == 0 && now.sent > known.sent_before) {
     known.owed = false;
-    out.push_back(event_of(url, "acknowledged", Change::happened, Severity::info,
-                           fmt::format("it has acknowledged what changed; the last request took {}",
-                                       spoken_duration(seconds(now.latency))),
-                           now.last_success.value_or(at), evidence_of(now)));
+    out.push_back(
+        event_of(url, "acknowledged", Change::happened, Severity::info,
+                 fmt::format("Alertmanager acknowledged the alert changes; the last request took {}",
+                             spoken_duration(seconds(now.latency))),
+                 now.last_success.value_or(at), evidence_of(now)));
   }
   known.last = now;
 }
@@ -97,14 +97,14 @@ std::vector<Event> DeliveryWatch::on_look(std::span<const Delivery> deliveries, 
         std::ranges::find(deliveries, entry->first, &Delivery::alertmanager) != deliveries.end();
     if (!there && entry->second.failing) {
       out.push_back(event_of(entry->first, kTakesNone, Change::ended, Severity::info,
-                             "it is no longer told of alerts", at));
+                             "Alertmanager was removed from the configuration", at));
     }
     entry = there ? std::next(entry) : known_.erase(entry);
   }
   if (silent != silent_) {
     out.push_back(event_of("", kSilent, silent ? Change::began : Change::ended, Severity::info,
-                           silent ? "alerts are left to the Prometheus that evaluates the same rules"
-                                  : "the daemon sends alerts itself",
+                           silent ? "shadow mode: Prometheus evaluates the same rules and sends the alerts"
+                                  : "quorumwatch is sending alerts itself",
                            at));
   }
   silent_ = silent;

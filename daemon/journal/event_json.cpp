@@ -22,7 +22,7 @@ std::optional<std::string> text_of(const json::object& object, std::string_view 
 }
 
 std::unexpected<Error> bad(std::string_view what) {
-  return fail(ErrorKind::protocol, "no event of the journal: " + std::string(what));
+  return fail(ErrorKind::protocol, "invalid journal event: " + std::string(what));
 }
 
 Result<void> read_evidence(const json::object& object, Event& into) {
@@ -78,7 +78,7 @@ Result<Event> decode_event(std::string_view line) {
   options.max_depth = 4;
   boost::system::error_code error;
   const auto value = json::parse(line, error, {}, options);
-  if (error || !value.is_object()) return bad("no JSON object");
+  if (error || !value.is_object()) return bad("not a JSON object");
   const auto& object = value.get_object();
   const auto at = parse_timestamp(text_of(object, "at").value_or(""));
   const auto of_kind = kind(text_of(object, "kind").value_or(""));

@@ -152,7 +152,7 @@ Task<Result<Found>> Journal::search(Search wanted) const {
     if (enough || wanted.since >= whole_from) co_return found;
   }
   if (!self.searching.expired()) {
-    co_return fail(ErrorKind::rejected, "somebody else searches the journal: try again");
+    co_return fail(ErrorKind::rejected, "another journal search is running; try again");
   }
   struct Job {
     Result<Found> found;
@@ -185,12 +185,12 @@ Task<void> Journal::Impl::load() {
     past.last_alive = loaded->outcome->last_alive;
     stats.skipped = loaded->outcome->skipped;
     if (stats.skipped > 0) {
-      log::warning("lines of the journal were damaged and are skipped",
+      log::warning("skipped corrupt journal lines",
                    {{"folder", options.folder}, {"lines", std::to_string(stats.skipped)}});
     }
   } else {
     stats.last_error = loaded->outcome.error().message();
-    log::error("the journal cannot be read", {{"reason", stats.last_error}});
+    log::error("cannot read the journal", {{"reason", stats.last_error}});
   }
   if (tell) tell(past);
 }
@@ -215,7 +215,7 @@ void Journal::Impl::settle() {
   const SystemClock clock;
   if (error_logged && clock.steady() - *error_logged < kLogAgainAfter) return;
   error_logged = clock.steady();
-  log::error("the journal cannot be written; it is kept in memory and tried again",
+  log::error("cannot write the journal; keeping events in memory and retrying",
              {{"reason", stats.last_error}, {"events", std::to_string(waiting.size())}});
 }
 

@@ -46,8 +46,7 @@ struct CauseWords {
 constexpr std::array kCauses{
     CauseWords{"planned", "a planned election", "{} planned elections", Severity::info},
     CauseWords{"unplanned", "an unplanned election", "{} unplanned elections", Severity::warning},
-    CauseWords{"unknown", "an election whose cause nobody saw", "{} elections whose cause nobody saw",
-               Severity::warning},
+    CauseWords{"unknown", "an election of unknown cause", "{} elections of unknown cause", Severity::warning},
 };
 
 class Finder {
@@ -70,7 +69,7 @@ class Finder {
   }
 
   void absence() {
-    if (row_.in_use == 0.0) out_.fine(Kind::election, "no_leader", scope_, "it is not in use");
+    if (row_.in_use == 0.0) out_.fine(Kind::election, "no_leader", scope_, "no longer in use");
     if (!row_.absent_seconds) return;
     if (*row_.absent_seconds <= 0) {
       out_.fine(Kind::election, "no_leader", scope_, leaders_.empty() ? "" : join(leaders_) + leads(leaders_),
@@ -79,42 +78,42 @@ class Finder {
     }
     auto evidence = evidence_of(row_);
     add_evidence(evidence, metric::kLeaderAbsentSeconds, row_.absent_seconds);
-    out_.holds(
-        {.kind = Kind::election,
-         .severity = *row_.absent_seconds > row_.absent_limit_seconds.value_or(kAbsentTooLong)
-                         ? Severity::critical
-                         : Severity::warning,
-         .what = "no_leader",
-         .subject = scope_,
-         .text = fmt::format("nobody has been known to lead for {}{}", spoken_duration(*row_.absent_seconds),
-                             before_.empty() ? "" : "; last was " + join(before_)),
-         .evidence = std::move(evidence)});
+    out_.holds({.kind = Kind::election,
+                .severity = *row_.absent_seconds > row_.absent_limit_seconds.value_or(kAbsentTooLong)
+                                ? Severity::critical
+                                : Severity::warning,
+                .what = "no_leader",
+                .subject = scope_,
+                .text = fmt::format("no known leader for {}{}", spoken_duration(*row_.absent_seconds),
+                                    before_.empty() ? "" : "; last leader: " + join(before_)),
+                .evidence = std::move(evidence)});
   }
 
   void views() {
     if (!row_.views) return;
     if (*row_.views <= 1)
-      return out_.fine(Kind::election, "views_disagree", scope_, "all name the same leader, or nobody",
+      return out_.fine(Kind::election, "views_disagree", scope_, "members no longer report different leaders",
                        evidence_of(row_));
     Evidence evidence = evidence_of(row_);
     add_evidence(evidence, metric::kLeaderViews, row_.views);
-    out_.holds({.kind = Kind::election,
-                .severity = Severity::warning,
-                .what = "views_disagree",
-                .subject = scope_,
-                .text = fmt::format("members name {:.0f} different leaders in the newest epoch", *row_.views),
-                .evidence = std::move(evidence)});
+    out_.holds(
+        {.kind = Kind::election,
+         .severity = Severity::warning,
+         .what = "views_disagree",
+         .subject = scope_,
+         .text = fmt::format("members report {:.0f} different leaders for the latest epoch", *row_.views),
+         .evidence = std::move(evidence)});
   }
 
   void split_brain() {
     const auto who = leaders_.size() > 1 ? join(leaders_) : "two members";
     out_split("unfenced", row_.unfenced, Severity::critical,
-              who + " lead at the same instant, and each takes writes" + overlap());
-    out_split(
-        "fenced", row_.fenced, Severity::warning,
-        who + " claim to lead at the same instant; the older one is deposed and cannot commit" + overlap());
+              "split brain: " + who + " are leaders at the same time and accept writes" + overlap());
+    out_split("fenced", row_.fenced, Severity::warning,
+              who + " claim leadership at the same time (the stale leader is fenced and cannot commit)" +
+                  overlap());
     out_split("identity", row_.identity, Severity::critical,
-              "members belong to different clusters, each of which may elect a leader of its own");
+              "members belong to different clusters, each of which may elect its own leader");
   }
 
   void quorum() {
@@ -124,16 +123,15 @@ class Finder {
     add_evidence(evidence, metric::kQuorumMembers, voters);
     add_evidence(evidence, metric::kQuorumFailuresTolerated, spare);
     const double majority = static_cast<double>(static_cast<std::uint64_t>(voters) / 2 + 1);
-    const auto together = fmt::format("{:.0f} of {:.0f} voters can act together",
-                                      row_.needed.value_or(majority) + spare, voters);
+    const auto together =
+        fmt::format("{:.0f} of {:.0f} voters are available", row_.needed.value_or(majority) + spare, voters);
     if (spare < 0) {
-      out_.holds(
-          {.kind = Kind::quorum,
-           .severity = Severity::critical,
-           .what = "lost",
-           .subject = scope_,
-           .text = together + (row_.needed ? ", which is less than their quorum" : ", which is no majority"),
-           .evidence = evidence});
+      out_.holds({.kind = Kind::quorum,
+                  .severity = Severity::critical,
+                  .what = "lost",
+                  .subject = scope_,
+                  .text = together + (row_.needed ? ", fewer than the quorum" : ", fewer than a majority"),
+                  .evidence = evidence});
     } else {
       out_.fine(Kind::quorum, "lost", scope_, together, evidence);
     }
@@ -143,7 +141,7 @@ class Finder {
                   .severity = Severity::warning,
                   .what = "at_risk",
                   .subject = scope_,
-                  .text = together + ": no further one may fail",
+                  .text = together + "; one more failure loses quorum",
                   .evidence = evidence});
     } else {
       out_.fine(Kind::quorum, "at_risk", scope_, together, evidence);
@@ -152,7 +150,7 @@ class Finder {
 
  private:
   static std::string leads(const std::vector<std::string>& names) {
-    return names.size() == 1 ? " leads" : " lead";
+    return names.size() == 1 ? " is the leader" : " are leaders";
   }
 
   void election(const Sample& sample) {
@@ -167,7 +165,7 @@ class Finder {
                      .severity = Severity::warning,
                      .what = "failed",
                      .subject = scope_,
-                     .text = fmt::format("{:.0f} {} in which nobody was seen to lead", count,
+                     .text = fmt::format("{:.0f} {} with no leader observed", count,
                                          plural(count, "epoch passed", "epochs passed")),
                      .evidence = std::move(evidence)});
       return;
@@ -178,15 +176,15 @@ class Finder {
         count == 1 ? std::string(words->one) : fmt::format(fmt::runtime(words->many), print_number(count));
     const auto epoch = row_.epoch ? fmt::format(", epoch {:.0f}", *row_.epoch) : "";
     const bool other = !before_.empty() && before_ != leaders_;
-    const auto before = other ? fmt::format("; {} led before", join(before_)) : "";
+    const auto before = other ? fmt::format("; previous leader: {}", join(before_)) : "";
     std::string text;
     if (leaders_.size() == 1) {
-      text = fmt::format("{}leads now, after {}{}{}", scope_.empty() ? "" : leaders_.front() + " ", how,
+      text = fmt::format("{}became leader after {}{}{}", scope_.empty() ? "" : leaders_.front() + " ", how,
                          epoch, before);
     } else if (leaders_.empty()) {
-      text = fmt::format("{}{}; who leads is not known yet{}", how, epoch, before);
+      text = fmt::format("{}{}; the new leader is not yet known{}", how, epoch, before);
     } else {
-      text = fmt::format("{}{}; {} say that they lead{}", how, epoch, join(leaders_), before);
+      text = fmt::format("{}{}; {} claim leadership{}", how, epoch, join(leaders_), before);
     }
     out_.happened({.kind = Kind::election,
                    .severity = words->severity,
@@ -206,7 +204,7 @@ class Finder {
          .severity = Severity::critical,
          .what = "epoch_regression",
          .subject = scope_,
-         .text = "a member's epoch went backwards: a restored backup, a wiped disk or another cluster",
+         .text = "a member's epoch went backwards (restored backup, wiped disk or different cluster)",
          .evidence = std::move(evidence)});
   }
 
@@ -215,10 +213,10 @@ class Finder {
     const double lower = *row_.overlap_lower_seconds;
     const auto upper = row_.overlap_upper_seconds ? fmt::format("{}at most {}", lower > 0 ? " and " : " for ",
                                                                 spoken_duration(*row_.overlap_upper_seconds))
-                                                  : ", and nobody saw how it began";
+                                                  : ", start not observed";
     const auto lost =
         row_.diverged_bytes.value_or(0) > 0
-            ? fmt::format("; {:.0f} bytes were written by the older one alone", *row_.diverged_bytes)
+            ? fmt::format("; {:.0f} bytes were written only to the old leader", *row_.diverged_bytes)
             : "";
     // What was proven by one look has lasted for no time yet.
     if (lower <= 0) return (row_.overlap_upper_seconds ? "," : "") + upper + lost;
@@ -236,10 +234,13 @@ class Finder {
                  row_.overlap_upper_seconds);
     add_evidence(evidence, metric::kSplitBrainDivergedBytes, row_.diverged_bytes);
     if (*flag != 1) {
-      const auto now = leaders_.empty() ? "" : join(leaders_) + leads(leaders_) + " now";
+      const auto now = leaders_.empty() ? "" : join(leaders_) + leads(leaders_);
       const auto lasted = what == "identity" ? "" : overlap();
       out_.fine(Kind::split_brain, what, scope_,
-                now + (lasted.empty() ? "" : "; both led" + lasted.substr(1)), std::move(evidence));
+                now + (lasted.empty() ? ""
+                                      : (now.empty() ? "leaders overlapped" : "; leaders overlapped") +
+                                            lasted.substr(lasted.starts_with(", for") ? 1U : 0U)),
+                std::move(evidence));
       return;
     }
     out_.holds({.kind = Kind::split_brain,

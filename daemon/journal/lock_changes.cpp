@@ -26,15 +26,15 @@ std::string_view true_holder(const Picked& samples) {
   for (const auto& sample : samples.leadership) {
     if (sample.series->family->name == metric::kLeaderLockHolder) return sample.series->labels.get("holder");
   }
-  return "nobody";
+  return "no instance";
 }
 
 std::string risk_of(std::string_view reason) {
   if (reason == "no_delay")
-    return "the end of a session frees the lock at once, before its holder can notice: give the session a "
-           "lock delay";
-  return "its time-to-live is shorter than three round trips and the clock's error, so that one slow renewal "
-         "loses it: make it longer";
+    return "the lock is released as soon as its session ends, before the holder can notice; set a lock delay "
+           "on the session";
+  return "the lock's TTL is shorter than 3 round trips plus the clock error, so one slow renewal loses the "
+         "lock; increase the TTL";
 }
 
 }  // namespace
@@ -44,22 +44,21 @@ void find_locks(const Picked& samples, Findings& out) {
   for (const auto& sample : samples.leadership) {
     const auto family = sample.series->family->name;
     if (family == metric::kLeaderWithoutLock) {
-      out.judge(sample.value,
-                finding_of(sample, Kind::split_brain, Severity::critical, "without_lock",
-                           fmt::format("it leads without the lock, which {} holds", true_holder(samples))));
+      out.judge(sample.value, finding_of(sample, Kind::split_brain, Severity::critical, "without_lock",
+                                         fmt::format("instance acts as leader, but {} holds the lock",
+                                                     true_holder(samples))));
     } else if (family == metric::kLockRisk) {
       const auto reason = sample.series->labels.get("reason");
       out.judge(sample.value, finding_of(sample, Kind::target, Severity::info, reason, risk_of(reason)));
     } else if (family == metric::kLeaderStalledSeconds && sample.value > kStalledTooLong) {
-      auto finding = finding_of(
-          sample, Kind::election, Severity::critical, "leader_stalled",
-          "it leads only in name: its progress has stood still for " + spoken_duration(sample.value));
+      auto finding = finding_of(sample, Kind::election, Severity::critical, "leader_stalled",
+                                "leader has made no progress for " + spoken_duration(sample.value));
       stalled.insert(finding.subject);
       out.holds(std::move(finding));
     }
   }
   out.fine_except(Kind::election, "leader_stalled", stalled,
-                  "it makes progress, or no longer says that it leads");
+                  "instance is making progress or is no longer the leader");
 }
 
 }  // namespace qw::journal

@@ -19,7 +19,7 @@ void find_silent_members(const Round& round, Findings& out) {
                .severity = Severity::warning,
                .what = "member_silent",
                .subject = member,
-               .text = "it does not answer: " + sanitize(one.error.message(), kMaxText),
+               .text = "probe failed: " + sanitize(one.error.message(), kMaxText),
                .evidence = {{"reason", std::string(name(one.error.kind()))}}});
   }
   if (out.open_subjects("member_silent").empty()) return;
@@ -28,7 +28,8 @@ void find_silent_members(const Round& round, Findings& out) {
   for (const auto& member : out.open_subjects("member_silent")) {
     if (!silent.contains(member))
       out.fine(Kind::target, "member_silent", member,
-               heard.contains(member) ? "it answers again" : "it is no longer missed");
+               heard.contains(member) ? "member is responding again"
+                                      : "member is no longer reported as unreachable");
   }
 }
 
@@ -48,7 +49,7 @@ void find_warnings(const Round& round, Findings& out) {
                .text = sanitize(text, kMaxText),
                .evidence = {}});
   }
-  out.fine_except(Kind::target, "warned", warned, "this is put right");
+  out.fine_except(Kind::target, "warned", warned, "warning cleared");
 }
 
 void find_another_cluster(const Round& round, Memory& memory, Findings& out) {
@@ -65,8 +66,8 @@ void find_another_cluster(const Round& round, Memory& memory, Findings& out) {
                 .severity = Severity::warning,
                 .what = "another_cluster",
                 .subject = "",
-                .text = "it is another cluster than before: restored from a backup, upgraded into a new one "
-                        "or built anew",
+                .text = "cluster ID changed: the cluster was restored from a backup, upgraded into a new "
+                        "cluster or rebuilt",
                 .evidence = {{"cluster", sanitize(memory.cluster, kMaxSubject)},
                              {"cluster_before", sanitize(before, kMaxSubject)}}});
 }

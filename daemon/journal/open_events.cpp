@@ -51,7 +51,7 @@ Event end_of(const Event& began, WallTime at, std::string text,
           .target = began.target,
           .subject = began.subject,
           .what = began.what,
-          .text = text.empty() ? "it is over" : std::move(text),
+          .text = text.empty() ? "condition cleared" : std::move(text),
           .evidence = std::move(evidence)};
 }
 

@@ -29,8 +29,7 @@ Evidence evidence_of(const ReplicaRow& row) {
 void find_link(const ReplicaRow& row, const std::string& member, Findings& out) {
   if (!row.link_up) return;
   if (*row.link_up == 1) {
-    return out.fine(Kind::replication, "link_down", member, "its link to the leader is up again",
-                    evidence_of(row));
+    return out.fine(Kind::replication, "link_down", member, "replication link is up again", evidence_of(row));
   }
   out.holds({.kind = Kind::replication,
              .severity = Severity::warning,
@@ -45,7 +44,8 @@ void find_lag(const ReplicaRow& row, const std::string& member, Findings& out) {
   const bool is_long = *row.seconds > kLong || (*row.seconds > kShortAgain && out.is_open("lag", member));
   if (!is_long) {
     return out.fine(Kind::replication, "lag", member,
-                    fmt::format("it is {} behind", spoken_duration(*row.seconds)), evidence_of(row));
+                    fmt::format("replication lag is down to {}", spoken_duration(*row.seconds)),
+                    evidence_of(row));
   }
   out.holds({.kind = Kind::replication,
              .severity = *row.seconds > kTooLong ? Severity::critical : Severity::warning,
@@ -63,7 +63,8 @@ void find_replication(const Picked& samples, Findings& out) {
     if (sample.series->family->name != metric::kLeaderClaim || sample.value != 1) continue;
     const auto& labels = sample.series->labels;
     const auto member = subject_of(name_in_scope(labels.get("member"), labels.get("scope")));
-    for (const auto* what : {"link_down", "lag"}) out.fine(Kind::replication, what, member, "it leads now");
+    for (const auto* what : {"link_down", "lag"})
+      out.fine(Kind::replication, what, member, "replica became the leader");
   }
   for (const auto& row : replicas_of(samples.replication)) {
     const auto member = subject_of(name_in_scope(row.member, row.scope));

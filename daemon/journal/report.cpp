@@ -25,7 +25,7 @@ namespace {
 constexpr std::size_t kMostLines = 2000;
 /// What flaps would bury all else.
 constexpr std::size_t kMostRepeats = 3;
-constexpr std::string_view kAskForLess = "ask for a shorter time, or for one target";
+constexpr std::string_view kAskForLess = "select a shorter time range or a single target";
 
 std::string date_time(WallTime time) {
   const auto text = print_timestamp(time);
@@ -51,7 +51,7 @@ std::string whom(const Event& event) {
   auto out = target_of(event);
   if (!out.empty()) out = "**" + out + "**";
   if (!event.subject.empty()) out += (out.empty() ? "" : " ") + escape_markdown(event.subject);
-  return out.empty() ? "the daemon" : out;
+  return out.empty() ? "quorumwatch" : out;
 }
 std::string sentence(const Event& event) {
   return whom(event) + ": " + escape_markdown(event.text);
@@ -112,27 +112,26 @@ class Report {
          spoken(options_.to - options_.from),
          options_.target.empty() ? "all targets" : "target " + escape_markdown(options_.target));
     line(
-        "Written from the journal of the daemon. Times are those of its machine's clock, at the beginning of "
-        "the round that showed something: it may have begun up to one interval earlier. What stands before "
-        "something else came before it in time, which does not make it the cause; differences shorter than "
-        "an interval say nothing about the order.\n");
+        "Generated from the quorumwatch journal. Each time is the start of the probe round that detected the "
+        "event, by the quorumwatch host's clock. The event may have begun up to one probe interval earlier, "
+        "so the order of events less than one interval apart is uncertain.\n");
     if (options_.skipped_lines > 0) {
-      line("{} lines of the journal were damaged and are missing here.\n", options_.skipped_lines);
+      line("Corrupt journal lines skipped: {}.\n", options_.skipped_lines);
     }
   }
 
   /// Whether it is open, over, or over as far as anybody knows.
   std::string state_of(const Incident& one) const {
-    if (one.ended) return "over since " + date_time(one.ended->at);
+    if (one.ended) return "ended " + date_time(one.ended->at);
     const bool watched = gaps_.empty() || gaps_.back().to < options_.to;
-    return watched ? "**still so**" : "not known: the daemon is down";
+    return watched ? "**ongoing**" : "unknown: quorumwatch is not running";
   }
 
   /// The last ones; of how many there were before them it tells.
   template <class T>
   std::span<const T> newest(const std::vector<T>& all, std::string_view what) {
     if (all.size() <= kMostLines) return all;
-    line("{} earlier {} are left out: {}.\n", all.size() - kMostLines, what, kAskForLess);
+    line("{} earlier {} are omitted; {}.\n", all.size() - kMostLines, what, kAskForLess);
     return std::span(all).last(kMostLines);
   }
 
@@ -153,13 +152,13 @@ class Report {
       if (!is_of_alerts(one.began->kind)) wrong.push_back(one);
     }
     if (wrong.empty()) {
-      line("Nothing was wrong that lasted, as far as the daemon looked.\n");
+      line("No lasting problems were observed.\n");
     } else {
-      auto rows = newest_incidents(std::move(wrong), "ones");
+      auto rows = newest_incidents(std::move(wrong), "problems");
       sort_stably(rows, [](const Incident& one) {
         return std::pair(one.ended != nullptr, -static_cast<int>(one.began->severity));
       });
-      line("| severity | what | from (UTC) | lasted | now |\n|---|---|---|---|---|");
+      line("| severity | problem | start (UTC) | duration | status |\n|---|---|---|---|---|");
       std::map<About, std::size_t> told;
       std::size_t repeats = 0;
       for (const auto& one : rows) {
@@ -172,7 +171,7 @@ class Report {
              date_time(one.began->at), spoken(until - one.began->at), one.ended ? "" : " so far",
              state_of(one));
       }
-      if (repeats > 0) line("\n{} further times of the same are left to the timeline.", repeats);
+      if (repeats > 0) line("\nRepeats listed only in the timeline: {}.", repeats);
       out_ += '\n';
     }
     const auto count = [&](Kind kind, std::string_view what) {
@@ -181,8 +180,8 @@ class Report {
       });
     };
     line(
-        "Elections: {} planned, {} unplanned, {} of unknown cause, {} without a leader (events; one may tell "
-        "of several). Alerts that began to fire: {}.\n",
+        "Elections: {} planned, {} unplanned, {} of unknown cause, {} failed (an event with several "
+        "elections counts once). Alerts that started firing: {}.\n",
         count(Kind::election, "planned"), count(Kind::election, "unplanned"),
         count(Kind::election, "unknown"), count(Kind::election, "failed"), count(Kind::alert, "firing"));
   }
@@ -207,8 +206,8 @@ class Report {
     });
     line("## What to do first\n");
     line(
-        "The alerts that fire still: critical ones first, and among them those that came with two "
-        "leaders.\n");
+        "These alerts are still firing. Critical alerts come first, starting with those raised during a "
+        "split brain.\n");
     for (std::size_t i = 0; i < firing.size() && i < kMostSteps; ++i) {
       const auto& event = *firing[i];
       const auto description = evidence_named(event, "description");
@@ -223,28 +222,28 @@ class Report {
   }
 
   void sequences() {
-    line("## What came before what\n");
+    line("## Events before each loss of leader or quorum\n");
     const auto found = find_sequences(events_, shown_);
     if (found.list.empty()) {
-      line("Nothing was seen in the five minutes before a leader was lost, or no leader was lost.\n");
+      line("No leader or quorum was lost, or nothing was observed in the preceding 5 minutes.\n");
       return;
     }
-    line("An order in time, not a cause. Of other targets too, as far as the journal tells of them.\n");
+    line("Events from all targets are included. An earlier event is not necessarily the cause.\n");
     if (found.left_out > 0)
-      line("{} earlier losses of a leader or a quorum are left out: {}.\n", found.left_out, kAskForLess);
+      line("{} earlier losses of a leader or a quorum are omitted; {}.\n", found.left_out, kAskForLess);
     std::map<About, std::size_t> told;
     for (const auto& [effect, before] : found.list) {
       const auto times = ++told[about(*effect)];
       if (times == kMostRepeats + 1)
-        line("* **{}** {}: the same again, and from here on in the timeline only", time_of_day(effect->at),
-             whom(*effect));
+        line("* **{}** {}: happened again; further repeats are listed only in the timeline",
+             time_of_day(effect->at), whom(*effect));
       if (times > kMostRepeats) continue;
       line("* **{}** {}", time_of_day(effect->at), sentence(*effect));
       for (const auto& one : before) {
         if (one.before == Nanoseconds(0)) {
-          line("  * in the same round: {}", sentence(*one.event));
+          line("  * in the same probe round: {}", sentence(*one.event));
         } else {
-          line("  * {} before{}: {}", spoken(one.before), one.open ? ", and still so" : "",
+          line("  * {} earlier{}: {}", spoken(one.before), one.open ? ", ongoing at the time" : "",
                sentence(*one.event));
         }
       }
@@ -254,7 +253,7 @@ class Report {
 
   void timeline() {
     line("## Timeline\n");
-    if (shown_.empty()) line("Nothing changed.");
+    if (shown_.empty()) line("No events.");
     std::string day;
     for (const auto* const event : newest(shown_, "events")) {
       if (const auto today = day_of(event->at); today != day) {
@@ -272,22 +271,22 @@ class Report {
   std::string acknowledged(WallTime at) const {
     const auto first =
         std::ranges::lower_bound(acknowledged_, at, {}, [](const Event* event) { return event->at; });
-    if (first == acknowledged_.end()) return "by nobody";
+    if (first == acknowledged_.end()) return "no";
     return fmt::format("after {} by {}", spoken((*first)->at - at), escape_markdown((*first)->subject));
   }
 
   void alerts() {
-    line("## Alerts and their delivery\n");
+    line("## Alerts and delivery\n");
     std::vector<Incident> fired;
     for (const auto& one : incidents_) {
       if (one.began->kind == Kind::alert && one.began->what == "firing") fired.push_back(one);
     }
     if (fired.empty()) line("No alert fired.");
     const auto rows = newest_incidents(std::move(fired), "alerts");
-    if (!rows.empty()) line("| alert | fired (UTC) | lasted | acknowledged |\n|---|---|---|---|");
+    if (!rows.empty()) line("| alert | firing since (UTC) | duration | acknowledged |\n|---|---|---|---|");
     for (const auto& [began, ended] : rows) {
       line("| {} | {} | {}{} | {} |", whom(*began), date_time(began->at),
-           spoken((ended ? ended->at : options_.to) - began->at), ended ? "" : ", fires still",
+           spoken((ended ? ended->at : options_.to) - began->at), ended ? "" : ", still firing",
            acknowledged(began->at));
     }
     out_ += '\n';
@@ -296,32 +295,32 @@ class Report {
       if (event.kind != Kind::delivery || event.what == "acknowledged") continue;
       if (event.at >= options_.from && event.at <= options_.to) troubles.push_back(&event);
     }
-    for (const auto* const event : newest(troubles, "troubles with their delivery"))
+    for (const auto* const event : newest(troubles, "delivery problems"))
       line("* **{}** {}", time_of_day(event->at), sentence(*event));
     if (!troubles.empty()) out_ += '\n';
   }
 
   void unknown() {
-    line("## What was unknown\n");
+    line("## Periods without data\n");
     std::vector<Incident> unknown;
     for (const auto& one : incidents_) {
       const auto& [kind, what] = std::tie(one.began->kind, one.began->what);
       const bool silent = kind == Kind::target && (what == "silent" || what == "member_silent");
       if (silent || (kind == Kind::alert && what == "unknown")) unknown.push_back(one);
     }
-    if (unknown.empty()) line("Everybody answered, as far as the daemon looked.");
-    for (const auto& [began, ended] : newest_incidents(std::move(unknown), "ones")) {
+    if (unknown.empty()) line("No failed probes were recorded.");
+    for (const auto& [began, ended] : newest_incidents(std::move(unknown), "periods")) {
       line("* {} to {}: {}", date_time(began->at), ended ? date_time(ended->at) : "now", sentence(*began));
     }
     out_ += '\n';
   }
 
   void gaps() {
-    line("## When the daemon itself was down\n");
-    if (gaps_.empty()) line("It ran all the time, as far as the journal tells.");
-    for (const auto& gap : newest(gaps_, "ones")) {
+    line("## quorumwatch downtime\n");
+    if (gaps_.empty()) line("No downtime was recorded.");
+    for (const auto& gap : newest(gaps_, "periods")) {
       line("* {} to {} UTC ({}): {}", date_time(gap.from), date_time(gap.to), spoken(gap.to - gap.from),
-           gap.in_order ? "it was stopped" : "it ended without a word (killed, or its machine was)");
+           gap.in_order ? "clean shutdown" : "unclean shutdown (crash, kill or host failure)");
     }
   }
 

@@ -132,7 +132,7 @@ struct Watch::Tell {
       open.gone_since = round.finished;
       open.gone_at = round.at;
       open.condition.unknown_since.reset();
-      open.condition.text += "; not just now";
+      open.condition.text += " (intermittent)";
     }
     return round.finished - *open.gone_since >= kMatters;
   }
@@ -200,7 +200,7 @@ std::vector<Event> Watch::on_round(const Round& round) {
                               .severity = Severity::critical,
                               .what = std::string(kSilent),
                               .subject = "",
-                              .text = "nobody answers: " + sanitize(round.reason, kMaxText),
+                              .text = "all probes failed: " + sanitize(round.reason, kMaxText),
                               .evidence = {{std::string(metric::kProbeSuccess), "0"}}};
     const auto open = state.open.find({std::string(kSilent), ""});
     open == state.open.end() ? tell.began(std::move(finding))
@@ -213,7 +213,7 @@ std::vector<Event> Watch::on_round(const Round& round) {
 
 void Watch::judge(State& state, const Round& round, Tell& tell) {
   if (const auto silent = state.open.find({std::string(kSilent), ""}); silent != state.open.end())
-    tell.ended(silent, "it answers again", {{std::string(metric::kProbeSuccess), "1"}});
+    tell.ended(silent, "target is responding again", {{std::string(metric::kProbeSuccess), "1"}});
   state.memory.counters.begin();
   const auto picked = picker_.pick(round);
   Findings findings(state.keys);
@@ -248,7 +248,7 @@ void Watch::judge(State& state, const Round& round, Tell& tell) {
     if (one.heard != round.finished) {
       if (!one.condition.unknown_since) one.condition.unknown_since = round.at;
       if (round.finished - one.heard >= kGiveUpAfter)
-        tell.ended(at, fmt::format("nothing was heard of it for {}: how it ended nobody knows",
+        tell.ended(at, fmt::format("no data for {}; the outcome is unknown",
                                    spoken_duration(seconds(kGiveUpAfter))));
     }
     at = next;
@@ -297,7 +297,7 @@ std::vector<Event> Watch::forget_members(const TargetId& target, std::span<const
     const auto next = std::next(one);
     if (gone.contains(one->first.subject)) {
       if (one->second.told == Told::yes)
-        ends.push_back(end_of(beginning_of(one->second.condition), at, "it is no longer a member"));
+        ends.push_back(end_of(beginning_of(one->second.condition), at, "member was removed from the target"));
       state.remove(one);
     }
     one = next;

@@ -47,11 +47,11 @@ Evidence evidence_of(const Way& way) {
 
 std::string loss_words(const Way& way) {
   if (!way.loss || !way.samples) return "";
-  return fmt::format(": {:.1f} % of {:.0f} in the last minute", *way.loss * 100, *way.samples);
+  return fmt::format(": {:.1f} % of {:.0f} packets lost in the last minute", *way.loss * 100, *way.samples);
 }
 
 std::string time_words(const Way& way) {
-  return way.seconds ? fmt::format(": the round trip takes {}", spoken_duration(*way.seconds)) : "";
+  return way.seconds ? fmt::format("; round-trip time is {}", spoken_duration(*way.seconds)) : "";
 }
 
 void judge_loss(const Way& way, const std::string& subject, Findings& out) {
@@ -61,11 +61,11 @@ void judge_loss(const Way& way, const std::string& subject, Findings& out) {
                      .severity = Severity::warning,
                      .what = std::string(what),
                      .subject = subject,
-                     .text = fmt::format("packets are lost{}{}", where, loss_words(way)),
+                     .text = fmt::format("packet loss{}{}", where, loss_words(way)),
                      .evidence = evidence_of(way)});
   };
-  judge(way.forward, "loss_forward", " on the way there");
-  judge(way.backward, "loss_backward", " on the way back");
+  judge(way.forward, "loss_forward", " to the peer");
+  judge(way.backward, "loss_backward", " from the peer");
   // Where the direction is known it says more.
   const bool directed = way.forward == 1.0 || way.backward == 1.0;
   judge(directed ? std::optional(0.0) : way.any, "loss", "");
@@ -85,11 +85,11 @@ void judge_slow(const Way& way, const std::string& subject, Findings& out) {
                      .evidence = evidence_of(way),
                      .flickers = true});
   };
-  judge(way.wire, "slow_wire", "the wire takes half as long again as at its best within the hour");
+  judge(way.wire, "slow_wire", "network latency is at least 50% above its best in the last hour");
   // It is the median, and some packets in ten are enough for the verdict.
   const bool most = way.held.value_or(0) >= kLongHeld;
-  const auto held = most ? " for " + spoken_duration(*way.held) : "";
-  judge(way.peer, "slow_peer", fmt::format("the peer holds packets{}: it is short of CPU", held));
+  const auto held = most ? " by " + spoken_duration(*way.held) : "";
+  judge(way.peer, "slow_peer", fmt::format("peer is CPU-starved and delays its replies{}", held));
 }
 
 /// Only where packets are sent for their own sake: elsewhere a member that says nothing is one that did not
@@ -97,15 +97,16 @@ void judge_slow(const Way& way, const std::string& subject, Findings& out) {
 void judge_answers(const Way& way, const std::string& subject, Findings& out) {
   if (!way.samples) return;
   if (way.seconds) {
-    return out.fine(Kind::round_trip, "no_answer", subject,
-                    fmt::format("it answers again, after {}", spoken_duration(*way.seconds)),
-                    evidence_of(way));
+    return out.fine(
+        Kind::round_trip, "no_answer", subject,
+        fmt::format("peer is replying again; round-trip time is {}", spoken_duration(*way.seconds)),
+        evidence_of(way));
   }
   out.holds({.kind = Kind::round_trip,
              .severity = Severity::warning,
              .what = "no_answer",
              .subject = subject,
-             .text = "no packet of the round was answered" + loss_words(way),
+             .text = "no replies in this probe round" + loss_words(way),
              .evidence = evidence_of(way)});
 }
 
@@ -123,7 +124,7 @@ void judge_self(const Ways& ways, Findings& out) {
              .severity = Severity::warning,
              .what = "slow_self",
              .subject = "",
-             .text = "we send late: this machine is short of CPU",
+             .text = "the quorumwatch host is CPU-starved and sends probe packets late",
              .evidence = {{"ways of " + series_name(metric::kRttSlow, "part", "self"), std::to_string(slow)}},
              .flickers = true});
 }

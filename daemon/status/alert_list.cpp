@@ -17,15 +17,15 @@ bool is_web_link(std::string_view url) {
 
 void write_state(Html& html, const AlertView& alert, WallTime now) {
   const auto cell = html.in("td", {{"data-n", "state"}});
-  html.leaf("span", {{"class", alert.firing ? "bad" : "part"}}, alert.firing ? "fires" : "pending");
+  html.leaf("span", {{"class", alert.firing ? "bad" : "part"}}, alert.firing ? "firing" : "pending");
   html.text(" since ");
   write_time(html, alert.since, now);
-  if (alert.silenced) html.leaf("p", {{"class", "soft"}}, "silenced in Alertmanager: nobody is told");
+  if (alert.silenced) html.leaf("p", {{"class", "soft"}}, "silenced in Alertmanager");
   if (!alert.unknown_since) return;
   const auto note = html.in("p", {{"class", "unknown"}});
   html.text("unknown since ");
   write_time(html, *alert.unknown_since, now);
-  html.text(": its target does not answer");
+  html.text(": the target or member is unreachable");
 }
 
 std::string evidence_of(const AlertView& alert) {
@@ -48,13 +48,13 @@ void write_alert(Html& html, const AlertView& alert, WallTime now) {
   }
   write_state(html, alert, now);
   {
-    const auto cell = html.in("td", {{"data-n", "evidence"}});
+    const auto cell = html.in("td", {{"data-n", "details"}});
     html.text(alert.description.empty() ? alert.summary : alert.description);
     html.leaf("p", {{"class", "soft"}}, evidence_of(alert));
   }
   const auto cell = html.in("td", {{"data-n", "runbook"}});
   if (is_web_link(alert.runbook_url)) {
-    const auto label = "runbook of " + alert.name;
+    const auto label = "runbook for " + alert.name;
     html.leaf("a", {{"href", alert.runbook_url}, {"rel", "noreferrer"}, {"aria-label", label}}, "runbook");
   } else {
     html.text(alert.runbook_url.empty() ? "none" : alert.runbook_url);
@@ -68,7 +68,7 @@ void write_alert_list(const View& view, Html& html) {
   const auto section = begin_section(html, "alerts", "Alerts");
   if (alerts.shown.empty()) {
     html.leaf("p", {{"class", "soft"}},
-              alerts.any_rules ? "None is pending or fires." : "No rules are loaded that could raise any.");
+              alerts.any_rules ? "No alerts are pending or firing." : "No alerting rules are loaded.");
     return;
   }
   html.leaf("p", {{"class", "soft"}},
@@ -80,7 +80,7 @@ void write_alert_list(const View& view, Html& html) {
     {
       const auto head = html.in("thead");
       const auto line = html.in("tr");
-      for (const std::string_view name : {"alert", "state", "evidence", "what to do"}) {
+      for (const std::string_view name : {"alert", "state", "details", "runbook"}) {
         html.leaf("th", {{"scope", "col"}}, name);
       }
     }

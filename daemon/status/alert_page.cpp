@@ -17,8 +17,8 @@ std::string alert_page(const View& view, std::string_view name, std::string_view
   html.leaf("h1", name);
   write_alert_list(view, html);
   auto out = page_head(std::string(name) + " \xE2\x80\x93 quorumwatch", path, "", view.wall) + html.take();
-  out += "<section><h2>Why</h2><pre>" + escaped_lines(explanation, kMostExplained) + "</pre>";
-  html.leaf("a", {{"href", as_text}}, "as plain text");
+  out += "<section><h2>Explanation</h2><pre>" + escaped_lines(explanation, kMostExplained) + "</pre>";
+  html.leaf("a", {{"href", as_text}}, "View as plain text");
   {
     const auto line = html.in("p");
     html.leaf("a", {{"href", rules::replay_path(name)}}, "How often would it have fired this week?");

@@ -106,13 +106,13 @@ void write_head(Html& html, std::initializer_list<std::string_view> names) {
 }
 
 void write_trend(Html& html, const Trend* trend) {
-  const auto cell = html.in("td", {{"data-n", "lately"}});
+  const auto cell = html.in("td", {{"data-n", "trend"}});
   if (trend) write_sparkline(html, *trend, "lag");
 }
 
 void write_catch_up(Html& html, const std::optional<double>& seconds) {
-  html.leaf("td", {{"data-n", "catches up in"}, {"class", "number"}},
-            seconds ? "about " + duration(seconds) : "not as it is");
+  html.leaf("td", {{"data-n", "time to catch up"}, {"class", "number"}},
+            seconds ? "about " + duration(seconds) : "not catching up");
 }
 
 void write_replica(Html& html, const Replica& replica, const View& view) {
@@ -122,11 +122,11 @@ void write_replica(Html& html, const Replica& replica, const View& view) {
     write_target(html, replica.round->target);
     html.leaf("div", {{"class", "member"}}, name_in_scope(replica.row.member, replica.row.scope));
   }
-  html.leaf("td", {{"data-n", "behind"}, {"class", "number"}}, duration(replica.row.seconds));
+  html.leaf("td", {{"data-n", "lag"}, {"class", "number"}}, duration(replica.row.seconds));
   const auto* trend = trend_of(view, series_of(replica));
   write_trend(html, trend);
   write_catch_up(html, trend ? seconds_to_zero(*trend) : std::nullopt);
-  const auto cell = html.in("td", {{"data-n", "why"}});
+  const auto cell = html.in("td", {{"data-n", "reason"}});
   html.leaf("span", {{"class", "bad"}}, replica.wrong);
 }
 
@@ -139,14 +139,14 @@ void write_consumer(Html& html, const Consumer& consumer, const View& view) {
     html.leaf("div", {{"class", "member"}}, name_consumer(row.group, row.topic));
   }
   {
-    const auto cell = html.in("td", {{"data-n", "behind"}, {"class", "number"}});
+    const auto cell = html.in("td", {{"data-n", "lag"}, {"class", "number"}});
     html.text(duration(row.seconds));
     html.leaf("p", {{"class", "soft"}}, number(row.messages) + " messages");
   }
   const auto* trend = trend_of(view, series_of(consumer));
   write_trend(html, trend);
   write_catch_up(html, row.catch_up_seconds);
-  const auto cell = html.in("td", {{"data-n", "why"}});
+  const auto cell = html.in("td", {{"data-n", "reason"}});
   html.leaf("span", {{"class", "bad"}}, name(row.status));
   html.text(": " + describe(row));
 }
@@ -156,46 +156,47 @@ void write_consumer(Html& html, const Consumer& consumer, const View& view) {
 void write_replicas(const View& view, Html& html) {
   const auto found = find_replicas(*view.snapshot);
   if (found.all == 0) return;
-  const auto section = begin_section(html, "replicas", "Replicas behind");
+  const auto section = begin_section(html, "replicas", "Replication lag");
   if (found.all > found.behind.size()) {
-    html.leaf("p", {{"class", "soft"}},
-              fmt::format("{} of {} keep up.", found.all - found.behind.size(), count(found.all, "replica")));
+    html.leaf(
+        "p", {{"class", "soft"}},
+        fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "replica")));
   }
   if (found.behind.empty()) return;
   RowList rows(html, kReplicas);
   {
     const auto table = html.in("table");
-    write_head(html, {"replica", "behind", "lately", "catches up in", "why"});
+    write_head(html, {"replica", "lag", "trend", "time to catch up", "reason"});
     const auto body = html.in("tbody");
     for (const auto& replica : found.behind) {
       const auto write = [&](Html& row) { write_replica(row, replica, view); };
       if (!rows.add(write)) break;
     }
   }
-  rows.finish(html, found.behind.size(), " replicas are behind");
+  rows.finish(html, found.behind.size(), " lagging replicas");
 }
 
 void write_consumers(const View& view, Html& html) {
   const auto found = find_consumers(*view.snapshot);
   if (found.all == 0) return;
-  const auto section = begin_section(html, "consumers", "Consumers behind");
+  const auto section = begin_section(html, "consumers", "Consumer lag");
   if (found.all > found.behind.size()) {
     html.leaf(
         "p", {{"class", "soft"}},
-        fmt::format("{} of {} keep up.", found.all - found.behind.size(), count(found.all, "consumer")));
+        fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "consumer")));
   }
   if (found.behind.empty()) return;
   RowList rows(html, kConsumers);
   {
     const auto table = html.in("table");
-    write_head(html, {"group and topic", "behind", "lately", "catches up in", "why"});
+    write_head(html, {"group and topic", "lag", "trend", "time to catch up", "reason"});
     const auto body = html.in("tbody");
     for (const auto& consumer : found.behind) {
       const auto write = [&](Html& row) { write_consumer(row, consumer, view); };
       if (!rows.add(write)) break;
     }
   }
-  rows.finish(html, found.behind.size(), " consumers are behind");
+  rows.finish(html, found.behind.size(), " lagging consumers");
 }
 
 std::string replicas_behind(const View& view) {
@@ -215,9 +216,9 @@ std::string replicas_behind(const View& view) {
     return condition.kind == journal::Kind::replication && condition.severity == journal::Severity::info &&
            condition.target == target && condition.subject == worst.row.member;
   });
-  return fmt::format("{} {} behind: {} {} {}{}{}.", count(behind.size(), "replica"),
+  return fmt::format("{} {} lagging: {} {} {}{}{}.", count(behind.size(), "replica"),
                      behind.size() == 1 ? "is" : "are", target.system, target.name, worst.row.member,
-                     behind.size() == 1 ? "" : " the furthest",
+                     behind.size() == 1 ? "" : " is furthest behind",
                      reason == view.conditions.end() ? "" : ": " + reason->text);
 }
 

@@ -38,13 +38,13 @@ std::vector<Clocks> find_clocks(const View& view) {
 std::string_view words_of(ClockProof proof) {
   switch (proof) {
     case ClockProof::proved_skewed:
-      return "proved skewed";
+      return "confirmed skew";
     case ClockProof::cannot_prove:
-      return "cannot be proved";
+      return "too uncertain to verify";
     case ClockProof::proved_in_sync:
       break;
   }
-  return "proved in sync";
+  return "in sync";
 }
 std::string_view class_of_proof(ClockProof proof) {
   return proof == ClockProof::proved_skewed ? "bad" : proof == ClockProof::cannot_prove ? "part" : "good";
@@ -59,7 +59,7 @@ void write_member(Html& html, const ClockRow& row, const ClocksRow& all) {
   if (!wrong.empty()) {
     html.text(": " + wrong);
   } else if (row.offset_seconds) {
-    html.text(fmt::format(": {} by {}, give or take {}", *row.offset_seconds < 0 ? "behind" : "ahead",
+    html.text(fmt::format(": {} by {} \xC2\xB1 {}", *row.offset_seconds < 0 ? "behind" : "ahead",
                           duration(row.offset_seconds), duration(row.bound_seconds)));
   }
 }
@@ -70,7 +70,8 @@ void write_clocks(Html& html, const Clocks& clocks) {
     const auto heading = html.in("h3");
     write_target(html, clocks.round->target);
     if (clocks.row.limit_seconds) {
-      html.leaf("span", {{"class", "soft"}}, fmt::format(" limit {}", duration(clocks.row.limit_seconds)));
+      html.leaf("span", {{"class", "soft"}},
+                fmt::format(" tolerance {}", duration(clocks.row.limit_seconds)));
     }
   }
   write_clock_axis(html, clocks.row, kMostMembers);
@@ -90,9 +91,8 @@ void write_clock_offsets(const View& view, Html& html) {
   const auto found = find_clocks(view);
   if (found.empty()) return;
   const auto section = begin_section(html, "clocks", "Clocks");
-  html.leaf(
-      "p", {{"class", "soft"}},
-      "How far each clock may be from ours: the truth lies within the line, and the band is the limit.");
+  html.leaf("p", {{"class", "soft"}},
+            "Clock offset from this host. The line is the error bound; the band is the allowed range.");
   RowList targets(html, kTargets);
   {
     const auto grid = html.in("div", {{"class", "clock-grid"}});
@@ -101,7 +101,7 @@ void write_clock_offsets(const View& view, Html& html) {
       if (!targets.add(write)) break;
     }
   }
-  targets.finish(html, found.size(), " targets with clocks; those in trouble stand first");
+  targets.finish(html, found.size(), " targets with clocks (unhealthy ones are listed first)");
 }
 
 }  // namespace qw::status

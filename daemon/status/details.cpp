@@ -17,7 +17,7 @@ void write_details(const View& view, Html& html) {
     for (auto& one : details) shown.emplace_back(&round->target, std::move(one));
   }
   if (shown.empty()) return;
-  const auto section = begin_section(html, "details", "Also seen");
+  const auto section = begin_section(html, "details", "Other details");
   RowList lines(html, {.rows = 30, .bytes = 8'000});
   {
     const auto list = html.in("ul", {{"class", "just"}});

@@ -46,7 +46,7 @@ void write_sparkline(Html& html, const Trend& trend, std::string_view what) {
     const double y = kHeight - 2 - (largest > 0 ? point.value / largest : 0) * (kHeight - 4);
     path += fmt::format("{}{:.0f} {:.0f}", path.empty() ? "M" : "L", x, y);
   }
-  const auto label = fmt::format("{} over the last {}: now {}, at most {}", what,
+  const auto label = fmt::format("{} over the last {}: now {}, peak {}", what,
                                  age(Nanoseconds(static_cast<std::int64_t>(span * 1e9))),
                                  duration(points.back().value), duration(largest));
   const auto svg = html.in("svg", {{"class", "spark"},
@@ -86,11 +86,10 @@ void write_clock_axis(Html& html, const ClocksRow& clocks, std::size_t most) {
   };
   const auto height = kTop + static_cast<double>(rows) * kRow;
   const auto bottom = shown(height);
-  const auto svg =
-      html.in("svg", {{"class", "axis"},
-                      {"viewBox", fmt::format("0 0 {:.0f} {:.0f}", kAxis, height)},
-                      {"role", "img"},
-                      {"aria-label", "offsets of the clocks as intervals; the list below says the same"}});
+  const auto svg = html.in("svg", {{"class", "axis"},
+                                   {"viewBox", fmt::format("0 0 {:.0f} {:.0f}", kAxis, height)},
+                                   {"role", "img"},
+                                   {"aria-label", "clock offsets with error bounds, also listed below"}});
   if (const auto limit = clocks.limit_seconds) {
     const auto from = x(-*limit);
     const auto width = shown(2 * *limit / reach * (kMiddle - 4));

@@ -59,7 +59,7 @@ std::string words_of(const Line& line) {
   if (event.change == Change::ended) {
     auto what = event.what;
     std::ranges::replace(what, '_', ' ');
-    out += fmt::format("over: {}: ", what);
+    out += fmt::format("{} ended: ", what);
   }
   out += event.text;
   if (line.times > 1) out += fmt::format(" ({} times in 5 min)", line.times);
@@ -71,7 +71,7 @@ std::string words_of(const Line& line) {
 void write_just_happened(const View& view, Html& html) {
   const auto lines = find_lines(view);
   if (lines.empty()) return;
-  html.leaf("h3", {{"class", "soft"}}, "Just happened");
+  html.leaf("h3", {{"class", "soft"}}, "Last 5 minutes");
   const auto list = html.in("ul", {{"class", "just"}});
   for (const auto& line : lines) {
     const auto item = html.in("li");

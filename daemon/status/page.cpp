@@ -65,7 +65,7 @@ std::string page_head(std::string_view title, std::string_view path, std::string
   }
   out += html.take() + "</head>";
   out += fmt::format(R"(<body data-live="{}">)", escaped(from_base(live)));
-  html.leaf("a", {{"class", "skip"}, {"href", std::string(path) + "#main"}}, "Skip to what is wrong now");
+  html.leaf("a", {{"class", "skip"}, {"href", std::string(path) + "#main"}}, "Skip to current problems");
   {
     const auto header = html.in("header");
     {

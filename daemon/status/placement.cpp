@@ -25,26 +25,26 @@ std::string names_of(const std::vector<std::string>& peers) {
 }
 
 std::string who_asks(const Standing& standing) {
-  if (!standing.decided) return "not yet known: the other daemons are being asked";
+  if (!standing.decided) return "unknown until the other daemons are polled";
   if (!standing.here) return standing.asker;
   return standing.asker.empty() ? "this daemon" : "this daemon and " + standing.asker;
 }
 
 /// What is uncertain about it; empty: nothing is.
 std::string doubt(const Standing& standing) {
-  if (standing.here && !standing.asker.empty()) return "it is moving: both ask for a moment";
+  if (standing.here && !standing.asker.empty()) return "handover in progress: both daemons probe briefly";
   if (standing.silent.empty()) return "";
-  const auto* verb = standing.silent.size() == 1 ? "does" : "do";
-  const auto silent = fmt::format("{} {} not answer", names_of(standing.silent), verb);
-  return standing.here ? silent + ": it may be asked from there, too" : silent;
+  const auto* verb = standing.silent.size() == 1 ? "is" : "are";
+  const auto silent = fmt::format("{} {} unreachable", names_of(standing.silent), verb);
+  return standing.here ? silent + " and may also be probing" : silent;
 }
 
 void write_row(Html& html, const TargetId& target, const Standing& standing) {
   const auto line = html.in("tr");
   html.leaf("th", {{"scope", "row"}}, target.system + " " + target.name);
-  html.leaf("td", {{"data-n", "asked by"}}, who_asks(standing));
+  html.leaf("td", {{"data-n", "probed by"}}, who_asks(standing));
   const auto text = doubt(standing);
-  html.leaf("td", {{"data-n", "doubt"}, {"class", text.empty() ? "good" : "part"}},
+  html.leaf("td", {{"data-n", "uncertainty"}, {"class", text.empty() ? "good" : "part"}},
             text.empty() ? "none" : text);
 }
 
@@ -58,14 +58,14 @@ void write_placement(const View& view, Html& html) {
   std::ranges::sort(rows, {}, [](const auto& row) {
     return std::tuple<bool, const TargetId&>(doubt(*row.second).empty(), *row.first);
   });
-  const auto section = begin_section(html, "placement", "Asked by one daemon at a time");
+  const auto section = begin_section(html, "placement", "Target placement");
   RowList list(html, kRows);
   {
     const auto table = html.in("table");
     {
       const auto head = html.in("thead");
       const auto line = html.in("tr");
-      for (const std::string_view name : {"target", "asked by", "doubt"})
+      for (const std::string_view name : {"target", "probed by", "uncertainty"})
         html.leaf("th", {{"scope", "col"}}, name);
     }
     const auto body = html.in("tbody");
@@ -74,7 +74,7 @@ void write_placement(const View& view, Html& html) {
       if (!list.add(write)) break;
     }
   }
-  list.finish(html, rows.size(), "; /api/v1/placement has all");
+  list.finish(html, rows.size(), " in /api/v1/placement");
 }
 
 }  // namespace qw::status

@@ -52,13 +52,13 @@ std::string_view heat_of_loss(const std::optional<double>& ratio) {
 
 /// Rounded, so that the section does not change with every packet.
 std::string rounded_time(const std::optional<double>& seconds) {
-  if (!seconds) return "no answer";
+  if (!seconds) return "no reply";
   if (*seconds < 0.001) return fmt::format("{:.0f} us", *seconds * 1e5 * 10);
   return *seconds < 0.01 ? fmt::format("{:.1f} ms", *seconds * 1e3)
                          : fmt::format("{:.0f} ms", *seconds * 1e3);
 }
 std::string percent(const std::optional<double>& ratio) {
-  if (!ratio) return "not told apart";
+  if (!ratio) return "unknown";
   return *ratio > 0 && *ratio < 0.001 ? "< 0.1 %" : fmt::format("{:.3g} %", *ratio * 100);
 }
 
@@ -68,14 +68,14 @@ void write_way(Html& html, const Way& way) {
   {
     const auto cell = html.in("th", {{"scope", "row"}});
     html.leaf("strong", row.member);
-    html.leaf("div", {{"class", "soft"}}, fmt::format("{}, by {}", way.round->target.name, row.method));
+    html.leaf("div", {{"class", "soft"}}, fmt::format("{}, via {}", way.round->target.name, row.method));
   }
-  html.leaf("td", {{"data-n", "round trip"}, {"class", heat_of(row.seconds)}}, rounded_time(row.seconds));
-  html.leaf("td", {{"data-n", "lost"}, {"class", heat_of_loss(row.loss_ratio)}},
+  html.leaf("td", {{"data-n", "RTT"}, {"class", heat_of(row.seconds)}}, rounded_time(row.seconds));
+  html.leaf("td", {{"data-n", "loss"}, {"class", heat_of_loss(row.loss_ratio)}},
             row.loss_ratio ? percent(row.loss_ratio) : "unknown");
-  html.leaf("td", {{"data-n", "lost there"}, {"class", heat_of_loss(row.loss_forward_ratio)}},
+  html.leaf("td", {{"data-n", "outbound"}, {"class", heat_of_loss(row.loss_forward_ratio)}},
             percent(row.loss_forward_ratio));
-  html.leaf("td", {{"data-n", "lost back"}, {"class", heat_of_loss(row.loss_backward_ratio)}},
+  html.leaf("td", {{"data-n", "inbound"}, {"class", heat_of_loss(row.loss_backward_ratio)}},
             percent(row.loss_backward_ratio));
   const auto cell = html.in("td", {{"data-n", "state"}});
   const auto words = describe(row);
@@ -89,7 +89,7 @@ void write_way(Html& html, const Way& way) {
 
 void write_legend(Html& html) {
   const auto legend = html.in("p", {{"class", "legend soft"}});
-  html.text("Colours of the round trip: ");
+  html.text("RTT: ");
   const std::pair<std::string_view, std::string_view> steps[] = {
       {"heat h0", "< 0.5 ms"}, {"heat h1", "< 2 ms"},   {"heat h2", "< 10 ms"},
       {"heat h3", "< 50 ms"},  {"heat h4", "< 150 ms"}, {"heat h5", "more"}};
@@ -101,16 +101,16 @@ void write_legend(Html& html) {
 void write_round_trips(const View& view, Html& html) {
   const auto ways = find_ways(view);
   if (ways.empty()) return;
-  const auto section = begin_section(html, "round-trips", "Round trips");
+  const auto section = begin_section(html, "round-trips", "Network latency and loss");
   html.leaf("p", {{"class", "soft"}},
-            "From this machine to each peer, and what was lost in the last minute.");
+            "Round-trip time (RTT) from this host to each peer, and packet loss in the last minute.");
   RowList rows(html, kRows);
   {
     const auto table = html.in("table", {{"class", "matrix"}});
     {
       const auto head = html.in("thead");
       const auto line = html.in("tr");
-      for (const std::string_view name : {"peer", "round trip", "lost", "lost there", "lost back", "state"}) {
+      for (const std::string_view name : {"peer", "RTT", "loss", "outbound", "inbound", "state"}) {
         html.leaf("th", {{"scope", "col"}}, name);
       }
     }
@@ -120,7 +120,7 @@ void write_round_trips(const View& view, Html& html) {
       if (!rows.add(write)) break;
     }
   }
-  rows.finish(html, ways.size(), " ways; those in trouble stand first");
+  rows.finish(html, ways.size(), " paths (unhealthy ones are listed first)");
   write_legend(html);
 }
 

@@ -91,7 +91,7 @@ constexpr std::string_view kScript = R"js('use strict';
   };
   const watch = () => {
     if (Date.now() - heard > kSilence) {
-      say('no news since ' + new Date(heard).toISOString().slice(11, 19) + ': this may be old', true);
+      say('no update since ' + new Date(heard).toISOString().slice(11, 19) + ': this page may be stale', true);
     }
   };
 

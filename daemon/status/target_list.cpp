@@ -19,7 +19,7 @@ bool is_failing(const Round& round) {
 }
 
 void write_reasons(Html& html, const Round& round) {
-  const auto cell = html.in("td", {{"data-n", "why"}});
+  const auto cell = html.in("td", {{"data-n", "reason"}});
   const auto list = html.in("ul", {{"class", "plain"}});
   if (!round.reason.empty()) html.leaf("li", round.reason);
   const auto& unanswered = round.facts.unanswered;
@@ -39,7 +39,7 @@ void write_failing(Html& html, const Round& round) {
     write_target(html, round.target);
   }
   html.leaf("td", {{"data-n", "state"}, {"class", round.success ? "part" : "bad"}},
-            round.success ? "answers in part" : "does not answer");
+            round.success ? "some probes fail" : "all probes fail");
   write_reasons(html, round);
 }
 
@@ -50,7 +50,7 @@ void write_failing_ones(const std::vector<const Round*>& failing, Html& html) {
     {
       const auto head = html.in("thead");
       const auto line = html.in("tr");
-      for (const std::string_view name : {"target", "state", "why"}) {
+      for (const std::string_view name : {"target", "state", "reason"}) {
         html.leaf("th", {{"scope", "col"}}, name);
       }
     }
@@ -60,7 +60,7 @@ void write_failing_ones(const std::vector<const Round*>& failing, Html& html) {
       if (!rows.add(write)) break;
     }
   }
-  rows.finish(html, failing.size(), " that fail");
+  rows.finish(html, failing.size(), " failing targets");
 }
 
 void write_link(Html& html, const Round& round) {
@@ -110,8 +110,7 @@ void write_target_list(const View& view, Html& html) {
     html.leaf("p", {{"class", "more"}},
               fmt::format("and {} more, each at /target/SYSTEM/NAME", rounds.size() - shown));
   }
-  html.leaf("p", {{"class", "soft"}},
-            "\xE2\x9C\x93 answers, ~ answers in part, \xE2\x9C\x95 does not answer");
+  html.leaf("p", {{"class", "soft"}}, "\xE2\x9C\x93 all probes succeed, ~ some fail, \xE2\x9C\x95 all fail");
 }
 
 }  // namespace qw::status

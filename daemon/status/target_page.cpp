@@ -21,7 +21,7 @@ std::string epoch_of(const Tenure& tenure) {
   return tenure.epoch ? fmt::format("{}", *tenure.epoch) : "unknown";
 }
 std::string_view words_of(Claim claim) {
-  return claim == Claim::leader ? "leads" : claim == Claim::not_leader ? "does not lead" : "does not say";
+  return claim == Claim::leader ? "leader" : claim == Claim::not_leader ? "not leader" : "not reported";
 }
 std::string_view words_of(Role role) {
   return role == Role::leader ? "leader" : role == Role::replica ? "replica" : "unknown";
@@ -58,7 +58,7 @@ void write_table(Html& html, std::string_view title, const std::vector<Item>& it
 }
 
 void write_last_round(Html& html, const Round& round, WallTime now) {
-  const auto section = begin_section(html, "round", "Last round");
+  const auto section = begin_section(html, "round", "Last probe round");
   const auto list = html.in("dl");
   html.leaf("dt", "state");
   {
@@ -68,42 +68,42 @@ void write_last_round(Html& html, const Round& round, WallTime now) {
               {{"class", !round.success ? "bad"
                          : all          ? "good"
                                         : "part"}},
-              !round.success ? "\xE2\x9C\x95 does not answer"
-              : all          ? "\xE2\x9C\x93 answers"
-                             : "~ answers in part");
+              !round.success ? "\xE2\x9C\x95 all probes failed"
+              : all          ? "\xE2\x9C\x93 all probes succeeded"
+                             : "~ some probes failed");
     if (!round.reason.empty()) html.text(": " + round.reason);
   }
-  html.leaf("dt", "began");
+  html.leaf("dt", "started");
   {
     const auto began = html.in("dd");
     write_time(html, round.at, now);
   }
-  html.leaf("dt", "took");
+  html.leaf("dt", "duration");
   html.leaf("dd", duration(seconds(round.finished - round.started)));
-  html.leaf("dt", "round");
+  html.leaf("dt", "number");
   html.leaf("dd", fmt::format("{}", round.number));
 }
 
 void write_facts(Html& html, const Round& round) {
   using Cells = std::vector<std::string>;
-  const auto section = begin_section(html, "facts", "What its members said");
+  const auto section = begin_section(html, "facts", "Probe results");
   const auto& facts = round.facts;
-  write_table(html, "Could not be asked", facts.unanswered, {"member", "why"}, kFacts,
+  write_table(html, "Failed probes", facts.unanswered, {"member", "reason"}, kFacts,
               [](const Unanswered& fact) { return Cells{fact.member, fact.error.message()}; });
-  write_table(html, "Claims", facts.claims, {"member", "claim", "epoch", "follows"}, kFacts,
+  write_table(html, "Leadership", facts.claims, {"member", "role", "epoch", "follows"}, kFacts,
               [](const LeadershipClaim& fact) {
                 return Cells{name_in_scope(fact.member, fact.scope), std::string(words_of(fact.claim)),
-                             epoch_of(fact.tenure), fact.follows.value_or("nobody")};
+                             epoch_of(fact.tenure), fact.follows.value_or("none")};
               });
-  write_table(html, "Positions", facts.positions, {"member", "role", "position", "link", "said by"}, kFacts,
-              [](const ReplicaPosition& fact) {
+  write_table(html, "Replication positions", facts.positions,
+              {"member", "role", "position", "link", "reported by"}, kFacts, [](const ReplicaPosition& fact) {
                 return Cells{name_in_scope(fact.member, fact.scope), std::string(words_of(fact.role)),
                              fmt::format("{}", fact.position), std::string(words_of(fact.link)),
                              fact.reported_by};
               });
-  write_table(html, "Locks", facts.grants, {"lock", "holder", "token", "said by"}, kFacts,
+  write_table(html, "Locks", facts.grants, {"lock", "holder", "token", "reported by"}, kFacts,
               [](const Grant& fact) {
-                return Cells{fact.scope, fact.holder.empty() ? "nobody" : fact.holder,
+                return Cells{fact.scope, fact.holder.empty() ? "none" : fact.holder,
                              fact.token ? fmt::format("{}", *fact.token) : "none", fact.member};
               });
   write_table(html, "Consumer groups", facts.groups, {"group", "members", "topics"}, kFacts,
@@ -112,28 +112,29 @@ void write_facts(Html& html, const Round& round) {
                              fmt::format("{}", fact.topics.size())};
               });
   write_table(html, "Queues", facts.backlogs,
-              {"queue", "waiting", "unacknowledged", "longest with", "said by"}, kFacts,
+              {"queue", "ready", "unacknowledged", "held longest by", "reported by"}, kFacts,
               [](const Backlog& fact) {
                 return Cells{name_consumer(fact.group, fact.topic),
                              fmt::format("{}{}", fact.waiting, fact.counted ? "" : " or more"),
                              fact.unacknowledged ? fmt::format("{}", *fact.unacknowledged) : "unknown",
                              fact.holder, fact.member};
               });
-  write_table(html, "Also seen", journal::details_of(round), {"of", "what"}, kFacts,
+  write_table(html, "Other details", journal::details_of(round), {"subject", "detail"}, kFacts,
               [](const journal::Detail& detail) { return Cells{detail.subject, detail.text}; });
-  write_table(html, "Clocks", facts.clocks, {"member", "source", "it said", "we got it at"}, kFacts,
+  write_table(html, "Clocks", facts.clocks, {"member", "source", "reported time", "received at"}, kFacts,
               [](const ClockReading& fact) {
                 return Cells{fact.member, fact.source, format_time(fact.remote),
                              format_time(fact.local_received)};
               });
-  html.leaf("p", {{"class", "soft"}},
-            fmt::format("Besides {} and {}; /api/v1/targets has every fact.",
-                        count(facts.round_trips.size(), "round trip"), count(facts.trains.size(), "train")));
+  html.leaf(
+      "p", {{"class", "soft"}},
+      fmt::format("Not shown: {} and {}. See /api/v1/targets for all results.",
+                  count(facts.round_trips.size(), "round trip"), count(facts.trains.size(), "packet burst")));
 }
 
 void write_samples(Html& html, const Round& round) {
-  const auto section = begin_section(html, "samples", "Samples");
-  write_table(html, "What is exported", round.samples, {"series", "value"}, kSamples,
+  const auto section = begin_section(html, "samples", "Metrics");
+  write_table(html, "Exported series", round.samples, {"series", "value"}, kSamples,
               [](const Sample& sample) {
                 // The prefix ends in a blank, for the value to follow.
                 auto series = line_prefix(*sample.series);
@@ -163,7 +164,7 @@ std::string target_page(const View& view, const Round& round) {
   }
   {
     const auto part = html.in("div", {{"id", "part-timeline"}});
-    const auto section = begin_section(html, "timeline", "What changed");
+    const auto section = begin_section(html, "timeline", "Timeline");
     write_events(view, &round.target, 100, 20'000, html);
   }
   {

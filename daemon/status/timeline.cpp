@@ -14,7 +14,7 @@ std::string_view words_of(journal::Change change) {
     case journal::Change::began:
       return "began";
     case journal::Change::ended:
-      return "over";
+      return "ended";
     case journal::Change::happened:
       break;
   }
@@ -51,15 +51,15 @@ void write_journal_link(Html& html, const TargetId* target) {
   std::string url = "/api/v1/journal?limit=100";
   if (target) url += "&target=" + path_of(*target).substr(kTargetPages.size());
   const auto line = html.in("p", {{"class", "more"}});
-  html.leaf("a", {{"href", url}}, "the journal as JSON");
-  html.text(", with since=, until= and kind=, days back");
+  html.leaf("a", {{"href", url}}, "Full journal as JSON");
+  html.text(" (filter with since=, until= and kind=)");
 }
 
 }  // namespace
 
 void write_events(const View& view, const TargetId* target, std::size_t most, std::size_t bytes, Html& html) {
   if (!view.events || view.events->empty()) {
-    html.leaf("p", {{"class", "soft"}}, "Nothing has changed since the daemon began to watch.");
+    html.leaf("p", {{"class", "soft"}}, "No events since monitoring started.");
     return;
   }
   RowList rows(html, {.rows = most, .bytes = bytes});
@@ -72,13 +72,13 @@ void write_events(const View& view, const TargetId* target, std::size_t most, st
       rows.add([&](Html& row) { write_event(row, *event, target == nullptr, view.wall); });
     }
   }
-  if (all == 0) html.leaf("p", {{"class", "soft"}}, "Nothing of this target has changed lately.");
-  rows.finish(html, all, " earlier ones");
+  if (all == 0) html.leaf("p", {{"class", "soft"}}, "No recent events for this target.");
+  rows.finish(html, all, " earlier events");
   write_journal_link(html, target);
 }
 
 void write_timeline(const View& view, Html& html) {
-  const auto section = begin_section(html, "timeline", "What changed");
+  const auto section = begin_section(html, "timeline", "Timeline");
   write_events(view, nullptr, 40, 7'000, html);
 }
 

@@ -33,7 +33,7 @@ std::vector<Advice> find_advice(const View& view, const TargetId* target) {
 void write_warnings(const View& view, const TargetId* target, Html& html) {
   const auto all = find_advice(view, target);
   if (all.empty()) return;
-  html.leaf("h3", {{"class", "soft"}}, "To put right");
+  html.leaf("h3", {{"class", "soft"}}, "Needs attention");
   RowList lines(html, {.rows = 12, .bytes = 6'000});
   {
     const auto list = html.in("ul", {{"class", "just"}});

@@ -64,11 +64,11 @@ std::string elections_of(const LeadershipRow& row) {
 std::string overlap_of(const LeadershipRow& row) {
   if (!row.overlap_lower_seconds) return {};
   const bool lasted = *row.overlap_lower_seconds > 0;
-  std::string out = "two led at once";
+  std::string out = "two leaders overlapped";
   if (lasted) out += fmt::format(" for at least {}", duration(row.overlap_lower_seconds));
   if (row.overlap_upper_seconds)
     out += fmt::format(" {} at most {}", lasted ? "and" : "for", duration(row.overlap_upper_seconds));
-  if (row.diverged_bytes.value_or(0) > 0) out += fmt::format("; {} differ", bytes(*row.diverged_bytes));
+  if (row.diverged_bytes.value_or(0) > 0) out += fmt::format("; {} diverged", bytes(*row.diverged_bytes));
   return out;
 }
 
@@ -83,9 +83,9 @@ void write_state(Html& html, const Cluster& cluster) {
 }
 
 void write_change(Html& html, const Cluster& cluster, WallTime now) {
-  const auto cell = html.in("td", {{"data-n", "since"}});
+  const auto cell = html.in("td", {{"data-n", "last election"}});
   if (cluster.last_change == nullptr) {
-    html.leaf("span", {{"class", "soft"}}, "no change seen");
+    html.leaf("span", {{"class", "soft"}}, "none observed");
     return;
   }
   write_time(html, cluster.last_change->at, now);
@@ -112,7 +112,7 @@ void write_cluster(Html& html, const Cluster& cluster, WallTime now) {
 void write_who_leads(const View& view, Html& html) {
   const auto clusters = find_clusters(view);
   if (clusters.empty()) return;
-  const auto section = begin_section(html, "leaders", "Who leads");
+  const auto section = begin_section(html, "leaders", "Leaders");
   RowList rows(html, kRows);
   {
     const auto table = html.in("table");
@@ -120,7 +120,7 @@ void write_who_leads(const View& view, Html& html) {
       const auto head = html.in("thead");
       const auto line = html.in("tr");
       for (const std::string_view name :
-           {"cluster", "leader", "epoch", "state", "since, and how", "elections"}) {
+           {"cluster", "leader", "epoch", "state", "last election", "elections"}) {
         html.leaf("th", {{"scope", "col"}}, name);
       }
     }
@@ -130,7 +130,7 @@ void write_who_leads(const View& view, Html& html) {
       if (!rows.add(write)) break;
     }
   }
-  rows.finish(html, clusters.size(), " clusters, all in order; see the targets below");
+  rows.finish(html, clusters.size(), " clusters (unhealthy ones are listed first)");
 }
 
 }  // namespace qw::status

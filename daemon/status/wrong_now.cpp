@@ -69,7 +69,7 @@ std::vector<Trouble> find_troubles(const View& view) {
 void write_unknown(Html& html, const std::optional<WallTime>& since, WallTime now) {
   if (!since) return;
   const auto note = html.in("span", {{"class", "unknown"}});
-  html.text(" \xE2\x80\x93 not known any more since ");
+  html.text(" \xE2\x80\x93 unknown since ");
   write_time(html, *since, now);
 }
 
@@ -91,7 +91,7 @@ void write_alert(Html& html, const AlertView& alert, bool alone, WallTime now, s
   const auto since = html.in("span", {{"class", "since"}});
   html.text(" since ");
   write_time(html, alert.since, now);
-  if (others > 0) html.text(fmt::format(", and {} more of it", others));
+  if (others > 0) html.text(fmt::format(", and {} more with this name", others));
   write_unknown(html, alert.unknown_since, now);
 }
 
@@ -154,7 +154,7 @@ void write_cards(Html& html, const std::vector<Trouble>& troubles, WallTime now)
       if (!cards.add(write)) break;
     }
   }
-  cards.finish(html, troubles.size(), " targets in trouble");
+  cards.finish(html, troubles.size(), " unhealthy targets");
 }
 
 /// Where a probe warns, something may be wrong that it cannot see. `target` null: any.
@@ -162,27 +162,23 @@ std::string all_clear(const View& view, const TargetId* target) {
   const bool warned = std::ranges::any_of(view.snapshot->rounds, [target](const auto& round) {
     return (target == nullptr || round->target == *target) && !round->facts.warnings.empty();
   });
-  if (warned) return "No trouble is seen, but something is to be put right.";
-  return target == nullptr ? "Nothing is wrong." : "Nothing is wrong with it.";
+  if (warned) return "No faults detected, but some warnings need attention.";
+  return target == nullptr ? "All targets are healthy." : "This target is healthy.";
 }
 
 std::string headline(const std::vector<Trouble>& troubles, const View& view) {
-  if (view.snapshot->rounds.empty() && troubles.empty()) return "No target has been asked yet.";
+  if (view.snapshot->rounds.empty() && troubles.empty()) return "No target has been probed yet.";
   if (troubles.empty()) return all_clear(view, nullptr);
   const auto critical = std::ranges::count(troubles, Severity::critical, &Trouble::severity);
   const auto targets = count(troubles.size(), "target");
-  return fmt::format("{} {} in trouble{}.", targets, troubles.size() == 1 ? "is" : "are",
-                     critical > 0 ? fmt::format(", {} critical",
-                                                critical == std::ssize(troubles)
-                                                    ? std::string(critical == 1 ? "and it is" : "all of them")
-                                                    : fmt::format("{} of them", critical))
-                                  : "");
+  return fmt::format("{} {} unhealthy{}.", targets, troubles.size() == 1 ? "is" : "are",
+                     critical > 0 ? fmt::format(" ({} critical)", critical) : "");
 }
 
 std::string what_else(const View& view) {
   const auto& rounds = view.snapshot->rounds;
   const auto answering = std::ranges::count_if(rounds, [](const auto& round) { return round->success; });
-  std::string out = fmt::format("{} of {} answer.", answering, count(rounds.size(), "target"));
+  std::string out = fmt::format("{} of {} reachable.", answering, count(rounds.size(), "target"));
   if (view.alerts.pending > 0) {
     out += fmt::format(" {} pending.", count(view.alerts.pending, "alert"));
   }
@@ -221,7 +217,7 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
   {
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
     html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
-    html.text(fine ? all_clear(view, &target) : "It is in trouble.");
+    html.text(fine ? all_clear(view, &target) : "This target is unhealthy.");
   }
   write_warnings(view, &target, html);
   if (fine) return;

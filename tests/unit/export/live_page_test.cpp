@@ -50,7 +50,7 @@ TEST(PageHub, LinesOfASectionStayLinesOfOneEvent) {
 
 TEST_F(LivePageTest, AStreamTellsWhatHasChangedSinceThePageAndNothingElse) {
   const auto first = wait(live_.page(false));
-  EXPECT_NE(first->find("Nothing is wrong."), std::string::npos) << *first;
+  EXPECT_NE(first->find("All targets are healthy."), std::string::npos) << *first;
   auto stream = wait(live_.open(since_of(*first)));
   EXPECT_EQ(live_.streams(), 1U);
   EXPECT_EQ(*wait(stream->next()), "retry: 2000\n\n");

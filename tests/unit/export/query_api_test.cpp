@@ -210,8 +210,8 @@ TEST_F(QueryApiTest, LimitsHold) {
   api_.configure(settings);
   const auto refused = [](int most) {
     return fmt::format(
-        "query processing would load too many samples into memory in query execution: more than {}; ask for "
-        "fewer series, a shorter time or a longer step",
+        "query processing would load too many samples into memory in query execution: more than {}; select "
+        "fewer series, a shorter range or a larger step",
         most);
   };
   expect_error(get("query", {{"query", "count_over_time(quorumwatch_leaders[5m])"}}), 422, "execution",
@@ -226,7 +226,7 @@ TEST_F(QueryApiTest, LimitsHold) {
   expect_error(range("1"), 422, "execution", refused(20));
   settings.max_in_flight = 0;
   api_.configure(settings);
-  expect_error(get("query", {{"query", "1"}}), 503, "unavailable", "too many queries are being answered");
+  expect_error(get("query", {{"query", "1"}}), 503, "unavailable", "too many concurrent queries");
 }
 
 TEST_F(QueryApiTest, AQueryMayHaveSoManyRegularExpressions) {
@@ -316,7 +316,7 @@ TEST(QueryJson, AnAnswerThatIsTooLargeIsRefusedWithItsSize) {
   const auto written = answer_json(answer, "x", 0);
   ASSERT_FALSE(written);
   EXPECT_EQ(written.error().kind(), ErrorKind::too_large);
-  EXPECT_TRUE(written.error().message().starts_with("the answer would have more than 32 MiB"));
+  EXPECT_TRUE(written.error().message().starts_with("the response would exceed 32 MiB"));
 }
 
 TEST(QueryJson, BrokenTextIsStillJson) {

@@ -71,7 +71,7 @@ TEST_F(AlertWatchTest, AnAlertIsPendingFiresAndEnds) {
   ASSERT_THAT(words(events), ElementsAre("ended pending Slow member=b", "began firing Slow member=b",
                                          "began pending Slow member=c"));
   EXPECT_EQ(events[1].severity, Severity::critical);
-  EXPECT_EQ(events[1].text, "it fires: It is 11 behind.");
+  EXPECT_EQ(events[1].text, "firing: It is 11 behind.");
   EXPECT_THAT(
       events[1].evidence,
       testing::IsSupersetOf({std::pair("value", "11"), std::pair("runbook_url", "http://x/runbooks/Slow")}));
@@ -133,7 +133,7 @@ TEST_F(AlertWatchTest, AnAlertThatIsHandedOverHasNotEnded) {
   const auto events = watch.on_cycle(engine, wall(11));
   ASSERT_EQ(events.size(), 1U);
   EXPECT_EQ(events[0].change, Change::ended);
-  EXPECT_EQ(events[0].text, "another daemon asks the target now, and tells of it");
+  EXPECT_EQ(events[0].text, "another daemon now probes the target and sends its alerts");
 }
 
 }  // namespace

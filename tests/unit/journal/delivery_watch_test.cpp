@@ -60,7 +60,7 @@ TEST_F(DeliveryWatchTest, OneThatTakesNoneIsToldOnceAndUntilItTakesThemAgain) {
   const auto events = look(2);
   ASSERT_THAT(words(events), ElementsAre("began takes_none http://am:9093"));
   EXPECT_EQ(events[0].severity, Severity::critical);
-  EXPECT_EQ(events[0].text, "it does not take alerts: 2 alerts wait for it");
+  EXPECT_EQ(events[0].text, "delivery to Alertmanager is failing: 2 alerts queued");
   refuses(2);
   EXPECT_THAT(look(3), IsEmpty());
   takes(9);

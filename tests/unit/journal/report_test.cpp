@@ -135,10 +135,10 @@ TEST(Report, OneThatIsKilledIsNotRunningWhenNobodyTouchesTheJournal) {
   auto asked = options(0, 600);
   asked.last_alive = wall(60);
   const auto report = write_report(story.events, asked);
-  EXPECT_THAT(report, HasSubstr("not known: the daemon is down"));
-  EXPECT_THAT(report, HasSubstr("it ended without a word"));
+  EXPECT_THAT(report, HasSubstr("unknown: quorumwatch is not running"));
+  EXPECT_THAT(report, HasSubstr("unclean shutdown"));
   asked.last_alive = wall(598);
-  EXPECT_THAT(write_report(story.events, asked), HasSubstr("**still so**"));
+  EXPECT_THAT(write_report(story.events, asked), HasSubstr("**ongoing**"));
 }
 
 /// So many alerts one after the other, each with a member that falls silent, an election and an
@@ -175,19 +175,19 @@ TEST(Report, OfALongTroubleTellsWhatIsStillSoAndTheNewestAndHowMuchElse) {
   constexpr int kAlerts = 10'000;
   const auto report = write_report(long_trouble(kAlerts).events, options(0, 10 * kAlerts));
   const auto summary = part(report, "Summary");
-  EXPECT_THAT(summary, HasSubstr("\n8001 earlier ones are left out: ask for a shorter time"));
+  EXPECT_THAT(summary, HasSubstr("\n8001 earlier problems are omitted; select a shorter time range"));
   EXPECT_THAT(summary, HasSubstr("|---|---|---|---|---|\n| warning | **etcd control-plane** dead:1"));
   EXPECT_THAT(summary, HasSubstr(" m9999:1"));
   EXPECT_THAT(summary, Not(HasSubstr(" m0:1")));
-  const auto sequences = part(report, "What came before what");
-  EXPECT_THAT(sequences, HasSubstr("9950 earlier losses of a leader or a quorum are left out"));
+  const auto sequences = part(report, "Events before each loss of leader or quorum");
+  EXPECT_THAT(sequences, HasSubstr("9950 earlier losses of a leader or a quorum are omitted"));
   EXPECT_THAT(sequences, HasSubstr("* **14:53:11.000** **etcd control-plane** m9999:1: leads now"));
-  EXPECT_THAT(part(report, "Timeline"), HasSubstr("58000 earlier events are left out"));
-  const auto alerts = part(report, "Alerts and their delivery");
-  EXPECT_THAT(alerts, HasSubstr("8000 earlier alerts are left out"));
+  EXPECT_THAT(part(report, "Timeline"), HasSubstr("58000 earlier events are omitted"));
+  const auto alerts = part(report, "Alerts and delivery");
+  EXPECT_THAT(alerts, HasSubstr("8000 earlier alerts are omitted"));
   EXPECT_THAT(alerts, HasSubstr("Down m9999:1 | 2026-11-19 14:53:12 | 3 s | after 1 s by http"));
-  const auto unknown = part(report, "What was unknown");
-  EXPECT_THAT(unknown, HasSubstr("8001 earlier ones are left out"));
+  const auto unknown = part(report, "Periods without data");
+  EXPECT_THAT(unknown, HasSubstr("8001 earlier periods are omitted"));
   EXPECT_THAT(unknown, HasSubstr(" to now: **etcd control-plane** dead:1"));
 }
 
@@ -227,7 +227,7 @@ TEST(Report, BeginsWithTwoLeadersAndDoesNotBuryThemUnderWhatFlaps) {
   const auto report = write_report(story.events, options(0, 40));
   EXPECT_THAT(part(report, "What to do first"),
               HasSubstr("1. **Split** (critical): Stop one.\n2. **Storm**"));
-  EXPECT_THAT(part(report, "Summary"), HasSubstr("7 further times of the same"));
+  EXPECT_THAT(part(report, "Summary"), HasSubstr("Repeats listed only in the timeline: 7."));
 }
 
 }  // namespace

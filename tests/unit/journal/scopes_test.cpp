@@ -19,7 +19,7 @@ TEST(WatchOfScopes, NamesTheScopeAndKeepsEachApart) {
   const auto events = round(1, "b");
   ASSERT_EQ(events.size(), 1U);
   EXPECT_EQ(events[0].subject, "jobs");
-  EXPECT_EQ(events[0].text, "b leads now, after a planned election; a led before");
+  EXPECT_EQ(events[0].text, "b became leader after a planned election; previous leader: a");
   ASSERT_EQ(watch.conditions().size(), 1U);
   EXPECT_EQ(watch.conditions()[0].subject, "0-5460");
   EXPECT_EQ(watch.conditions()[0].severity, Severity::critical);

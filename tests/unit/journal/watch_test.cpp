@@ -51,16 +51,16 @@ TEST(Watch, AnElectionIsToldWithItsCauseItsEpochAndWhoLeadsNow) {
   elections(well(rounds, "b:1", 8), 1, 0);
   auto events = watch.on_round(rounds.good(1));
   ASSERT_THAT(words(events), ElementsAre("happened planned b:1"));
-  EXPECT_EQ(events[0].text, "leads now, after a planned election, epoch 8; a:1 led before");
+  EXPECT_EQ(events[0].text, "became leader after a planned election, epoch 8; previous leader: a:1");
   EXPECT_EQ(events[0].severity, Severity::info);
   EXPECT_EQ(events[0].at, wall(1));
   EXPECT_THAT(events[0].evidence, testing::Contains(std::pair("quorumwatch_leader_epoch", "8")));
   elections(well(rounds, "c:1", 12), 1, 3, 1);
   events = watch.on_round(rounds.good(2));
   ASSERT_THAT(words(events), ElementsAre("happened unplanned c:1", "happened failed"));
-  EXPECT_EQ(events[0].text, "leads now, after 3 unplanned elections, epoch 12; b:1 led before");
+  EXPECT_EQ(events[0].text, "became leader after 3 unplanned elections, epoch 12; previous leader: b:1");
   EXPECT_EQ(events[0].severity, Severity::warning);
-  EXPECT_EQ(events[1].text, "1 epoch passed in which nobody was seen to lead");
+  EXPECT_EQ(events[1].text, "1 epoch passed with no leader observed");
 }
 
 TEST(Watch, CountersThatBeginAnewGiveNoFalseEvents) {
@@ -95,7 +95,7 @@ TEST(Watch, AnAbsentLeaderBecomesCriticalAndEnds) {
   rounds.say("leader_absent_seconds", 3);
   auto events = watch.on_round(rounds.good(1));
   ASSERT_THAT(words(events), ElementsAre("began no_leader"));
-  EXPECT_THAT(events[0].text, HasSubstr("last was a:1"));
+  EXPECT_THAT(events[0].text, HasSubstr("last leader: a:1"));
   EXPECT_EQ(events[0].severity, Severity::warning);
   rounds.say("leader_absent_seconds", 10);
   EXPECT_THAT(watch.on_round(rounds.good(8)), IsEmpty()) << "it goes on";
@@ -126,12 +126,12 @@ TEST(Watch, ASplitBrainHasItsBoundsAndItsBytesAsEvidence) {
       << "in the order of kinds";
   const auto& split = events[1];
   EXPECT_EQ(split.severity, Severity::critical);
-  EXPECT_THAT(split.text, HasSubstr("a:1 and b:1 lead at the same instant, and each takes writes"));
+  EXPECT_THAT(split.text, HasSubstr("a:1 and b:1 are leaders at the same time and accept writes"));
   EXPECT_THAT(split.text, HasSubstr("48213 bytes"));
   EXPECT_THAT(split.evidence,
               testing::IsSupersetOf({std::pair("quorumwatch_leader_claim", "a:1"),
                                      std::pair("quorumwatch_split_brain_diverged_bytes", "48213")}));
-  EXPECT_THAT(events[2].text, HasSubstr("1 of 3 voters can act together"));
+  EXPECT_THAT(events[2].text, HasSubstr("1 of 3 voters are available"));
   EXPECT_EQ(watch.conditions().front().severity, Severity::critical);
   // What nobody says any more is not over.
   well(rounds, "b:1", 8);
@@ -156,7 +156,7 @@ TEST(Watch, AFailedRoundIsOneConditionAndMakesTheOthersUnknown) {
               ElementsAre("began member_silent b:1", "began no_leader"));
   auto events = watch.on_round(rounds.failed(1, "etcd one: <b>no</b> route\n"));
   ASSERT_THAT(words(events), ElementsAre("began silent"));
-  EXPECT_EQ(events[0].text, "nobody answers: etcd one: <b>no</b> route ");
+  EXPECT_EQ(events[0].text, "all probes failed: etcd one: <b>no</b> route ");
   EXPECT_THAT(watch.on_round(rounds.failed(2, "another reason")), IsEmpty());
   const auto conditions = watch.conditions();
   ASSERT_EQ(conditions.size(), 3U);
@@ -182,7 +182,7 @@ TEST(Watch, WhatNobodySpeaksOfIsUnknownAndGivenUpInTheEnd) {
   EXPECT_THAT(watch.on_round(rounds.good(800)), IsEmpty());
   const auto events = watch.on_round(rounds.good(901));
   ASSERT_THAT(words(events), ElementsAre("ended link_down gone:1"));
-  EXPECT_THAT(events[0].text, HasSubstr("how it ended nobody knows"));
+  EXPECT_THAT(events[0].text, HasSubstr("the outcome is unknown"));
 }
 
 TEST(Watch, WhatWasWrongWithAMemberIsOverWhenItIsNoneAnyMore) {
@@ -193,7 +193,7 @@ TEST(Watch, WhatWasWrongWithAMemberIsOverWhenItIsNoneAnyMore) {
   const std::vector<std::string> gone{"a:1", "never:1"};
   const auto events = watch.forget_members({.system = "redis", .name = "one"}, gone, wall(1));
   EXPECT_THAT(words(events), UnorderedElementsAre("ended member_silent a:1", "ended link_down a:1"));
-  EXPECT_EQ(events.at(0).text, "it is no longer a member");
+  EXPECT_EQ(events.at(0).text, "member was removed from the target");
   rounds.silent("b:1");
   EXPECT_THAT(watch.on_round(rounds.good(2)), IsEmpty());
   EXPECT_EQ(watch.conditions().size(), 1U);
@@ -255,7 +255,7 @@ TEST(Watch, AConsumersStatusBeginsChangesAndEnds) {
   events = watch.on_round(rounds.good(3));
   ASSERT_THAT(words(events),
               ElementsAre("ended stopped billing on orders", "began stalled billing on orders"));
-  EXPECT_THAT(events[0].text, HasSubstr("now it is stalled"));
+  EXPECT_THAT(events[0].text, HasSubstr("status is now stalled"));
   consumer(rounds, "ok", 4);
   EXPECT_THAT(words(watch.on_round(rounds.good(4))),
               ElementsAre("ended stalled billing on orders", "happened messages_lost billing on orders"));
@@ -327,11 +327,11 @@ TEST(Watch, SaysHowLongAPeerHoldsPackets) {
   watch.on_round(rounds.good(0));
   ASSERT_EQ(watch.conditions().size(), 1U);
   EXPECT_EQ(watch.conditions()[0].text,
-            "the peer holds packets for 45 ms: it is short of CPU: the round trip takes 1.1 ms");
+            "peer is CPU-starved and delays its replies by 45 ms; round-trip time is 1.1 ms");
   rounds.say("rtt_slow", 1, {member, method, {"part", "peer"}})
       .say("rtt_peer_held_seconds", 0.000033, {member, method});
   watch.on_round(rounds.good(1));
-  EXPECT_EQ(watch.conditions()[0].text, "the peer holds packets: it is short of CPU") << "some, not most";
+  EXPECT_EQ(watch.conditions()[0].text, "peer is CPU-starved and delays its replies") << "some, not most";
 }
 
 TEST(Watch, WhatFlickersForAMomentIsNoEventAndIsGoneAtOnce) {
@@ -374,7 +374,7 @@ TEST(Watch, WhatFlickersForLongIsOneEventWithItsTrueBeginningAndItsTrueEnd) {
   for (int second = 13; second < 60; ++second) {
     EXPECT_THAT(late.look(second % 3 == 0), IsEmpty()) << second;
     ASSERT_EQ(late.watch.conditions().size(), 1U) << second;
-    EXPECT_EQ(late.watch.conditions()[0].text.ends_with("; not just now"), second % 3 != 0);
+    EXPECT_EQ(late.watch.conditions()[0].text.ends_with(" (intermittent)"), second % 3 != 0);
   }
   for (int second = 60; second < 68; ++second) EXPECT_THAT(late.look(false), IsEmpty()) << second;
   ASSERT_THAT(late.look(false), ElementsAre("ended slow_self"));
@@ -401,7 +401,7 @@ TEST(Watch, ClocksAreProvedSkewedAndSet) {
   const auto events = watch.on_round(rounds.good(1));
   ASSERT_THAT(words(events), UnorderedElementsAre("began skewed ntp://a", "happened own_step forward",
                                                   "happened step ntp://a"));
-  EXPECT_THAT(events.back().text, HasSubstr("its offset moved by 2.5 s"));
+  EXPECT_THAT(events.back().text, HasSubstr("its offset changed by 2.5 s"));
   // The same step of our own clock, as another target tells of it.
   Rounds other("host", "here");
   other.say("clock_own_steps_total", 0, {{"direction", "forward"}});

@@ -125,9 +125,9 @@ std::string text_of(const std::string& html) {
 
 TEST(WrongNow, SaysThatNothingIsWrong) {
   const auto text = text_of(section(view_of({etcd()}), "part-wrong"));
-  EXPECT_HAS(text, "Nothing is wrong.");
-  EXPECT_HAS(text, "1 of 1 target answer.");
-  EXPECT_HAS(text_of(section(view_of({}), "part-wrong")), "No target has been asked yet.");
+  EXPECT_HAS(text, "All targets are healthy.");
+  EXPECT_HAS(text, "1 of 1 target reachable.");
+  EXPECT_HAS(text_of(section(view_of({}), "part-wrong")), "No target has been probed yet.");
 }
 
 TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
@@ -157,9 +157,9 @@ TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
   view.alerts.pending = 1;
   const auto html = section(view, "part-wrong");
   const auto text = text_of(html);
-  EXPECT_HAS(text, "3 targets are in trouble, 1 of them critical.");
+  EXPECT_HAS(text, "3 targets are unhealthy (1 critical).");
   EXPECT_HAS(text, "10.0.0.9:6379: two leaders at once, both take writes since 09:21:34 (12 min ago)");
-  EXPECT_HAS(text, "not known any more since 09:30:34 (3 min ago)");
+  EXPECT_HAS(text, "unknown since 09:30:34 (3 min ago)");
   EXPECT_HAS(text, "Alert QuorumwatchSplitBrain since 09:22:34 (11 min ago)");
   EXPECT_HAS(text, "quorumwatch itself");
   EXPECT_HAS(text, "The loop stood still. Alert QuorumwatchLoopLag");
@@ -177,9 +177,9 @@ TEST(WrongNow, SaysWhatAPersonShouldPutRightAndGivesNoAllClear) {
   postgres.round.facts.warnings = {{.member = "a:1", .text = "columns are hidden"}};
   const auto view = view_of({etcd(), postgres.make()});
   const auto text = text_of(section(view, "part-wrong"));
-  EXPECT_HAS(text, "No trouble is seen, but something is to be put right.");
+  EXPECT_HAS(text, "No faults detected, but some warnings need attention.");
   EXPECT_HAS(text, "orders a:1: columns are hidden");
-  EXPECT_HAS_NOT(text_of(section(view_of({etcd()}), "part-wrong")), "To put right");
+  EXPECT_HAS_NOT(text_of(section(view_of({etcd()}), "part-wrong")), "Needs attention");
   EXPECT_HAS(text_of(target_page(view, *view.snapshot->rounds[1])), "a:1: columns are hidden");
 }
 
@@ -232,9 +232,9 @@ TEST(WrongNow, AlertsOfOneNameAreOneLine) {
     view.alerts.shown.push_back(alert);
   }
   const auto text = text_of(section(view, "part-wrong"));
-  EXPECT_HAS(
-      text,
-      "The clock of m3 was set. Alert QuorumwatchClockStepped since 09:32:34 (1 min ago), and 3 more of it");
+  EXPECT_HAS(text,
+             "The clock of m3 was set. Alert QuorumwatchClockStepped since 09:32:34 (1 min ago), and 3 more "
+             "with this name");
   EXPECT_HAS_NOT(text, "The clock of m0");
 }
 
@@ -256,9 +256,9 @@ TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
     tell(30 - i, Kind::consumer, Change::happened, kafka, "g", "rebalanced", "shared out again");
   view.events = events;
   auto text = text_of(section(view, "part-wrong"));
-  EXPECT_HAS(text, "Nothing is wrong.");
-  EXPECT_HAS(text, "Just happenedkafka streams g: shared out again (3 times in 5 min) 09:33:06 (20 s ago)");
-  EXPECT_HAS(text, "over: fenced: both led for 1 s");
+  EXPECT_HAS(text, "All targets are healthy.");
+  EXPECT_HAS(text, "Last 5 minuteskafka streams g: shared out again (3 times in 5 min) 09:33:06 (20 s ago)");
+  EXPECT_HAS(text, "fenced ended: both led for 1 s");
   EXPECT_HAS(text, "a: leads now, after a planned election");
   EXPECT_LT(text.find("shared out"), text.find("both led"));
   EXPECT_HAS_NOT(text, "this is old");
@@ -270,7 +270,7 @@ TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
   EXPECT_HAS(text, "m6: was set");
   EXPECT_HAS_NOT(text, "m5: was set");
   view.wall += minutes(6);
-  EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "Just happened");
+  EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "Last 5 minutes");
 }
 
 TEST(WhoLeads, SaysWhoInWhichEpochSinceWhenAndHow) {
@@ -289,7 +289,7 @@ TEST(WhoLeads, SaysWhoInWhichEpochSinceWhenAndHow) {
   EXPECT_HAS(text, "one leader");
   EXPECT_HAS(text, "08:03:34 (1 h ago)unplanned: 10.0.0.1:2379 took over from 10.0.0.3:2379");
   EXPECT_HAS(text, "2 unplanned");
-  EXPECT_HAS(text_of(section(view_of({etcd()}), "part-leaders")), "no change seen");
+  EXPECT_HAS(text_of(section(view_of({etcd()}), "part-leaders")), "none observed");
   EXPECT_HAS_NOT(section(view_of({Maker("host", "a").make()}), "part-leaders"), "<section");
 }
 
@@ -302,7 +302,7 @@ TEST(WhoLeads, ProvenOverlapsStandThereAndTroubleStandsFirst) {
   for (const std::string_view member : {"a", "b"}) redis.samples.add(kClaim, 1, {{"member", member}});
   const auto text = text_of(section(view_of({etcd(), redis.make()}), "part-leaders"));
   EXPECT_HAS(text, "two leaders at once, both take writes");
-  EXPECT_HAS(text, "two led at once for at least 4.2 s and at most 6 s");
+  EXPECT_HAS(text, "two leaders overlapped for at least 4.2 s and at most 6 s");
   EXPECT_HAS(text, "a, b");
   EXPECT_LT(text.find("redis"), text.find("etcd"));
 }
@@ -321,16 +321,16 @@ TEST(Behind, ShowsOnlyWhatIsBehindWithSparklineAndTimeToCatchUp) {
   for (int i = 0; i <= 60; ++i) trend.push_back({SteadyTime(seconds(i)), 60 - 0.5 * i});
   const auto html = section(view, "part-replicas");
   const auto text = text_of(html);
-  EXPECT_HAS(text, "1 of 2 replicas keep up.");
-  EXPECT_HAS(text_of(section(view, "part-wrong")), "1 replica is behind: redis sessions slow.");
+  EXPECT_HAS(text, "1 of 2 replicas keeping up.");
+  EXPECT_HAS(text_of(section(view, "part-wrong")), "1 replica is lagging: redis sessions slow.");
   auto paused = condition({"redis", "sessions"}, Severity::info, "its replay was paused by somebody");
   paused.kind = Kind::replication;
   paused.subject = "slow";
   view.conditions = {paused};
   EXPECT_HAS(text_of(section(view, "part-wrong")),
-             "1 replica is behind: redis sessions slow: its replay was paused by somebody.");
+             "1 replica is lagging: redis sessions slow: its replay was paused by somebody.");
   view.conditions[0].severity = Severity::warning;
-  EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "1 replica is behind") << "it is told as a trouble";
+  EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "1 replica is lagging") << "it is told as a trouble";
   EXPECT_HAS(text, "30 s behind");
   EXPECT_HAS(text, "about 1 min");
   EXPECT_HAS(html, "<svg class=\"spark\"");
@@ -361,8 +361,8 @@ TEST(RoundTrips, SayInWordsWhatTheColoursShow) {
   nodes.samples.add(kDirection, 0, {of, by, {"direction", "backward"}});
   nodes.samples.add(kConfirmed, 1, {of, by, {"direction", "forward"}});
   const auto html = section(view_of({nodes.make()}), "part-round-trips");
-  EXPECT_HAS(text_of(html), "n1mesh, by stamp120 us2 %2 %0 %packets are lost on the way there");
-  EXPECT_HAS(html, "<td data-n=\"round trip\" class=\"number heat h0\">120 us</td>");
+  EXPECT_HAS(text_of(html), "n1mesh, via stamp120 us2 %2 %0 %packets are lost on the way there");
+  EXPECT_HAS(html, "<td data-n=\"RTT\" class=\"number heat h0\">120 us</td>");
 }
 
 TEST(ClockOffsets, AreIntervalsOnOneAxisAndText) {
@@ -376,9 +376,9 @@ TEST(ClockOffsets, AreIntervalsOnOneAxisAndText) {
   }
   const auto html = section(view_of({clocks.make()}), "part-clocks");
   const auto text = text_of(html);
-  EXPECT_HAS(text, "bad proved skewed: behind by 250 ms, give or take 2 ms");
-  EXPECT_HAS(text, "good proved in sync: ahead by 1 ms, give or take 2 ms");
-  EXPECT_HAS(text, "limit 100 ms");
+  EXPECT_HAS(text, "bad confirmed skew: behind by 250 ms, give or take 2 ms");
+  EXPECT_HAS(text, "good in sync: ahead by 1 ms \xC2\xB1 2 ms");
+  EXPECT_HAS(text, "tolerance 100 ms");
   EXPECT_EQ(std::ranges::count(read_markup(html).tags, "circle"), 2);
 }
 
@@ -403,7 +403,7 @@ TEST(AlertList, LinksTheRunbookAndNothingElse) {
   const auto html = section(view, "part-alerts");
   const auto text = text_of(html);
   EXPECT_HAS(text, "1 firing, 1 pending, 2 of them unknown.");
-  EXPECT_HAS(text, "fires since 09:32:34 (1 min ago)unknown since 09:33:04 (30 s ago)");
+  EXPECT_HAS(text, "firing since 09:32:34 (1 min ago)unknown since 09:33:04 (30 s ago)");
   EXPECT_HAS(text, "It happened.value 2, member m1");
   EXPECT_HAS(html, "href=\"https://example.org/some\"");
   EXPECT_HAS_NOT(html, "href=\"javascript");
@@ -418,14 +418,14 @@ TEST(TargetList, FailingOnesStandFirstWithTheReason) {
   part.round.facts.unanswered.push_back(
       {.member = "m3", .asked = {}, .error = Error(ErrorKind::timeout, "no answer within 2s")});
   const auto text = text_of(section(view_of({part.make(), down.make()}), "part-targets"));
-  EXPECT_HAS(text, "does not answerredis down: nobody answered");
-  EXPECT_HAS(text, "answers in partm3: no answer within 2s");
-  EXPECT_LT(text.find("redis down"), text.find("answers in part"));
+  EXPECT_HAS(text, "all probes failredis down: nobody answered");
+  EXPECT_HAS(text, "some probes failm3: no answer within 2s");
+  EXPECT_LT(text.find("redis down"), text.find("some probes fail"));
 }
 
 TEST(Timeline, TheNewestEventStandsFirst) {
   auto view = view_of({});
-  EXPECT_HAS(text_of(section(view, "part-timeline")), "Nothing has changed");
+  EXPECT_HAS(text_of(section(view, "part-timeline")), "No events since");
   auto events = std::make_shared<std::vector<Event>>();
   for (int i = 0; i < 100; ++i) {
     events->push_back(event(kNow - minutes(200 - i), Kind::clock, i % 2 == 0 ? Change::began : Change::ended,
@@ -433,8 +433,8 @@ TEST(Timeline, TheNewestEventStandsFirst) {
   }
   view.events = events;
   const auto text = text_of(section(view, "part-timeline"));
-  EXPECT_LT(text.find("over: m99: it is off"), text.find("began: m98: it is off"));
-  EXPECT_HAS(text, " more earlier ones");
+  EXPECT_LT(text.find("ended: m99: it is off"), text.find("began: m98: it is off"));
+  EXPECT_HAS(text, " more earlier events");
   EXPECT_HAS(section(view, "part-timeline"), "<a href=\"api/v1/journal?limit=100\">");
 }
 
@@ -477,11 +477,10 @@ TEST(StatusPage, SaysWhoAsksWhatOneDaemonAtATimeAsks) {
   const auto text = text_of(section(view, "part-placement"));
   EXPECT_HAS(text, "kafka athis daemonnone");
   EXPECT_HAS(text, "kafka b10.0.0.2:10979none");
-  EXPECT_HAS(
-      text,
-      "kafka cthis daemon10.0.0.3:10979, 10.0.0.4:10979 do not answer: it may be asked from there, too");
-  EXPECT_HAS(text, "kafka dthis daemon and 10.0.0.5:10979it is moving: both ask for a moment");
-  EXPECT_HAS(text, "kafka enot yet known: the other daemons are being asked");
+  EXPECT_HAS(text,
+             "kafka cthis daemon10.0.0.3:10979, 10.0.0.4:10979 are unreachable and may also be probing");
+  EXPECT_HAS(text, "kafka dthis daemon and 10.0.0.5:10979handover in progress: both daemons probe briefly");
+  EXPECT_HAS(text, "kafka eunknown until the other daemons are polled");
   EXPECT_LT(text.find("kafka c"), text.find("kafka a")) << "what is in doubt comes first";
 }
 
