@@ -66,6 +66,12 @@ struct LeadershipClaim {
   std::string scope = {};
   /// A value that changes as long as a leader does its work; nothing: it tells none.
   std::optional<std::string> progress = std::nullopt;
+  /// Changes when the member is replaced by one with an empty data directory (Consul: the node ID).
+  std::string incarnation = {};
+  /// A former leader that, according to this member, left the cluster on request.
+  std::string departed = {};
+  /// The member refuses clients, as every member outside a quorum does (ZooKeeper). Its claim is unknown.
+  bool refuses_clients = false;
 };
 
 /// The members that one member counts, by its own configuration.
@@ -80,6 +86,48 @@ struct Membership {
   /// How many must agree, where that is a setting (Sentinel); a majority must all the same.
   unsigned quorum = 0;
   std::string scope = {};
+};
+
+enum class PeerState : std::uint8_t {
+  unknown,  ///< not reported: only the heartbeat shows whether the node is alive
+  alive,
+  dead,         ///< not reachable from the reporting member
+  partitioned,  ///< known to be running, but no longer in sync with the reporting member
+};
+
+/// Another node of the cluster, as one member sees it.
+struct PeerView {
+  std::string node;  ///< comparable with ClusterView::node; empty: not yet a member of the cluster
+  PeerState state = PeerState::unknown;
+  std::string address = {};    ///< for messages, if `node` is an opaque ID
+  std::string heartbeat = {};  ///< changes as long as the reporting member hears from the node
+  bool replacing = false;      ///< the node is joining in place of another one
+};
+
+/// One member's view of its cluster: which nodes are alive, and whether clients are served.
+struct ClusterView {
+  std::string member;
+  Asked asked;
+  std::string source = {};   ///< the membership protocol: "galera", "mnesia", "serf", ...
+  std::string lineage = {};  ///< only views of the same lineage are compared
+  std::string node = {};     ///< the name that the other nodes use for this member
+  bool lists_peers = false;  ///< false: the system reports only counts, or nothing
+  /// Nodes that every member reports as alive may be omitted.
+  std::vector<PeerView> peers = {};
+  /// How long a heartbeat must stand still before the system considers the node dead.
+  std::optional<Nanoseconds> heartbeat_timeout = std::nullopt;
+  std::optional<unsigned> alive = std::nullopt;  ///< nodes that the member sees alive, including itself
+  std::optional<unsigned> nodes = std::nullopt;  ///< nodes that the cluster should have
+  /// The cluster needs a majority of its nodes, and no LeadershipClaim describes that quorum.
+  bool needs_majority = false;
+  std::optional<bool> serving = std::nullopt;  ///< the member serves clients
+  std::string reason = {};                     ///< why it does not
+  /// The member's side of the cluster accepts writes. Nothing if unknown, or if only a leader writes.
+  std::optional<bool> accepts_writes = std::nullopt;
+  /// Equal for members on the same side. Empty: the sides follow from `peers`.
+  std::string side = {};
+  /// For a member that runs outside the cluster: a value that changes with each of its own writes.
+  std::optional<std::string> own_writes = std::nullopt;
 };
 
 enum class Role : std::uint8_t { unknown, leader, replica };
@@ -242,6 +290,7 @@ struct Facts {
   std::vector<Grant> grants;
   std::vector<LockClaim> lock_claims;
   std::vector<Backlog> backlogs;
+  std::vector<ClusterView> views;
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
@@ -252,6 +301,6 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::claims, &Facts::memberships, &Facts::positions, &Facts::groups, &Facts::topics, &Facts::offsets,
     &Facts::first_readable, &Facts::round_trips, &Facts::trains, &Facts::clocks, &Facts::clock_states,
     &Facts::local_clocks, &Facts::readings, &Facts::warnings, &Facts::unanswered, &Facts::grants,
-    &Facts::lock_claims, &Facts::backlogs);
+    &Facts::lock_claims, &Facts::backlogs, &Facts::views);
 
 }  // namespace qw

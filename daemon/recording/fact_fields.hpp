@@ -43,7 +43,11 @@ inline constexpr std::array<std::string_view, 5> kConsumer{"unknown", "stable", 
                                                            "dead"};
 inline constexpr std::array<std::string_view, 4> kAbout{"members", "offsets", "reads", "trains"};
 inline constexpr std::array<std::string_view, 4> kUse{"work", "unread", "parking", "dead_letters"};
+inline constexpr std::array<std::string_view, 4> kPeer{"unknown", "alive", "dead", "partitioned"};
 }  // namespace words
+constexpr Words words_of(PeerState) {
+  return words::kPeer;
+}
 constexpr Words words_of(QueueUse) {
   return words::kUse;
 }
@@ -74,8 +78,9 @@ constexpr Words words_of(Look::About) {
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
-    "claim", "members", "position", "group",   "topic",   "offset",     "readable", "trip",       "train",
-    "clock", "state",   "clocks",   "reading", "warning", "unanswered", "grant",    "lock_claim", "backlog"};
+    "claim",      "members", "position",   "group",   "topic",  "offset",  "readable",
+    "trip",       "train",   "clock",      "state",   "clocks", "reading", "warning",
+    "unanswered", "grant",   "lock_claim", "backlog", "view"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. What stands in lists begins with a
 // field that is never missing.
@@ -147,6 +152,9 @@ void fields(auto& io, Is<LeadershipClaim> auto& x) {
   io("handing_over", x.handing_over);
   io.text("scope", x.scope, Text::scope);
   io.text("progress", x.progress, Text::said);
+  io.text("incarnation", x.incarnation, Text::cluster);
+  io.text("departed", x.departed, Text::member);
+  io("refuses_clients", x.refuses_clients);
 }
 
 void fields(auto& io, Is<Membership> auto& x) {
@@ -158,6 +166,33 @@ void fields(auto& io, Is<Membership> auto& x) {
   io("heard_from", x.heard_from);
   io("quorum", x.quorum);
   io.text("scope", x.scope, Text::scope);
+}
+
+void fields(auto& io, Is<PeerView> auto& x) {
+  io("state", x.state);
+  io.text("node", x.node, Text::cluster);
+  io.text("address", x.address, Text::member);
+  io.text("heartbeat", x.heartbeat, Text::said);
+  io("replacing", x.replacing);
+}
+
+void fields(auto& io, Is<ClusterView> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io.text("source", x.source, Text::word);
+  io.text("lineage", x.lineage, Text::cluster);
+  io.text("node", x.node, Text::cluster);
+  io("lists_peers", x.lists_peers);
+  io("peers", x.peers);
+  io("heartbeat_timeout", x.heartbeat_timeout);
+  io("alive", x.alive);
+  io("nodes", x.nodes);
+  io("needs_majority", x.needs_majority);
+  io("serving", x.serving);
+  io.text("reason", x.reason, Text::said);
+  io("accepts_writes", x.accepts_writes);
+  io.text("side", x.side, Text::cluster);
+  io.text("own_writes", x.own_writes, Text::said);
 }
 
 void fields(auto& io, Is<Fork> auto& x) {
