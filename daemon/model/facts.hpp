@@ -267,6 +267,8 @@ struct Traits {
   std::optional<Nanoseconds> failover_time = std::nullopt;
   /// False: a leader that is stopped in order looks like one that fails, so no election has a known cause.
   bool shows_causes = true;
+  /// A working leader always reports its role, so time in which all claims are unknown counts as leaderless.
+  bool leader_reports_itself = false;
 };
 
 /// All that one look at a target found out.

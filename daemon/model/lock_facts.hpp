@@ -32,6 +32,10 @@ struct Grant {
   std::optional<Nanoseconds> age = std::nullopt;
   bool released = false;      ///< the holder before gave it back
   bool handing_over = false;  ///< this holder was told to let it run out
+  /// Whether this or an earlier run of the daemon has seen a live holder; unset in older recordings.
+  std::optional<bool> seen_held = std::nullopt;
+  /// Hash of the key's value, if the value may name the holder but must not be shown; otherwise empty.
+  std::string value_hash = {};
 };
 
 /// What a member of an application says, beside what the keeper of its lock said last.

@@ -133,6 +133,7 @@ void fields(auto& io, Is<Traits> auto& x) {
   io.text("clock_profile", x.clock_profile, Text::word);
   io("failover_time", x.failover_time);
   io("shows_causes", x.shows_causes, true);
+  io("leader_reports_itself", x.leader_reports_itself);
 }
 
 void fields(auto& io, Is<LeadershipClaim> auto& x) {
@@ -375,6 +376,8 @@ void fields(auto& io, Is<Grant> auto& x) {
   io("age", x.age);
   io("released", x.released);
   io("handing_over", x.handing_over);
+  io("seen_held", x.seen_held);
+  io.text("value_hash", x.value_hash, Text::cluster);
 }
 
 void fields(auto& io, Is<LockClaim> auto& x) {
