@@ -16,16 +16,16 @@ constexpr MetricFamily kProbeSuccess{
     .name = metric::kProbeSuccess,
     .type = MetricType::gauge,
     .help =
-        "Whether any member of the target answered in the last round; while it is 0, only the "
-        "series on the reachability of each member are also present.",
+        "Whether any member of the target responded in the last probe round. While this is 0, only the probe "
+        "and member reachability series are present.",
     .labels = ""};
 
 constexpr MetricFamily kWarnings{
     .name = "quorumwatch_target_warnings",
     .type = MetricType::gauge,
     .help =
-        "Number of warnings about the target, such as a missing privilege or a proxy among the members; the "
-        "status page and `once` show each with its fix.",
+        "Number of warnings for the target, such as a missing privilege or a proxy listed as a member. The "
+        "status page and `once` show each warning and its fix.",
     .labels = ""};
 
 /// The first look may use this part of the time, so that second looks, which prove or refute an overlap, have
@@ -164,7 +164,7 @@ Task<Round> Target::measure(SteadyTime deadline) {
     round.reason = outside_in(id_, first.error().message());
   } else if (!round.success) {
     round.reason = outside_in(id_, round.facts.unanswered.empty()
-                                       ? "there was nobody to ask"
+                                       ? "the target has no members to probe"
                                        : "no member answered: " + reasons_of(round.facts.unanswered));
   }
   finish(round);

@@ -18,7 +18,7 @@ namespace {
 constexpr MetricFamily kSourceUp{
     .name = "quorumwatch_host_source_up",
     .type = MetricType::gauge,
-    .help = "Whether a source about this machine answered when it was last asked: kernel_clock, tcp, chrony.",
+    .help = "Whether a local data source (kernel_clock, tcp or chrony) responded to the last query.",
     .labels = "source"};
 
 /// The only member of such a target.
@@ -126,13 +126,12 @@ class Host final : public Probe {
 
 ProbeMaker read(config::Fields& fields) {
   Options options;
-  fields.optional(
-      "peers", &options.peers,
-      "How many peers have TCP numbers of their own, those with the most trouble first; the others "
-      "share a line for each class of ports.");
-  fields.check("peers", options.peers >= 1 && options.peers <= kMostPeers, "must be 1 to 1000");
+  fields.optional("peers", &options.peers,
+                  "Number of peers that get their own TCP series, worst first. Other peers are aggregated "
+                  "per port class.");
+  fields.check("peers", options.peers >= 1 && options.peers <= kMostPeers, "must be between 1 and 1000");
   fields.optional("chrony", &options.chrony,
-                  "Where chronyd answers chronyc (its cmdport); without an answer there it is left out.");
+                  "Address of chronyd's command port (`cmdport`). chrony is skipped if it does not respond.");
   fields.check("chrony", !names_chrony_socket(options.chrony), kNoChronySocket);
   auto chrony = net::HostPort::parse(options.chrony, kChronyPort);
   fields.check("chrony", chrony.has_value(), chrony ? "" : chrony.error().message());
@@ -155,13 +154,14 @@ const std::vector<const MetricFamily*> kFamilies = [] {
 extern const ProbeKind kHost;
 const ProbeKind kHost{
     .system = "host",
-    .summary = "This machine itself",
+    .summary = "The local host",
     .measures =
-        "Its clock as the kernel and chronyd see it, steps and suspensions; TCP retransmissions "
-        "to each peer, split by the configured systems' ports.",
+        "The local clock as reported by the kernel and chronyd, clock steps and suspends. TCP "
+        "retransmissions per peer, grouped by the ports of the configured systems.",
     .asks =
-        "The kernel (adjtimex, sock_diag) and chronyd on loopback where one answers; no permission needed.",
-    .cannot_see = "Connections of other network namespaces, and what was sent before the first round.",
+        "The kernel (adjtimex, sock_diag) and, if it responds, chronyd on the loopback interface. No "
+        "permissions are required.",
+    .cannot_see = "Connections in other network namespaces. Traffic sent before the first probe round.",
     .metrics = kFamilies,
     .read = read,
 };

@@ -47,7 +47,7 @@ Result<ClockState> read_kernel_clock(std::string_view member, const Clock& clock
   const int returned = ::adjtimex(&told);
   if (returned < 0) {
     return fail(ErrorKind::rejected,
-                fmt::format("adjtimex: {}: the sandbox forbids to read the kernel's clock (systemd: "
+                fmt::format("adjtimex: {}: the sandbox does not allow reading the kernel clock (systemd: "
                             "ProtectClock=yes, SystemCallFilter=~@clock; containers: the seccomp profile)",
                             std::strerror(errno)));
   }

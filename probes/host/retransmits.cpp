@@ -22,33 +22,31 @@ constexpr MetricFamily kRetransmits{
     .name = "quorumwatch_tcp_retransmits_total",
     .type = MetricType::counter,
     .help =
-        "TCP segments that this machine sent again to a peer, lost SYNs and connections that are closed by "
-        "now included; a peer that gets a line of its own starts at 0.",
+        "TCP segments that this host retransmitted to the peer, including SYNs and connections that have "
+        "since closed. Starts at 0 when the peer gets its own series.",
     .labels = "peer port_class"};
-constexpr MetricFamily kSegments{.name = "quorumwatch_tcp_segments_sent_total",
-                                 .type = MetricType::counter,
-                                 .help =
-                                     "TCP segments that this machine sent to a peer, those that were sent "
-                                     "again included.",
-                                 .labels = "peer port_class"};
+constexpr MetricFamily kSegments{
+    .name = "quorumwatch_tcp_segments_sent_total",
+    .type = MetricType::counter,
+    .help = "TCP segments that this host sent to the peer, including retransmissions.",
+    .labels = "peer port_class"};
 constexpr MetricFamily kSockets{
     .name = "quorumwatch_tcp_sockets",
     .type = MetricType::gauge,
-    .help = "TCP connections of this machine with a peer that were open or opening at most 30 s ago.",
+    .help = "TCP connections between this host and the peer that were open or opening within the last 30 s.",
     .labels = "peer port_class"};
-constexpr MetricFamily kMinRtt{
-    .name = "quorumwatch_tcp_min_rtt_seconds",
-    .type = MetricType::gauge,
-    .help =
-        "The shortest round trip that the kernel has seen in the last minutes on an open connection with "
-        "the peer.",
-    .labels = "peer port_class"};
+constexpr MetricFamily kMinRtt{.name = "quorumwatch_tcp_min_rtt_seconds",
+                               .type = MetricType::gauge,
+                               .help =
+                                   "Minimum round-trip time that the kernel measured in the last few minutes "
+                                   "on an open connection to the peer.",
+                               .labels = "peer port_class"};
 constexpr MetricFamily kLost{
     .name = "quorumwatch_tcp_close_reports_lost_total",
     .type = MetricType::counter,
     .help =
-        "Times that the kernel could not tell of closed connections, because they closed faster than we "
-        "read; what those did since the last round is not counted.",
+        "Times that the kernel dropped notifications of closed connections because quorumwatch read them too "
+        "slowly. Traffic on those connections since the last probe round is not counted.",
     .labels = ""};
 
 /// SKNLGRP_INET_TCP_DESTROY and SKNLGRP_INET6_TCP_DESTROY.
@@ -76,12 +74,11 @@ std::string errno_text(int error) {
 Error refused(int error) {
   if (error == ENOENT || error == EPROTONOSUPPORT)
     return {ErrorKind::rejected,
-            "sock_diag: the kernel does not list TCP sockets: load its module tcp_diag (modprobe tcp_diag)"};
+            "sock_diag: the kernel cannot list TCP sockets: load the tcp_diag module (modprobe tcp_diag)"};
   if (error == EACCES || error == EPERM || error == EAFNOSUPPORT)
-    return {ErrorKind::rejected,
-            fmt::format("sock_diag: {}: allow sockets of the family AF_NETLINK (systemd: "
-                        "RestrictAddressFamilies=; containers: the seccomp profile)",
-                        errno_text(error))};
+    return {ErrorKind::rejected, fmt::format("sock_diag: {}: allow AF_NETLINK sockets (systemd: "
+                                             "RestrictAddressFamilies=; containers: the seccomp profile)",
+                                             errno_text(error))};
   return {ErrorKind::internal, fmt::format("sock_diag: {}", errno_text(error))};
 }
 

@@ -11,7 +11,7 @@ constexpr std::size_t kMaxDepth = 32;
 
 Result<json::value> parse_json(std::string_view body, std::size_t most_bytes) {
   if (body.size() > most_bytes)
-    return fail(ErrorKind::too_large, fmt::format("the reply has more than {} MiB", most_bytes >> 20U));
+    return fail(ErrorKind::too_large, fmt::format("the reply exceeds {} MiB", most_bytes >> 20U));
   json::error_code problem;
   json::parse_options options;
   options.max_depth = kMaxDepth;

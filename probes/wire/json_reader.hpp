@@ -102,7 +102,7 @@ class JsonReader {
   bool flag(std::string_view key) {
     const auto* value = find(key);
     if (value == nullptr) return false;
-    if (!value->is_bool()) complain(key, "true or false");
+    if (!value->is_bool()) complain(key, "a boolean");
     return value->is_bool() && value->get_bool();
   }
 

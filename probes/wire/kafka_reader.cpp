@@ -19,7 +19,7 @@ std::uint32_t Reader::varint() {
     value |= std::uint64_t{byte & 127U} << shift;
     if (byte < 128 && value <= UINT32_MAX) return static_cast<std::uint32_t>(value);
   }
-  refuse("a varint of more than 32 bits");
+  refuse("varint exceeds 32 bits");
   return 0;
 }
 
@@ -31,7 +31,7 @@ Uuid Reader::uuid() {
 
 std::string_view Reader::text() {
   const auto value = nullable_text();
-  if (!value) refuse("null where a text belongs");
+  if (!value) refuse("unexpected null string");
   return value.value_or(std::string_view());
 }
 
@@ -48,12 +48,12 @@ std::string_view Reader::bytes() {
 std::size_t Reader::array(std::size_t least_bytes) {
   const std::size_t count = length(true).value_or(0);
   if (count > (bytes_.size() - at_) / least_bytes) {
-    refuse("an array announces more elements than it has bytes");
+    refuse("array length exceeds the remaining bytes");
     return 0;
   }
   if (count > elements_left_) {
     over_limit_ = ok();
-    refuse("more array elements than are allowed in a reply");
+    refuse("too many array elements in the reply");
     return 0;
   }
   elements_left_ -= count;
@@ -69,7 +69,7 @@ std::optional<std::size_t> Reader::length(bool wide) {
   const std::int32_t announced = wide ? int32() : int16();
   if (announced == -1) return std::nullopt;
   if (announced < 0) {
-    refuse("a negative length");
+    refuse("negative length");
     return 0;
   }
   return static_cast<std::size_t>(announced);
@@ -77,7 +77,7 @@ std::optional<std::size_t> Reader::length(bool wide) {
 
 std::string_view Reader::take(std::size_t count) {
   if (count > bytes_.size() - at_) {
-    refuse("it ends in the middle of a text");
+    refuse("truncated string");
     return {};
   }
   const std::string_view taken = bytes_.substr(at_, count);
@@ -102,7 +102,7 @@ Result<void> Reader::end(std::string_view what) const {
   }
   if (at_ != bytes_.size()) {
     return fail(ErrorKind::protocol,
-                fmt::format("{}: {} bytes are left over at offset {}", what, bytes_.size() - at_, at_));
+                fmt::format("{}: {} trailing bytes at offset {}", what, bytes_.size() - at_, at_));
   }
   return {};
 }

@@ -73,7 +73,7 @@ class Reader {
   template <class T>
   T number() {
     if (bytes_.size() - at_ < sizeof(T)) {
-      refuse("it ends in the middle of a number");
+      refuse("truncated number");
       return 0;
     }
     T value;

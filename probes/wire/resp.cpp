@@ -50,7 +50,7 @@ Result<std::optional<std::size_t>> Scanner::scan(std::string_view reply) {
     auto advanced = step(reply);
     if (!advanced) return std::unexpected(advanced.error());
     if (at_ > limits_.reply_bytes)
-      return too_large(fmt::format("reply of more than {} bytes", limits_.reply_bytes));
+      return too_large(fmt::format("reply exceeds {} bytes", limits_.reply_bytes));
     if (!*advanced) return std::nullopt;
   }
   return at_;
@@ -65,7 +65,7 @@ Result<bool> Scanner::skip_payload(std::string_view reply) {
   if (reply.size() < end + kLineEnd.size()) return false;
   at_ = end;
   if (reply.substr(end, kLineEnd.size()) != kLineEnd)
-    return malformed("bulk string is not as long as announced");
+    return malformed("bulk string does not match its declared length");
   at_ += kLineEnd.size();
   payload_.reset();
   end_value();
@@ -76,7 +76,7 @@ Result<bool> Scanner::read_header(std::string_view reply) {
   if (reply.size() <= at_) return false;
   const char type = reply[at_];
   if (!std::string_view("+-:$*").contains(type)) {
-    return malformed(fmt::format("no reply starts with byte 0x{:02x}", static_cast<unsigned char>(type)));
+    return malformed(fmt::format("invalid type byte 0x{:02x}", static_cast<unsigned char>(type)));
   }
   const std::size_t longest = type == '+' || type == '-' ? limits_.line_bytes : kNumberBytes;
   const std::size_t end = reply.find(kLineEnd, std::max(at_ + 1, searched_));
@@ -84,7 +84,7 @@ Result<bool> Scanner::read_header(std::string_view reply) {
   const std::size_t known =
       end != std::string_view::npos ? end : reply.size() - (reply.ends_with('\r') ? 1 : 0);
   const std::size_t length = known - at_ - 1;
-  if (length > longest) return too_large(fmt::format("line of more than {} bytes", longest));
+  if (length > longest) return too_large(fmt::format("line exceeds {} bytes", longest));
   if (end == std::string_view::npos) {
     searched_ = known;
     return false;
@@ -108,12 +108,12 @@ Result<bool> Scanner::open(char type, std::string_view line) {
 Result<bool> Scanner::open_array(std::int64_t count) {
   if (count < -1) return malformed("negative count");
   if (open_.size() >= limits_.depth)
-    return too_large(fmt::format("more than {} arrays in each other", limits_.depth));
+    return too_large(fmt::format("arrays nested more than {} deep", limits_.depth));
   if (count <= 0) return false;
   const auto announced = static_cast<std::uint64_t>(count);
   if (announced > limits_.elements - elements_) {
     return too_large(
-        fmt::format("array of {} where {} elements are allowed in a reply", announced, limits_.elements));
+        fmt::format("array of {} elements exceeds the reply limit of {}", announced, limits_.elements));
   }
   elements_ += announced;
   open_.push_back(announced);
@@ -126,7 +126,7 @@ Result<bool> Scanner::open_bulk(std::int64_t length) {
   const auto announced = static_cast<std::uint64_t>(length);
   if (announced > limits_.reply_bytes - std::min(at_, limits_.reply_bytes)) {
     return too_large(
-        fmt::format("string of {} bytes where {} are allowed in a reply", announced, limits_.reply_bytes));
+        fmt::format("string of {} bytes exceeds the reply limit of {}", announced, limits_.reply_bytes));
   }
   payload_ = announced;
   return true;
@@ -219,7 +219,8 @@ Result<RespValue> RespReader::State::build(std::string_view reply) {
   const std::unique_ptr<redisReply, Free> owned(static_cast<redisReply*>(made));
   if (status != REDIS_OK)
     return fail(ErrorKind::protocol, fmt::format("not RESP: {}", sanitize(reader->errstr)));
-  if (!owned || reader->pos != reader->len) return fail(ErrorKind::protocol, "not RESP: it has no clear end");
+  if (!owned || reader->pos != reader->len)
+    return fail(ErrorKind::protocol, "not RESP: the reply has no valid end");
   return plain(*owned);
 }
 

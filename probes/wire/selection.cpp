@@ -98,9 +98,8 @@ Result<Selection> select_metric(std::string_view page, const Selector& selector)
       return malformed(selector.metric + ": expected labels and a number");
     const auto key = match_labels(std::move(*labels), selector);
     if (key && !out.emplace(*key, number_text(value)).second)
-      return fail(
-          ErrorKind::config,
-          selector.metric + " has several series: choose one by 'labels', or give a label the value \"*\"");
+      return fail(ErrorKind::config,
+                  selector.metric + " has several series: select one with 'labels', or set a label to \"*\"");
   }
   return out;
 }
@@ -124,7 +123,7 @@ Result<std::vector<Selection>> select_values(std::string_view body, std::span<co
       found = is_json ? select_json(*root, selector.pointer) : select_metric(body, selector);
     if (!found) return std::unexpected(found.error());
     if (found->size() > kMostSelected)
-      return fail(ErrorKind::too_large, "a \"*\" stands for more than 4,096 values");
+      return fail(ErrorKind::too_large, "a \"*\" matches more than 4,096 values");
     out.push_back(std::move(*found));
   }
   return out;

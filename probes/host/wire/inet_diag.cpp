@@ -62,7 +62,7 @@ bool fill_counts(const Counts& counts, TcpSocket& socket) {
 /// Whether it is one to be listed.
 Result<bool> read_socket(std::string_view body, TcpSocket& socket) {
   const auto message = read<inet_diag_msg>(body);
-  if (!message) return fail(ErrorKind::protocol, "sock_diag: a message that is too short");
+  if (!message) return fail(ErrorKind::protocol, "sock_diag: message is too short");
   socket.cookie = static_cast<std::uint64_t>(message->id.idiag_cookie[1]) << 32 | message->id.idiag_cookie[0];
   socket.local_port = ntohs(message->id.idiag_sport);
   socket.peer_port = ntohs(message->id.idiag_dport);
@@ -77,7 +77,7 @@ Result<bool> read_socket(std::string_view body, TcpSocket& socket) {
   while (!body.empty()) {
     const auto attribute = read<nlattr>(body);
     if (!attribute || attribute->nla_len < sizeof(nlattr) || attribute->nla_len > body.size())
-      return fail(ErrorKind::protocol, "sock_diag: an attribute that does not fit");
+      return fail(ErrorKind::protocol, "sock_diag: invalid attribute length");
     if ((attribute->nla_type & NLA_TYPE_MASK) == INET_DIAG_INFO) {
       counted =
           fill_counts(read_counts(body.substr(sizeof(nlattr), attribute->nla_len - sizeof(nlattr))), socket);
@@ -92,7 +92,7 @@ Result<void> read_message(const nlmsghdr& header, std::string_view body, TcpSock
     into.done = true;
   } else if (header.nlmsg_type == NLMSG_ERROR) {
     const auto error = read<nlmsgerr>(body);
-    if (!error) return fail(ErrorKind::protocol, "sock_diag: an error that is too short");
+    if (!error) return fail(ErrorKind::protocol, "sock_diag: error message is too short");
     into.refusal = error->error < 0 && error->error > -4096 ? -error->error : 0;
     into.done = true;
   } else if (header.nlmsg_type == kGetSockets || header.nlmsg_type == SOCK_DIAG_BY_FAMILY) {
@@ -126,7 +126,7 @@ Result<TcpSockets> parse_tcp_sockets(std::string_view datagram, std::uint32_t se
   while (!datagram.empty()) {
     const auto header = read<nlmsghdr>(datagram);
     if (!header || header->nlmsg_len < sizeof(nlmsghdr) || header->nlmsg_len > datagram.size())
-      return fail(ErrorKind::protocol, "sock_diag: a message that does not fit");
+      return fail(ErrorKind::protocol, "sock_diag: invalid message length");
     if (header->nlmsg_seq == sequence) {
       const auto body = datagram.substr(sizeof(nlmsghdr), header->nlmsg_len - sizeof(nlmsghdr));
       const auto done = read_message(*header, body, out);

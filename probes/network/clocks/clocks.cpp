@@ -73,7 +73,7 @@ std::vector<ClockAddress> read_addresses(config::Fields& fields, const std::vect
       continue;
     }
     const bool is_new = seen.insert(text).second;
-    fields.check("members", is_new, fmt::format("{} is there twice", sanitize(text)));
+    fields.check("members", is_new, fmt::format("{} is listed twice", sanitize(text)));
     if (is_new) addresses.push_back(std::move(*address));
   }
   fields.check("members", texts.size() <= kMaxMembers,
@@ -117,19 +117,18 @@ Result<std::unique_ptr<Probe>> make(const ProbeContext& context, const Options& 
 
 ProbeMaker read(config::Fields& fields) {
   Options options;
-  const bool found = fields.addresses(
-      "members", &options.members, {.canonical = canonical, .dns_prefix = "ntp://"},
-      "The clocks: ntp://HOST, chrony://HOST, http://HOST/PATH or https://HOST/PATH, each with a port "
-      "where it is not 123, 323, 80 or 443. Public NTP servers ask not to be asked more than once a "
-      "minute: set the interval. What DNS finds is asked by ntp.");
+  const bool found =
+      fields.addresses("members", &options.members, {.canonical = canonical, .dns_prefix = "ntp://"},
+                       "Clocks to probe: ntp://HOST, chrony://HOST, http://HOST/PATH or https://HOST/PATH. "
+                       "The default ports are 123, 323, 80 and 443. For public NTP servers, set `interval` "
+                       "to at least 1m. Members discovered through DNS are probed with NTP.");
   fields.check("members", found || !options.members.empty(), "needs at least one address");
   const auto addresses = read_addresses(fields, options.members);
   config::tls_fields(fields, options.tls);
   options.tls.enabled |= std::ranges::count(addresses, ClockScheme::https, &ClockAddress::scheme) > 0;
-  fields.optional(
-      "date_kept", &options.date_kept,
-      "For how long the web servers among the members go on showing a Date that they have written "
-      "(Envoy 500ms, Tomcat 1s); the interval of the offset becomes so much wider.");
+  fields.optional("date_kept", &options.date_kept,
+                  "How long the web servers in `members` cache their Date header (Envoy: 500ms, Tomcat: 1s). "
+                  "The offset interval is widened by this amount.");
   fields.check("date_kept",
                options.date_kept >= Nanoseconds{} && options.date_kept <= std::chrono::seconds(10),
                "must be between 0 and 10s");
@@ -148,17 +147,16 @@ Facts ClockMember::unanswered(Asked asked, Error error) const {
 extern const ProbeKind kClocks;
 const ProbeKind kClocks{
     .system = "clocks",
-    .summary = "Clocks by NTP, chrony and HTTP Date",
+    .summary = "Remote clocks, probed with NTP, chrony or the HTTP Date header",
     .measures =
-        "How far other clocks are from ours and from each other, within which bound, what they say of "
-        "themselves, and whose clock is wrong.",
+        "The offset of each clock from the local clock and from the other members, with error bounds. Each "
+        "clock's self-reported state. Which clock is the outlier.",
     .asks =
-        "NTP (UDP 123), chrony's tracking and sources (UDP 323; from other machines chronyd wants "
-        "`cmdallow`), "
-        "HEAD over HTTP, aimed at the turn of the server's second.",
+        "NTP (UDP 123). chrony tracking and sources (UDP 323; remote access requires `cmdallow`). HTTP HEAD "
+        "requests, timed to arrive as the server's second changes.",
     .cannot_see =
-        "A delay that is longer one way than the other: it widens the interval; a Date that a proxy or the "
-        "server itself wrote earlier (say so with date_kept).",
+        "Asymmetric network delay, which widens the error bound. A Date header cached by a proxy or the "
+        "server (set `date_kept`).",
     .metrics = chrony_families(),
     .read = read,
 };

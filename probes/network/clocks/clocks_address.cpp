@@ -53,7 +53,7 @@ Result<ClockAddress> ClockAddress::parse(std::string_view text) {
   if (!at) return std::unexpected(at.error());
   const auto path = rest.substr(slash);
   if (!is_http(scheme->scheme) && path.size() > 1)
-    return fail(ErrorKind::config, "ntp and chrony have no path");
+    return fail(ErrorKind::config, "ntp:// and chrony:// addresses must not have a path");
   return ClockAddress{.name = without_login(text),
                       .scheme = scheme->scheme,
                       .at = std::move(*at),

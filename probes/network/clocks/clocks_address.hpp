@@ -24,7 +24,7 @@ struct ClockAddress {
 /// Whether somebody means chronyd's Unix socket, which answers only its own user and root.
 bool names_chrony_socket(std::string_view text);
 inline constexpr const char* kNoChronySocket =
-    "chronyd is not asked by its Unix socket: let it listen on loopback (`cmdport 323` in chrony.conf) and "
-    "name 127.0.0.1";
+    "chronyd's Unix socket is not supported: enable its loopback port (`cmdport 323` in chrony.conf) and use "
+    "127.0.0.1";
 
 }  // namespace qw::probes

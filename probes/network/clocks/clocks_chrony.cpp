@@ -13,16 +13,19 @@ namespace {
 using enum MetricType;
 using wire::ChronyCommand;
 
-constexpr MetricFamily kOffset{
-    "quorumwatch_chrony_source_offset_seconds", gauge,
-    "How far the clock of chronyd's machine is ahead of one of its sources, by the last sample.",
-    "member peer"};
+constexpr MetricFamily kOffset{"quorumwatch_chrony_source_offset_seconds", gauge,
+                               "Offset of the chronyd host's clock from the time source in the last sample. "
+                               "Positive if the host is ahead.",
+                               "member peer"};
 constexpr MetricFamily kError{"quorumwatch_chrony_source_error_seconds", gauge,
-                              "The error that chronyd gives that sample.", "member peer"};
+                              "Error bound that chronyd reports for the last sample of the time source.",
+                              "member peer"};
 constexpr MetricFamily kSelected{"quorumwatch_chrony_source_selected", gauge,
-                                 "Whether chronyd follows this source.", "member peer"};
+                                 "Whether chronyd has selected the time source for synchronisation.",
+                                 "member peer"};
 constexpr MetricFamily kReachable{"quorumwatch_chrony_source_reachable", gauge,
-                                  "Whether the source answered one of the last eight polls.", "member peer"};
+                                  "Whether the time source responded to at least one of the last 8 polls.",
+                                  "member peer"};
 constexpr std::array kFamilies{&kOffset, &kError, &kSelected, &kReachable};
 
 Nanoseconds nanoseconds(double value) {

@@ -80,7 +80,8 @@ class DateMember final : public ClockMember {
     const auto& reply = *seen.reply;
     const auto date = parse_http_date(reply.date);
     if (!date) {
-      facts.append(unanswered(seen.asked, Error(ErrorKind::protocol, "http: the reply has no Date")));
+      facts.append(
+          unanswered(seen.asked, Error(ErrorKind::protocol, "http: the response has no Date header")));
       return false;
     }
     const Asked asked{reply.sent, reply.received};
@@ -93,8 +94,8 @@ class DateMember final : public ClockMember {
     const auto age = age_of(reply);
     if (age > Nanoseconds{}) {
       facts.warnings.push_back(
-          hint("a cache answers for this web server (it sends Age), so its Date proves little: "
-               "name a path that no cache keeps",
+          hint("the response comes from a cache (it has an Age header), so its Date header is unreliable: "
+               "use a path that is not cached",
                name()));
     }
     ClockReading reading{.member = name(),

@@ -59,7 +59,7 @@ class NtpMember final : public ClockMember {
   }
 
   Facts said_last(SteadyTime now) const {
-    if (!last_) return unanswered({now, now}, failure_.value_or(Error(ErrorKind::timeout, "not asked yet")));
+    if (!last_) return unanswered({now, now}, failure_.value_or(Error(ErrorKind::timeout, "not probed yet")));
     Facts facts = *last_;
     for (auto& reading : facts.clocks) against_clock_of_now(reading);
     return facts;

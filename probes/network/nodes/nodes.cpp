@@ -27,17 +27,17 @@ namespace {
 
 constexpr MetricFamily kPeers{.name = "quorumwatch_mesh_peers",
                               .type = MetricType::gauge,
-                              .help = "Other nodes of the mesh, as the list of members and DNS name them.",
+                              .help = "Number of other nodes in the mesh, from `members` and DNS.",
                               .labels = ""};
 constexpr MetricFamily kProbed{
     .name = "quorumwatch_mesh_probed_peers",
     .type = MetricType::gauge,
-    .help = "Those of them that this node probes; fewer than all in a sparse mesh.",
+    .help = "Number of peers that this node probes. In a sparse mesh, this is a subset of all peers.",
     .labels = ""};
 constexpr MetricFamily kZonePairs{
     .name = "quorumwatch_mesh_zone_pairs_covered_ratio",
     .type = MetricType::gauge,
-    .help = "Part of all ordered pairs of zones across which some node probes some other one.",
+    .help = "Fraction of ordered zone pairs in which a node in the first zone probes a node in the second.",
     .labels = ""};
 constexpr const MetricFamily* kFamilies[]{&kPeers, &kProbed, &kZonePairs};
 
@@ -209,7 +209,7 @@ class Nodes final : public Probe {
       if (looked.outcomes[m].empty()) continue;
       const auto reason = looked.refusal(m);
       if (!reason.empty() && reason != told_[m]) {
-        log::warning("a method to probe nodes cannot be used",
+        log::warning("node probe method is unavailable",
                      {{"method", std::string(pingers_[m]->method())}, {"reason", reason}});
       }
       told_[m] = reason;
@@ -239,17 +239,15 @@ ProbeMaker read(config::Fields& fields) {
 extern const ProbeKind kNodes;
 const ProbeKind kNodes{
     .system = "nodes",
-    .summary = "Other nodes: round trip, loss each way and clock offset, by STAMP, ICMP or TCP",
+    .summary = "Round-trip time, packet loss and clock offset to other nodes, using STAMP, ICMP or TCP",
     .measures =
-        "The round trip to every node with its own error, loss in each direction, duplicates, reordering, "
-        "late answers, and "
-        "the nodes' clocks.",
+        "Round-trip time to each node, with its error bound. Packet loss in each direction, duplicates, "
+        "reordering and late replies. Each node's clock offset.",
     .asks =
-        "STAMP or TWAMP-light reflectors over UDP (no permission), ICMP echo (net.ipv4.ping_group_range or "
-        "CAP_NET_RAW), a TCP "
-        "handshake.",
+        "STAMP or TWAMP Light reflectors over UDP (no permissions required), ICMP echo (requires "
+        "net.ipv4.ping_group_range or CAP_NET_RAW), or a TCP handshake.",
     .cannot_see =
-        "The direction of a loss without a reflector that counts; which of several equal-cost paths a packet "
+        "The direction of packet loss, unless the reflector counts packets. Which equal-cost path a packet "
         "took.",
     .metrics = kFamilies,
     .read = read,

@@ -108,7 +108,7 @@ void NodesLook::explain(std::size_t number, std::string& reason, std::optional<E
     for (std::size_t k = 0; k < outcomes[m].size(); ++k) {
       if (ways[m][k] != number) continue;
       const auto& error = outcomes[m][k].error;
-      const auto line = fmt::format("{}: {}", methods[m], error ? error->message() : "no answer");
+      const auto line = fmt::format("{}: {}", methods[m], error ? error->message() : "no response");
       if (!reason.contains(line)) reason += (reason.empty() ? "" : "; ") + line;
       if (!kind) kind = error ? error->kind() : ErrorKind::timeout;
     }

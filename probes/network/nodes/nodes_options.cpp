@@ -47,53 +47,54 @@ Result<std::string> canonical(const std::string& text) {
 void declare(config::Fields& fields, Written& written) {
   written.finds_members = fields.addresses(
       "members", &written.members, {.canonical = canonical},
-      "Every node: an address, a name with all its addresses, or a service whose SRV records list the nodes "
-      "(_stamp._udp.nodes.example). The same list on every node.");
+      "All nodes. Each entry is an address, a DNS name (all its addresses are used) or a service name with "
+      "SRV records (_stamp._udp.nodes.example). Use the same list on every node.");
   fields.optional("zones", &written.zones,
                   "Zone (rack, availability zone, region) of each member, so that a sparse mesh covers every "
                   "pair of zones.");
+  fields.optional("self", &written.self,
+                  "The member that is this node. Defaults to the member that has a local address.");
   fields.optional(
-      "self", &written.self,
-      "Which of the members this node is; if not given, the one with an address of this machine.");
-  fields.optional("methods", &written.methods,
-                  "stamp (a reflector on the peer, kernel time stamps at both ends), icmp, tcp (handshake at "
-                  "tcp_port), best "
-                  "first: the first that a peer answers is used.");
-  fields.optional("port", &written.port, "UDP port of the reflectors, where the member has none of its own.");
+      "methods", &written.methods,
+      "Probe methods in order of preference: stamp (needs a reflector on the peer; uses kernel timestamps at "
+      "both ends), icmp, tcp (handshake on `tcp_port`). The first method that a peer responds to is used.");
+  fields.optional("port", &written.port,
+                  "UDP port of the reflectors, for members that do not specify a port.");
+  fields.optional("packets", &written.packets,
+                  "STAMP packets per address per probe round. icmp sends 50% of this number and tcp sends "
+                  "2%. With fewer packets, low loss rates take longer to detect.");
   fields.optional(
-      "packets", &written.packets,
-      "Packets to each address in a round by stamp; icmp sends half as many, tcp a fiftieth. Fewer "
-      "make a small loss known later.");
-  fields.optional("spacing", &written.spacing,
-                  "Time between two packets to one address; less where the round is too short for it.");
-  fields.optional(
-      "source_ports", &written.source_ports,
-      "Source ports that stamp sends from in turn, so that several equal-cost paths are measured.");
-  fields.optional("tcp_port", &written.tcp_port, "Open TCP port of every member; needed for the method tcp.");
+      "spacing", &written.spacing,
+      "Time between packets to the same address. Reduced if the packets would not fit in a probe round.");
+  fields.optional("source_ports", &written.source_ports,
+                  "Number of source ports that stamp rotates through, to measure several equal-cost paths.");
+  fields.optional("tcp_port", &written.tcp_port,
+                  "TCP port that is open on every member. Required for the tcp method.");
   fields.optional(
       "tcp_reset", &written.tcp_reset,
-      "Close with a reset, which leaves no connection in TIME_WAIT but looks like an error to some servers.");
+      "Close connections with a TCP reset. This avoids TIME_WAIT, but some servers treat it as an error.");
   fields.optional("full_mesh_up_to", &written.full_mesh_up_to,
-                  "With so many peers or fewer every node probes every other one.");
-  fields.optional("degree", &written.degree, "Beyond that, how many peers each node probes.");
+                  "Maximum number of peers for a full mesh, in which every node probes every other node.");
+  fields.optional("degree", &written.degree,
+                  "Number of peers that each node probes if there are more than `full_mesh_up_to`.");
   clock_profile_field(fields, written.clock_profile);
 }
 
 void check_numbers(config::Fields& fields, const Written& written) {
-  fields.check("port", written.port >= 1 && written.port <= kMostPort, "must be 1 to 65535");
+  fields.check("port", written.port >= 1 && written.port <= kMostPort, "must be between 1 and 65535");
   fields.check("packets", written.packets >= 1 && written.packets <= kMostPackets,
-               fmt::format("must be 1 to {}", kMostPackets));
+               fmt::format("must be between 1 and {}", kMostPackets));
   fields.check("spacing",
                written.spacing >= std::chrono::milliseconds(1) && written.spacing <= std::chrono::seconds(1),
-               "must be 1ms to 1s");
+               "must be between 1ms and 1s");
   fields.check("source_ports", written.source_ports >= 1 && written.source_ports <= kMostSourcePorts,
-               fmt::format("must be 1 to {}", kMostSourcePorts));
+               fmt::format("must be between 1 and {}", kMostSourcePorts));
   fields.check("tcp_port", !written.tcp_port || (*written.tcp_port >= 1 && *written.tcp_port <= kMostPort),
-               "must be 1 to 65535");
+               "must be between 1 and 65535");
   fields.check("full_mesh_up_to", written.full_mesh_up_to >= 1 && written.full_mesh_up_to <= kMostMembers,
-               fmt::format("must be 1 to {}", kMostMembers));
+               fmt::format("must be between 1 and {}", kMostMembers));
   fields.check("degree", written.degree >= 1 && written.degree <= kMostMembers,
-               fmt::format("must be 1 to {}", kMostMembers));
+               fmt::format("must be between 1 and {}", kMostMembers));
 }
 
 void check_methods(config::Fields& fields, const Written& written) {
@@ -104,9 +105,9 @@ void check_methods(config::Fields& fields, const Written& written) {
     fields.check(
         "methods", known,
         fmt::format("unknown method '{}'; known: {}", sanitize(method, 40), fmt::join(kMethods, ", ")));
-    fields.check("methods", seen.insert(method).second, fmt::format("{} is there twice", method));
+    fields.check("methods", seen.insert(method).second, fmt::format("{} is listed twice", method));
   }
-  fields.check("methods", !seen.contains("tcp") || written.tcp_port, "tcp needs tcp_port");
+  fields.check("methods", !seen.contains("tcp") || written.tcp_port, "the tcp method requires tcp_port");
 }
 
 std::vector<PeerEntry> read_entries(config::Fields& fields, const Written& written) {
@@ -120,7 +121,7 @@ std::vector<PeerEntry> read_entries(config::Fields& fields, const Written& writt
     fields.check("members", entry.has_value(),
                  entry ? "" : fmt::format("{}: {}", quote_typed(text), entry.error().message()));
     const bool is_new = seen.insert(text).second;
-    fields.check("members", is_new, fmt::format("{} is there twice", sanitize(text)));
+    fields.check("members", is_new, fmt::format("{} is listed twice", sanitize(text)));
     if (!entry || !is_new) continue;
     const auto zone = written.zones.find(text);
     if (zone != written.zones.end()) entry->zone = zone->second;
@@ -128,7 +129,7 @@ std::vector<PeerEntry> read_entries(config::Fields& fields, const Written& writt
   }
   for (const auto& [member, zone] : written.zones) {
     fields.check("zones", written.finds_members || seen.contains(member),
-                 fmt::format("'{}' is not among the members", sanitize(member)));
+                 fmt::format("'{}' is not listed in 'members'", sanitize(member)));
   }
   return entries;
 }

@@ -127,7 +127,9 @@ Result<PeerEntry> PeerEntry::parse(std::string_view text) {
   PeerEntry entry;
   entry.service = names_service(parsed->host);
   const bool bare = parsed->port == kNoPort && !text.ends_with(fmt::format(":{}", kNoPort));
-  if (entry.service && !bare) return fail(ErrorKind::config, "the SRV records of a service name the port");
+  if (entry.service && !bare)
+    return fail(ErrorKind::config,
+                "a service name must not have a port, because its SRV records provide one");
   entry.host = std::move(parsed->host);
   entry.port = bare ? std::uint16_t{0} : parsed->port;
   return entry;

@@ -13,39 +13,39 @@ using namespace std::chrono_literals;
 
 constexpr std::array<ClockProfile, 16> kProfiles{{
     // Our own choice: logs can be put in order, and nothing that is listed here is hurt.
-    {"default", 100ms, 500ms, "events of different nodes change their order"},
+    {"default", 100ms, 500ms, "events from different nodes are misordered"},
     // Amazon documents 5 minutes for most services, 15 for S3.
-    {"aws_sigv4", 1min, 5min, "requests are refused as expired"},
+    {"aws_sigv4", 1min, 5min, "requests are rejected as expired"},
     // Its C++ driver warns of more than 1 s; cells carry microseconds, and the highest stamp wins.
     {"cassandra", 100ms, 1s, "the older of two writes wins"},
     // mon_clock_drift_allowed is 50 ms; checked every 300 s.
     {"ceph", 25ms, 50ms, "monitors report clock skew, then lose their leases"},
     // --max-offset is 500 ms, and a node gives up at 80 % of it against half of its peers
     // (cockroachdb/cockroach#96141).
-    {"cockroachdb", 200ms, 400ms, "a node stops itself (80 % of --max-offset)"},
+    {"cockroachdb", 200ms, 400ms, "a node shuts down at 80% of --max-offset"},
     // Raft leases are timed by monotonic clocks; its documentation asks for round trips, not for clocks.
-    {"consul", 1s, std::nullopt, "advice: only log times are hurt"},
+    {"consul", 1s, std::nullopt, "advisory, only log timestamps are affected"},
     // XDCR raises its drift alert beyond 5,000 ms.
-    {"couchbase", 1s, 5s, "replication between clusters resolves conflicts wrongly"},
+    {"couchbase", 1s, 5s, "cross-cluster replication resolves conflicts incorrectly"},
     // It logs a warning beyond 1 s; v3 does not depend on wall clocks (etcd-io/etcd#16432).
-    {"etcd", 1s, std::nullopt, "advice: it logs a warning, only log times are hurt"},
+    {"etcd", 1s, std::nullopt, "advisory, etcd logs a warning and only log timestamps are affected"},
     // hbase.master.warningclockskew and maxclockskew.
-    {"hbase", 10s, 30s, "the master refuses the region server"},
+    {"hbase", 10s, 30s, "the master rejects the region server"},
     // RFC 4120 recommends 5 minutes, MIT's `clockskew` is 300 s.
-    {"kerberos", 1min, 5min, "tickets are refused (KRB_AP_ERR_SKEW)"},
+    {"kerberos", 1min, 5min, "tickets are rejected with KRB_AP_ERR_SKEW"},
     // --max_clock_sync_error_usec is 10 s.
-    {"kudu", 5s, 10s, "a server stops itself"},
+    {"kudu", 5s, 10s, "a server shuts down"},
     // Our own choice, for what shows its clock by an HTTP Date alone, which cannot prove less.
-    {"queues", 5s, std::nullopt, "advice: ages of messages and timers are off"},
+    {"queues", 5s, std::nullopt, "advisory, message ages and timers are inaccurate"},
     // Vault dates certificates back by 30 s, Teleport by 60 s, Kubernetes' controllers by 5 minutes
     // (hashicorp/vault#1035, gravitational/teleport#68051): beyond it they are not yet valid.
-    {"tls", 10s, 30s, "fresh certificates are not yet valid"},
+    {"tls", 10s, 30s, "new certificates are not yet valid"},
     // A TOTP code lives for 30 s (RFC 6238); validators of JWT grant 0 to 60 s.
-    {"tokens", 5s, 30s, "one-time codes and tokens are refused"},
+    {"tokens", 5s, 30s, "one-time codes and tokens are rejected"},
     // Its documentation: below 1 ms normal, above 5 ms critical, above 25 ms degraded.
-    {"ydb", 1ms, 5ms, "distributed transactions slow down, from 30 s on they stop"},
+    {"ydb", 1ms, 5ms, "distributed transactions slow down, and stop at 30 s"},
     // --max_clock_skew_usec is 500,000.
-    {"yugabytedb", 250ms, 500ms, "a server stops itself"},
+    {"yugabytedb", 250ms, 500ms, "a server shuts down"},
 }};
 
 std::string print(Nanoseconds limit) {

@@ -10,73 +10,76 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kOffset{metric::kClockOffsetSeconds, gauge,
-                               "How far the member's clock is ahead of ours, give or take "
-                               "quorumwatch_clock_bound_seconds; source \"all\" "
-                               "is what most sources allow.",
-                               "member source"};
-constexpr MetricFamily kBound{metric::kClockBoundSeconds, gauge,
-                              "Half the width of the interval that holds the offset of the member's clock.",
-                              "member source"};
+constexpr MetricFamily kOffset{
+    metric::kClockOffsetSeconds, gauge,
+    "Offset of the member's clock from the local clock, ± quorumwatch_clock_bound_seconds. Positive if the "
+    "member is ahead. source=\"all\" is the interval that most sources agree on.",
+    "member source"};
+constexpr MetricFamily kBound{
+    metric::kClockBoundSeconds, gauge,
+    "Error bound of the member's clock offset: half the width of the interval that contains the true offset.",
+    "member source"};
 constexpr MetricFamily kState{
     metric::kClockState, gauge,
-    "Whether the member's clock is proved to be further from ours than quorumwatch_clock_limit_seconds "
-    "(proved_skewed), proved to be within it (proved_in_sync), or neither (cannot_prove, also of a silent "
-    "member).",
+    "Whether the member's clock offset is confirmed to exceed quorumwatch_clock_limit_seconds "
+    "(proved_skewed), confirmed to be within it (proved_in_sync), or neither (cannot_prove, also used for "
+    "unreachable members).",
     "member state"};
 constexpr MetricFamily kLimit{metric::kClockLimitSeconds, gauge,
-                              "From which offset on the system is hurt, by its profile; the states go by the "
-                              "critical one, or by the warning where there is no other.",
+                              "Clock offset threshold from the clock profile. Clock states use the critical "
+                              "threshold, or the warning threshold if the profile has no critical one.",
                               "profile severity"};
-constexpr MetricFamily kSkew{
-    metric::kClockSkewSeconds, gauge,
-    "The largest difference of any two members' clocks: at least lower, at most upper.", "bound"};
+constexpr MetricFamily kSkew{metric::kClockSkewSeconds, gauge,
+                             "Lower and upper bound of the largest clock difference between any two members.",
+                             "bound"};
 constexpr MetricFamily kSkewState{
     metric::kClockSkewState, gauge,
-    "Whether some two members' clocks are proved to be further apart than the limit, all proved to be within "
-    "it, or neither.",
+    "Whether the clock difference between members is confirmed to exceed the threshold for at least one "
+    "pair, confirmed to be within it for all pairs, or neither.",
     "state"};
-constexpr MetricFamily kOutlier{
-    metric::kClockOutlier, gauge,
-    "Whether the member's clock is proved to be out of step with every majority of the members; absent when "
-    "there are fewer than three, or no majority agrees.",
-    "member"};
+constexpr MetricFamily kOutlier{metric::kClockOutlier, gauge,
+                                "Whether the member's clock is confirmed to disagree with every majority of "
+                                "members. Absent with fewer than 3 members or if no majority agrees.",
+                                "member"};
 constexpr MetricFamily kOwnOutlier{
     metric::kClockOwnOutlier, gauge,
-    "Whether it is our own clock that is proved to be out of step with every majority of the members.", ""};
-constexpr MetricFamily kFalsetickers{"quorumwatch_clock_falsetickers", gauge,
-                                     "Sources of the member's clock that contradict the others.", "member"};
-constexpr MetricFamily kSteps{metric::kClockStepsTotal, counter,
-                              "How often the member's clock was set; steps of our own are not among them.",
-                              "member direction"};
+    "Whether the local clock is confirmed to disagree with every majority of members.", ""};
+constexpr MetricFamily kFalsetickers{
+    "quorumwatch_clock_falsetickers", gauge,
+    "Number of sources for the member's clock offset that contradict the other sources.", "member"};
+constexpr MetricFamily kSteps{
+    metric::kClockStepsTotal, counter,
+    "Times that the member's clock was stepped. Steps of the local clock are not counted.",
+    "member direction"};
 constexpr MetricFamily kSlewing{
     metric::kClockSlewing, gauge,
-    "Whether the member's clock runs so much faster or slower than ours that it must be slewed.", "member"};
+    "Whether the member's clock rate differs from the local clock's enough to indicate slewing.", "member"};
 
-constexpr MetricFamily kClaimedOffset{
-    metric::kClockClaimedOffsetSeconds, gauge,
-    "How far the member's clock is ahead of true time, as it says itself; a clock that is wrong may claim "
-    "anything.",
-    "member source"};
-constexpr MetricFamily kClaimedBound{metric::kClockClaimedBoundSeconds, gauge,
-                                     "The error that the member itself gives its claim.", "member source"};
+constexpr MetricFamily kClaimedOffset{metric::kClockClaimedOffsetSeconds, gauge,
+                                      "The member's self-reported offset from true time. Positive if the "
+                                      "member is ahead. Unreliable if the clock is wrong.",
+                                      "member source"};
+constexpr MetricFamily kClaimedBound{
+    metric::kClockClaimedBoundSeconds, gauge,
+    "Error bound that the member reports for its self-reported clock offset.", "member source"};
 constexpr MetricFamily kSynchronised{metric::kClockSynchronised, gauge,
-                                     "Whether the member says that its clock is synchronised.",
+                                     "Whether the member reports that its clock is synchronised.",
                                      "member source"};
-constexpr MetricFamily kLeap{"quorumwatch_clock_leap_pending", gauge,
-                             "Whether the member announces a leap second: 1 inserted, -1 deleted, 0 none.",
-                             "member source"};
-constexpr MetricFamily kStratum{"quorumwatch_clock_stratum", gauge,
-                                "How many servers are between the member and a reference clock, as it says.",
-                                "member source"};
+constexpr MetricFamily kLeap{
+    "quorumwatch_clock_leap_pending", gauge,
+    "Leap second announced by the member: 1 for insertion, -1 for deletion, 0 for none.", "member source"};
+constexpr MetricFamily kStratum{
+    "quorumwatch_clock_stratum", gauge,
+    "The member's self-reported NTP stratum (its distance from a reference clock).", "member source"};
 constexpr MetricFamily kFrequency{
     "quorumwatch_clock_frequency_error_ratio", gauge,
-    "By which part the member's oscillator runs fast, as it says (1e-6 is 1 ppm).", "member source"};
+    "The member's self-reported oscillator frequency error. Positive if fast; 1e-6 is 1 ppm.",
+    "member source"};
 
 constexpr MetricFamily kOwnSteps{metric::kClockOwnStepsTotal, counter,
-                                 "How often the clock of this machine was set.", "direction"};
+                                 "Times that the local clock was stepped.", "direction"};
 constexpr MetricFamily kSuspended{"quorumwatch_clock_suspended_seconds_total", counter,
-                                  "How long this machine was suspended since the first round.", ""};
+                                  "Time that this host has spent suspended since the first probe round.", ""};
 
 constexpr const MetricFamily* kFamilies[] = {
     &kOffset,     &kBound,        &kState,     &kLimit,    &kSkew,          &kSkewState,    &kOutlier,

@@ -12,31 +12,31 @@
 /// how long there is none.
 namespace qw::signals {
 
-inline constexpr MetricFamily kLeaders{
-    metric::kLeaders, MetricType::gauge,
-    "Members proven to lead at the same instant; absent when it cannot be known whether anybody leads.",
-    "scope"};
+inline constexpr MetricFamily kLeaders{metric::kLeaders, MetricType::gauge,
+                                       "Number of members confirmed to be leader at the same instant. Absent "
+                                       "if it is unknown whether there is a leader.",
+                                       "scope"};
 inline constexpr MetricFamily kEpoch{
     metric::kLeaderEpoch, MetricType::gauge,
-    "Newest epoch that is known to have had a leader, or the token of a lock, as far as a double carries it.",
+    "Latest epoch known to have had a leader, or the token of a lock. Limited to float64 precision.",
     "scope"};
 inline constexpr MetricFamily kElections{
     metric::kLeaderElectionsTotal, MetricType::counter,
-    "Elections by cause since the process started, from differences of epochs; "
-    "failed: epochs in which nobody was seen to lead.",
+    "Leader elections since the process started, by cause, counted from epoch changes. cause=\"failed\" "
+    "counts epochs in which no leader was observed.",
     "cause scope"};
 inline constexpr MetricFamily kRecent{"quorumwatch_leader_elections_recent", MetricType::gauge,
-                                      "Elections that gave a leader within the window.", "window scope"};
+                                      "Elections that produced a leader within the window.", "window scope"};
 inline constexpr MetricFamily kAbsent{
     metric::kLeaderAbsentSeconds, MetricType::gauge,
-    "Time since somebody was last known to lead, by its own claim or because those "
-    "that follow it hear from it; absent when nobody answers, or when the leader "
-    "is no member and nobody hears from it.",
+    "Time since a leader was last confirmed, by its own claim or by followers in contact with it. Absent if "
+    "all members are unreachable, or if the leader is not a configured member and no follower is in contact "
+    "with it.",
     "scope"};
 inline constexpr MetricFamily kAbsentLimit{
     metric::kLeaderAbsentLimitSeconds, MetricType::gauge,
-    "How long there may be no leader by design: what a fail-over takes (30 s where that is not known), and "
-    "15 s or the time in which the loss could not be seen.",
+    "How long having no leader is tolerated: the failover time (30 s if unknown) plus a margin. The margin "
+    "is 15 s, or the time for which the leader's absence could not be observed if that is longer.",
     "scope"};
 
 /// Why an election was held. `failed`: an epoch passed without anybody being seen to lead.

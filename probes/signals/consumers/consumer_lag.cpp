@@ -333,10 +333,10 @@ void ConsumerLag::add_gaps(std::vector<Warning>& into) const {
                        "only 200,000 consumer groups and 50,000 topics are monitored: exclude some, or split "
                        "the target into several"));
   if (state_->unexported > 0)
-    into.push_back(gap(GapPart::consumer_groups, GapReason::limit,
-                       std::to_string(state_->unexported) +
-                           " pairs of consumer group and topic have no series: raise "
-                           "'series_limit', or exclude groups or topics"));
+    into.push_back(
+        gap(GapPart::consumer_groups, GapReason::limit,
+            std::to_string(state_->unexported) + " consumer group and topic pairs have no series: raise "
+                                                 "'series_limit', or exclude groups or topics"));
 }
 
 std::span<const MetricFamily* const> ConsumerLag::families() {

@@ -13,31 +13,37 @@ using enum MetricType;
 
 constexpr std::string_view kOfPartition = "cluster_name group topic partition";
 constexpr MetricFamily kOffset{"kafka_consumergroup_group_offset", gauge,
-                               "As kafka-lag-exporter has it: the offset that the group has committed.",
+                               "Committed offset of the group. Compatible with kafka-lag-exporter.",
                                kOfPartition};
-constexpr MetricFamily kLag{"kafka_consumergroup_group_lag", gauge,
-                            "As kafka-lag-exporter has it: messages that the group has yet to read.",
-                            kOfPartition};
-constexpr MetricFamily kLagSeconds{"kafka_consumergroup_group_lag_seconds", gauge,
-                                   "As kafka-lag-exporter has it: the lag in time.", kOfPartition};
-constexpr MetricFamily kMaxLag{"kafka_consumergroup_group_max_lag", gauge,
-                               "As kafka-lag-exporter has it: messages to read in the worst partition.",
-                               "cluster_name group"};
-constexpr MetricFamily kMaxLagSeconds{"kafka_consumergroup_group_max_lag_seconds", gauge,
-                                      "As kafka-lag-exporter has it: the lag in time of the worst partition.",
-                                      "cluster_name group"};
-constexpr MetricFamily kSumLag{"kafka_consumergroup_group_sum_lag", gauge,
-                               "As kafka-lag-exporter has it: messages to read, over all topics.",
-                               "cluster_name group"};
-constexpr MetricFamily kTopicSumLag{"kafka_consumergroup_group_topic_sum_lag", gauge,
-                                    "As kafka-lag-exporter has it: messages to read in a topic.",
-                                    "cluster_name group topic"};
+constexpr MetricFamily kLag{
+    "kafka_consumergroup_group_lag", gauge,
+    "Lag of the group in the partition, in messages. Compatible with kafka-lag-exporter.", kOfPartition};
+constexpr MetricFamily kLagSeconds{
+    "kafka_consumergroup_group_lag_seconds", gauge,
+    "Lag of the group in the partition, in seconds. Compatible with kafka-lag-exporter.", kOfPartition};
+constexpr MetricFamily kMaxLag{
+    "kafka_consumergroup_group_max_lag", gauge,
+    "Highest partition lag of the group, in messages. Compatible with kafka-lag-exporter.",
+    "cluster_name group"};
+constexpr MetricFamily kMaxLagSeconds{
+    "kafka_consumergroup_group_max_lag_seconds", gauge,
+    "Highest partition lag of the group, in seconds. Compatible with kafka-lag-exporter.",
+    "cluster_name group"};
+constexpr MetricFamily kSumLag{
+    "kafka_consumergroup_group_sum_lag", gauge,
+    "Total lag of the group across all topics, in messages. Compatible with kafka-lag-exporter.",
+    "cluster_name group"};
+constexpr MetricFamily kTopicSumLag{
+    "kafka_consumergroup_group_topic_sum_lag", gauge,
+    "Total lag of the group in the topic, in messages. Compatible with kafka-lag-exporter.",
+    "cluster_name group topic"};
 constexpr MetricFamily kLatest{"kafka_partition_latest_offset", gauge,
-                               "As kafka-lag-exporter has it: the end of the partition.",
+                               "Log end offset of the partition. Compatible with kafka-lag-exporter.",
                                "cluster_name topic partition"};
-constexpr MetricFamily kEarliest{"kafka_partition_earliest_offset", gauge,
-                                 "As kafka-lag-exporter has it: the first offset that is still there.",
-                                 "cluster_name topic partition"};
+constexpr MetricFamily kEarliest{
+    "kafka_partition_earliest_offset", gauge,
+    "Earliest available offset of the partition. Compatible with kafka-lag-exporter.",
+    "cluster_name topic partition"};
 constexpr const MetricFamily* kFamilies[] = {
     &kOffset, &kLag, &kLagSeconds, &kMaxLag, &kMaxLagSeconds, &kSumLag, &kTopicSumLag, &kLatest, &kEarliest};
 

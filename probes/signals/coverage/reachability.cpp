@@ -9,15 +9,15 @@ namespace {
 
 constexpr MetricFamily kMemberUp{
     "quorumwatch_member_up", MetricType::gauge,
-    "Whether the member answered the last probe; host is the name or IP address in the member's address.",
+    "Whether the member responded to the last probe. host is the name or IP address in the member's address.",
     "member host"};
 constexpr MetricFamily kMemberProbes{"quorumwatch_member_probes_total", MetricType::counter,
-                                     "Probes of the member, one in each round.", "member host"};
-constexpr MetricFamily kMemberFailures{"quorumwatch_member_probe_failures_total", MetricType::counter,
-                                       "Failed probes of the member, absent before the first; reason is "
-                                       "timeout, refused, unreachable, protocol, "
-                                       "rejected, too_large, canceled, config or internal.",
-                                       "member host reason"};
+                                     "Probes of the member, one per probe round.", "member host"};
+constexpr MetricFamily kMemberFailures{
+    "quorumwatch_member_probe_failures_total", MetricType::counter,
+    "Failed probes of the member. Absent until the first failure. reason is timeout, refused, unreachable, "
+    "protocol, rejected, too_large, canceled, config or internal.",
+    "member host reason"};
 constexpr const MetricFamily* kReachabilityFamilies[] = {&kMemberUp, &kMemberProbes, &kMemberFailures};
 
 /// Member names also come from servers, so those that are no longer probed are forgotten.

@@ -30,22 +30,23 @@ class Certificates final : public Probe {
 
 ProbeMaker read_certificates(config::Fields& fields) {
   auto access = read_http_access(fields, 443,
-                                 "Addresses that speak TLS; the port is 443 if not given. A target with "
-                                 "`tls` watches its own members by itself.",
+                                 "Addresses of TLS servers. The default port is 443. Other targets with "
+                                 "`tls` already monitor their own members' certificates.",
                                  false);
   access.tls.enabled = true;
   CertificateWatch::Options options{.pause = std::chrono::minutes(1)};
   std::string protocol = "tls";
   fields.optional("server_name", &access.tls.server_name,
-                  "The name that clients ask for (SNI). Empty: the host of each member.");
+                  "Server name to request (SNI). Defaults to each member's host.");
   fields.optional("protocol", config::Choice{&protocol, {"tls", "postgres"}},
-                  "What the port speaks before the handshake.");
+                  "Protocol that the port uses before the TLS handshake.");
   fields.optional("files", &options.files,
-                  "PEM files whose first certificate is watched too, and held against what is served under "
-                  "the same subject.");
-  fields.optional("renew_before", &options.renew_before,
-                  "How long before their end they are renewed, where that is later than with a third of "
-                  "their life or 30 days left. It is learnt from the first renewal.");
+                  "PEM files to monitor. The first certificate in each file is also compared with served "
+                  "certificates that have the same subject.");
+  fields.optional(
+      "renew_before", &options.renew_before,
+      "How long before expiry certificates are renewed. Set this if renewal happens later than with a third "
+      "of the lifetime or 30 days remaining. The value is also learned from the first observed renewal.");
   fields.check("members", access.found || !access.members.empty() || !options.files.empty(),
                "needs at least one address, or 'files'");
   if (protocol == "postgres") options.greeting = net::Greeting::postgres;
@@ -75,17 +76,17 @@ constexpr KnownProgram kCertificatesPrograms[] = {
 extern const ProbeKind kCertificates;
 const ProbeKind kCertificates{
     .system = "certificates",
-    .summary = "The certificates of TLS ports and of files",
+    .summary = "Certificates on TLS ports and in files",
     .measures =
-        "When each certificate and its authorities end, and whose clock refuses one already; a renewal that "
-        "is overdue; a file that is newer than what is served. Every target with `tls` has these metrics for "
-        "its members.",
+        "Expiry of each certificate and its CAs, and which members' clocks already make a certificate "
+        "invalid. Overdue renewals. Files that are newer than the served certificate. Every target with "
+        "`tls` exports these metrics for its members.",
     .asks =
-        "A handshake each minute (of other targets each ten), ten times as often while a renewal is due; no "
-        "permission needed.",
+        "A TLS handshake every minute (every 10 minutes for other targets), and 10 times as often while a "
+        "renewal is due. No permissions are required.",
     .cannot_see =
-        "Client certificates that are not among `files`. The clock of a member whose host no target names in "
-        "the same way. An authority that is neither sent nor in `ca_file`.",
+        "Client certificates that are not in `files`. A member's clock, unless another target uses the same "
+        "host name. A CA certificate that is neither served nor in `ca_file`.",
     .metrics = certificate_families(),
     .read = read_certificates,
     .reads_others = true,

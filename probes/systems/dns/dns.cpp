@@ -139,7 +139,7 @@ class Dns final : public Probe {
       if (!context_.last_round || next_ != SteadyTime())
         facts.warnings.push_back(
             gap(GapPart::leadership, GapReason::missing,
-                "the leader is not known: the target of 'follows' must be asked by this daemon, too"));
+                "the leader is unknown: this daemon must also probe the target in 'follows'"));
       co_return std::nullopt;
     }
     std::map<std::string, bool> leads;
@@ -184,27 +184,30 @@ ProbeMaker read_dns(config::Fields& fields) {
   DnsOptions options;
   std::vector<std::string> resolvers, authoritative;
   std::string follows;
-  fields.required("names", &options.names, "Whole names that a fail-over moves; no search domain is added.");
+  fields.required("names", &options.names,
+                  "Fully qualified DNS names that change on failover. No search domain is appended.");
   fields.check("names", !options.names.empty() && options.names.size() <= 32, "expected 1 to 32 names");
   for (auto& name : options.names) {
     name = lower_case(name.ends_with('.') ? name.substr(0, name.size() - 1) : name);
     fields.check("names", is_domain_name(name),
                  quote_typed(name) + ": expected a name of ASCII letters, digits, '-' and dots");
   }
-  const bool found = fields.addresses("members", &resolvers, address_rule(kDnsPort),
-                                      "The resolvers that clients use, host[:port]; of CoreDNS each Pod.");
+  const bool found =
+      fields.addresses("members", &resolvers, address_rule(kDnsPort),
+                       "Resolvers that clients use, as host[:port]. For CoreDNS, list each Pod.");
   fields.check("members", found || !resolvers.empty(), "needs at least one address");
   fields.optional("authoritative", &authoritative,
-                  "The servers that have the names themselves. Without them and without `follows`, what most "
-                  "resolvers give is right.");
+                  "Authoritative servers for the names. If neither this nor `follows` is set, the answer "
+                  "from most resolvers is considered correct.");
   std::set<net::HostPort> seen;
   options.resolvers = read_members(fields, {.default_port = kDnsPort}, resolvers, seen);
   options.authoritative =
       read_members(fields, {.key = "authoritative", .default_port = kDnsPort}, authoritative, seen);
-  fields.optional("failover_budget", &options.budget, "How long clients may be given an old address.");
-  fields.optional(
-      "follows", &follows,
-      "A target of this daemon, as system/name: the names should point to the member that leads it now.");
+  fields.optional("failover_budget", &options.budget,
+                  "How long clients may receive a stale address after a failover.");
+  fields.optional("follows", &follows,
+                  "Another target of this daemon, as system/name. The DNS names are expected to point to its "
+                  "current leader.");
   const auto slash = follows.find('/');
   fields.check("follows", follows.empty() || slash != std::string::npos,
                "expected system/name, as in postgres/orders");
@@ -214,7 +217,7 @@ ProbeMaker read_dns(config::Fields& fields) {
   };
 }
 
-constexpr std::string_view kDnsAdvice = "Add `names`: the DNS names that a failover moves.";
+constexpr std::string_view kDnsAdvice = "Add `names`: the DNS names that change on failover.";
 constexpr KnownProgram kDnsPrograms[] = {
     {.program = "coredns", .listens_on = 53, .probe_port = 53, .advice = kDnsAdvice},
     {.program = "dnsmasq", .listens_on = 53, .probe_port = 53, .advice = kDnsAdvice},
@@ -227,14 +230,16 @@ constexpr KnownProgram kDnsPrograms[] = {
 extern const ProbeKind kDns;
 const ProbeKind kDns{
     .system = "dns",
-    .summary = "Names that a fail-over moves, at the resolvers that clients use",
+    .summary = "DNS names that change on failover, checked at the resolvers that clients use",
     .measures =
-        "The time-to-live of each name's whole chain against `failover_budget`; which servers give an old "
-        "address, or not the leader's, and for how long.",
-    .asks = "A and AAAA of each name at each server, by UDP, each 30 s at most; no permission needed.",
+        "The TTL of each name's whole CNAME chain, compared with `failover_budget`. Which servers return a "
+        "stale address or one that is not the leader's, and for how long.",
+    .asks =
+        "A and AAAA records for each name from each server, over UDP, at most every 30 s. No permissions are "
+        "required.",
     .cannot_see =
-        "What clients have cached themselves, and connections that they keep to the old address. Each cache "
-        "behind an anycast address. Which of two resolvers is right, without `authoritative` or `follows`.",
+        "Client-side caches, and open connections to the old address. Individual caches behind an anycast "
+        "address. Which of two resolvers is correct, unless `authoritative` or `follows` is set.",
     .metrics = dns_families(),
     .read = read_dns,
     .reads_others = true,

@@ -12,20 +12,21 @@ namespace {
 
 constexpr MetricFamily kDnsBehind{
     metric::kDnsBehindSeconds, MetricType::gauge,
-    "How long the server is known to have given an old answer: not the leader's address, or none of those "
-    "that the authoritative servers, else most resolvers, give. 0 where it is right.",
+    "How long the server is known to have returned a stale answer; 0 if the answer is correct. An answer is "
+    "stale if it is not the leader's address, or shares no address with the authoritative servers (or, "
+    "without them, most resolvers).",
     "member name"};
 constexpr MetricFamily kDnsTtl{"quorumwatch_dns_ttl_seconds", MetricType::gauge,
-                               "The longest time-to-live in the name's whole chain that any server told "
-                               "lately: so long a client may keep an old address.",
+                               "Highest TTL that any server recently returned in the name's CNAME chain. "
+                               "Clients may cache a stale address for this long.",
                                "name"};
 constexpr MetricFamily kDnsBudget{"quorumwatch_dns_failover_budget_seconds", MetricType::gauge,
-                                  "`failover_budget`, as configured.", "name"};
+                                  "The configured `failover_budget`.", "name"};
 constexpr MetricFamily kDnsAnswers{"quorumwatch_dns_different_answers", MetricType::gauge,
-                                   "Different sets of addresses that the resolvers give.", "name"};
+                                   "Number of distinct address sets that the resolvers return.", "name"};
 constexpr MetricFamily kDnsStale{
     metric::kDnsStaleAnswersTotal, MetricType::counter,
-    "Old answers with a time-to-live of 0, as a cache gives them after their end.", "member name"};
+    "Stale answers with a TTL of 0, which a cache returns after the record has expired.", "member name"};
 constexpr const MetricFamily* kDnsFamilies[] = {&kDnsBehind, &kDnsTtl, &kDnsBudget, &kDnsAnswers, &kDnsStale};
 
 constexpr std::size_t kRememberedLooks = 20;
@@ -112,7 +113,7 @@ std::optional<std::string> DnsName::find_flaw(const DnsAnswer& answer) const {
         have_any_in_common(all, leader_.addresses[0]) || have_any_in_common(all, leader_.addresses[1]);
     return leads_there && !have_any_in_common(all, leader_.others)
                ? ""
-               : fmt::format("it gives {}, and {} leads", print_records(all), leader_.name);
+               : fmt::format("the server returns {}, but the leader is {}", print_records(all), leader_.name);
   }
   std::optional<std::string> out;
   for (std::size_t kind = 0; kind < records.size(); ++kind) {
@@ -120,7 +121,8 @@ std::optional<std::string> DnsName::find_flaw(const DnsAnswer& answer) const {
     // Resolvers may hide IPv6 and aliases.
     if (right.empty() || (kind > 0 && records[kind].empty() && !records[0].empty())) continue;
     if (!have_any_in_common(records[kind], right))
-      return fmt::format("it gives {} in place of {}", print_records(records[kind]), print_records(right));
+      return fmt::format("the server returns {} instead of {}", print_records(records[kind]),
+                         print_records(right));
     out = "";
   }
   return out;
@@ -142,8 +144,8 @@ void DnsName::add(SteadyTime now, Nanoseconds budget, const Readings& out, std::
     const auto flaw = find_flaw(answer);
     if (!flaw) continue;
     if (!flaw->empty() && is_another_view(answer)) {
-      warnings.push_back(hint(*flaw + ": that is the view of another network, and needs a target of its own",
-                              answer.member));
+      warnings.push_back(
+          hint(*flaw + ": this is another network's DNS view and needs its own target", answer.member));
       continue;
     }
     auto& server = servers_[answer.member];
@@ -158,7 +160,8 @@ void DnsName::add(SteadyTime now, Nanoseconds budget, const Readings& out, std::
       const auto until = answer.authoritative ? answer.at : std::min(now, answer.at + answer.shortest_ttl);
       const double behind = std::max(0.001, seconds(until - since));
       if (until >= since)
-        member.add(kDnsBehind, behind, fmt::format("{}; for {} at least", *flaw, spoken_duration(behind)));
+        member.add(kDnsBehind, behind,
+                   fmt::format("{}; stale for at least {}", *flaw, spoken_duration(behind)));
       const bool expired = answer.at >= since && answer.shortest_ttl == Nanoseconds{} &&
                            !answer.records[0].empty() && looks_.front().longest_ttl > Nanoseconds{};
       if (expired && std::exchange(server.last_stale, answer.at) != answer.at) ++server.stale;
@@ -172,7 +175,7 @@ void DnsName::add(SteadyTime now, Nanoseconds budget, const Readings& out, std::
           : *std::ranges::max_element(looks_, {}, &Look::longest_ttl);
   const auto& first = answers_.front().records;
   out.add(kDnsTtl, seconds(longest.longest_ttl),
-          fmt::format("{} gives {}; a cache may keep an answer for {}", answers_.front().member,
+          fmt::format("{} returns {}; an answer may be cached for {}", answers_.front().member,
                       print_records(first[first[0].empty() ? 1 : 0]),
                       spoken_duration(seconds(longest.longest_ttl))));
   out.add(kDnsBudget, seconds(budget));

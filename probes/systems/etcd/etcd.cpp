@@ -127,9 +127,11 @@ class Etcd final : public Probe {
       auto reply = co_await clients_[index]->exchange(post(path, body), deadline);
       if (!reply || reply->status == 200) co_return reply;
       if (reply->body.contains("permission denied"))
-        co_return fail(ErrorKind::rejected, "permission denied: grant it to a role of the user");
+        co_return fail(ErrorKind::rejected,
+                       "permission denied: grant the permission to one of the user's roles");
       if (reply->status == 404)
-        co_return fail(ErrorKind::rejected, "/v3 is closed: start etcd with --enable-grpc-gateway");
+        co_return fail(ErrorKind::rejected,
+                       "the /v3 API is unavailable: start etcd with --enable-grpc-gateway");
       const auto refusal = refusal_in(*reply);
       if (logged_in || username_.empty() || refusal.kind() != ErrorKind::rejected)
         co_return std::unexpected(refusal);
@@ -334,37 +336,33 @@ ProbeMaker read(config::Fields& fields) {
   Options options;
   options.access =
       read_http_access(fields, kPort,
-                       "Client address of every member, each its own and not a load "
-                       "balancer's; the port is 2379 if not given. `http://` and `https://` may stand "
-                       "before it, as `etcdctl` wants them.");
-  fields.optional(
-      "username", &options.username,
-      "User for clusters with authentication; it needs no role, but on 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 "
-      "the role root. etcd 3.4 does without it; newer ones tell their version, their cluster and whose an "
-      "alarm is to no one else.");
-  fields.optional("password_file", &options.password_file, "File with that user's password.");
+                       "Client address of each member, not of a load balancer. The default port is 2379. An "
+                       "`http://` or `https://` prefix is accepted, as in `etcdctl`.");
+  fields.optional("username", &options.username,
+                  "User for clusters with authentication enabled. No role is required, except the root role "
+                  "on 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11. etcd 3.4 needs no user. Later versions report "
+                  "their version, cluster ID and per-member alarms only to an authenticated user.");
+  fields.optional("password_file", &options.password_file, "File that contains the user's password.");
   fields.check("password_file", options.username.empty() == options.password_file.source.empty(),
-               "username and password_file go together");
-  fields.optional(
-      "election_timeout", &options.times.election_timeout,
-      "The members' --election-timeout, where it is not on their command line. If it is not known, "
-      "no margin is told (quorumwatch_election_timeout_margin_ratio).");
+               "username and password_file must be set together");
+  fields.optional("election_timeout", &options.times.election_timeout,
+                  "The members' --election-timeout, if it is not on their command line. If the value is "
+                  "unknown, quorumwatch_election_timeout_margin_ratio is absent.");
   fields.optional("heartbeat_interval", &options.times.heartbeat_interval,
-                  "The members' --heartbeat-interval, under the same conditions.");
+                  "The members' --heartbeat-interval, if it is not on their command line.");
   const auto positive = [](std::optional<Nanoseconds> time) { return !time || *time > Nanoseconds(0); };
-  fields.check("election_timeout", positive(options.times.election_timeout), "must be more than 0");
-  fields.check("heartbeat_interval", positive(options.times.heartbeat_interval), "must be more than 0");
-  fields.optional(
-      "peer_port", &options.peer_port,
-      "Where the members speak to each other (2380). If it is set, their clocks are read there to the "
-      "microsecond (GET /raft/probing, in plain text or with `tls`), and not only from the Date of "
-      "their replies; where clients are refused the list of members, it is asked for there, too.");
+  fields.check("election_timeout", positive(options.times.election_timeout), "must be greater than 0");
+  fields.check("heartbeat_interval", positive(options.times.heartbeat_interval), "must be greater than 0");
+  fields.optional("peer_port", &options.peer_port,
+                  "The members' peer port, usually 2380. If set, clocks are also read with microsecond "
+                  "resolution from GET /raft/probing (plain text or `tls`), in addition to the Date header. "
+                  "The member list is also read from this port if the client port denies it.");
   fields.check("peer_port", !options.peer_port || (*options.peer_port > 0 && *options.peer_port < 65'536),
-               "must be a port");
+               "must be a port number");
   options.locks =
       read_lock_options(fields,
-                        "Names of locks and elections, as `etcdctl lock` and `elect` take them, or a single "
-                        "key with a lease; each is a scope. The user must be allowed to read them.");
+                        "Lock or election names as passed to `etcdctl lock` and `etcdctl elect`, or single "
+                        "keys with a lease. Each is a scope. The user needs read permission on them.");
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = context.tls(options.access.tls);
@@ -389,22 +387,21 @@ void add_etcd_variables(RunbookVariables& variables) {
 extern const ProbeKind kEtcd;
 const ProbeKind kEtcd{
     .system = "etcd",
-    .summary = "etcd 3.4 to 3.7, every member asked at its client address",
+    .summary = "etcd 3.4 to 3.7, probed at each member's client address",
     .measures =
-        "Who leads and in which raft term, how far each member's log is behind, voters, learners and alarms; "
-        "who holds each of `locks`.",
+        "The leader and Raft term, each member's replication lag, voters, learners and alarms. The holder of "
+        "each lock in `locks`.",
     .asks =
-        "GET /debug/vars (no permission), POST /v3/maintenance/status and /v3/cluster/member/list (with "
-        "authentication on, newer versions want a user; mostly it needs no role), and GET /metrics of a "
-        "leader whom not every voter follows, or of all where none of them leads; where /v3 is closed, GET "
-        "/health of one member; with peer_port, GET /raft/probing there for the clock, and GET /members "
-        "where /v3 is closed; with `locks`, POST /v3/kv/range and /v3/lease/timetolive.",
+        "GET /debug/vars (no permissions required). POST /v3/maintenance/status and /v3/cluster/member/list "
+        "(with authentication enabled, newer versions require a user, usually without a role). GET /metrics "
+        "from a leader that not all voters follow, or from all members if none is the leader. If /v3 is "
+        "unavailable, GET /health from one member. With `peer_port`, GET /raft/probing for the clock, and "
+        "GET /members if /v3 is unavailable. With `locks`, POST /v3/kv/range and /v3/lease/timetolive.",
     .cannot_see =
-        "Versions, the cluster's id and whose an alarm is where /v3 is closed. The true term where "
-        "/debug/vars is hidden: claims then carry no epoch, elections are counted by changes of the holder, "
-        "and one seen in the "
-        "instant before its first entry is applied can count twice. Holders of a lock that come and go "
-        "between two looks.",
+        "Versions, the cluster ID and which member has an alarm, if /v3 is unavailable. The current Raft "
+        "term, if /debug/vars is unavailable. In that case claims have no epoch, elections are counted from "
+        "leader changes, and an election observed just before its first entry is applied may be counted "
+        "twice. Lock holders that acquire and release a lock between two probes.",
     .metrics = kFamilies,
     .read = read,
     .runbook_variables = add_etcd_variables,

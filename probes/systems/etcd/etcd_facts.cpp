@@ -19,14 +19,15 @@ namespace qw::probes {
 
 const MetricFamily kAlarmActive{.name = metric::kAlarmActive,
                                 .type = MetricType::gauge,
-                                .help = "Whether the system itself has raised this alarm about the member.",
+                                .help = "Whether the monitored system has raised this alarm for the member.",
                                 .labels = "member alarm"};
-const MetricFamily kMemberInfo{.name = "quorumwatch_member_info",
-                               .type = MetricType::gauge,
-                               .help =
-                                   "Always 1: the member's version, and what its claim rests on (debug_vars: "
-                                   "the true term; status: no term).",
-                               .labels = "member version claim_source"};
+const MetricFamily kMemberInfo{
+    .name = "quorumwatch_member_info",
+    .type = MetricType::gauge,
+    .help =
+        "Always 1. Labels give the member's version and the source of its leadership claim (debug_vars "
+        "includes the current term; status does not).",
+    .labels = "member version claim_source"};
 
 namespace {
 
@@ -144,11 +145,12 @@ Facts EtcdCluster::read(std::vector<EtcdAnswer> answers, bool second_look) {
     };
     if (told == good.end() && std::ranges::any_of(good, knows_more)) {
       facts.warnings.push_back(
-          hint("the leader has more members than are configured, and each counts as a voter: add them to "
-               "'members'; 'peer_port' tells who they are and who only learns"));
+          hint("the leader reports more members than are configured, and each is counted as a voter: add "
+               "them to 'members', or set 'peer_port' to identify them and detect learners"));
     }
     if (good.empty() && !not_asked_.empty()) {
-      facts.warnings.push_back(hint("the cluster also had members that are not configured: " + not_asked_));
+      facts.warnings.push_back(
+          hint("the cluster last listed members that are not configured: " + not_asked_));
     }
   }
   same_.join(facts);
@@ -186,7 +188,8 @@ std::optional<Error> EtcdCluster::identify(const EtcdAnswer& answer) {
     said = {.cluster = cluster == clusters_.end() ? 0 : cluster->second, .member = vars->id};
   }
   if (vars && said.member != vars->id) {
-    return Error(ErrorKind::protocol, "different members answer at this address, as behind a load balancer");
+    return Error(ErrorKind::protocol,
+                 "different members respond at this address, which suggests a load balancer");
   }
   member.identity = said;
   same_.hear(member.name, fmt::format("{:x}/{:x}", said.cluster, said.member));
@@ -440,7 +443,7 @@ void EtcdCluster::warn_of_members(const wire::EtcdMembers& list, std::span<const
       continue;
     }
     facts.warnings.push_back(
-        hint("the cluster does not list it any more: take it out of 'members'", member.name));
+        hint("the cluster no longer lists this member: remove it from 'members'", member.name));
   }
   if (not_asked.size() <= strangers) return;
   constexpr std::size_t kMostNamed = 10;

@@ -11,8 +11,8 @@ namespace {
 
 std::string_view what_is_missing(const EtcdAnswer& answer, bool knows_alarms) {
   const bool knows_cluster = answer.members.value.has_value();
-  if (knows_alarms) return knows_cluster ? "version is" : "version and cluster are";
-  return knows_cluster ? "alarms and version are" : "alarms, version and cluster are";
+  if (knows_alarms) return knows_cluster ? "version is" : "version and cluster ID are";
+  return knows_cluster ? "alarms and version are" : "alarms, version and cluster ID are";
 }
 
 /// Empty: it told all, or did not come to it.
@@ -22,14 +22,16 @@ std::string explain_missing_status(const EtcdAnswer& answer, bool knows_alarms) 
   const std::string refusal(status.error->message());
   std::string cure;
   if (status.reply.status == 404) {
-    cure = "; its HTTP gateway is off: set enable-grpc-gateway in its configuration file";
+    cure = "; the gRPC gateway is disabled: set enable-grpc-gateway in the etcd configuration file";
   } else if (status.reply.status == 503) {
-    cure = "; its gateway cannot log in to itself: its certificate must be a client's as well (clientAuth)";
+    cure =
+        "; the gRPC gateway cannot authenticate to etcd: the server certificate must also allow client "
+        "authentication (clientAuth)";
   } else if (refusal.contains("CommonName")) {
-    cure = "; where users are on, a client's certificate must have no common name (CN)";
+    cure = "; with authentication enabled, the client certificate must not have a common name (CN)";
   }
-  return fmt::format("its {} not known: /v3/maintenance/status: {}{}", what_is_missing(answer, knows_alarms),
-                     refusal, cure);
+  return fmt::format("the member's {} unknown: /v3/maintenance/status: {}{}",
+                     what_is_missing(answer, knows_alarms), refusal, cure);
 }
 
 }  // namespace
@@ -41,13 +43,13 @@ Error explain_silence(const EtcdAnswer& answer) {
   const bool greeted = vars && vars->message().contains("not an http reply");
   if (greeted && !answer.status.replied) {
     return {ErrorKind::protocol,
-            fmt::format("/debug/vars: {}; where this port speaks gRPC alone, name the one of "
-                        "--listen-client-http-urls",
-                        vars->message())};
+            fmt::format(
+                "/debug/vars: {}; if this port serves only gRPC, use the port from --listen-client-http-urls",
+                vars->message())};
   }
   if (vars && !status) return vars->within("/debug/vars");
   if (status && !vars) return status->within("/v3/maintenance/status");
-  if (!vars) return {ErrorKind::internal, "was not asked"};
+  if (!vars) return {ErrorKind::internal, "not probed"};
   // A refusal is what the operator can act upon.
   const auto kind = vars->kind() == ErrorKind::rejected ? ErrorKind::rejected : status->kind();
   return {kind,

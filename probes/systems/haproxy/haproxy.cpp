@@ -109,14 +109,16 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     }
     for (const auto& [name, expect] : options_.expected) {
       if (!answer.said.contains(name))
-        warn(GapReason::missing, "it has no backend " + name + ": check 'backends', and its `stats scope`");
+        warn(GapReason::missing,
+             "HAProxy reports no backend " + name + ": check 'backends' and HAProxy's `stats scope`");
     }
     if (blind)
       facts.warnings.push_back(
-          hint("how even the load is cannot be judged, since it does not tell how it balances: set `stats "
-               "show-legends`, or `level operator` on the socket",
+          hint("load imbalance cannot be evaluated because HAProxy does not report its balancing algorithm: "
+               "set `stats show-legends`, or `level operator` on the socket",
                answer.member));
-    if (left_out > 0) warn(GapReason::limit, "only 2,000 backends are watched, and those of 'backends'");
+    if (left_out > 0)
+      warn(GapReason::limit, "only 2,000 backends are monitored in addition to those in 'backends'");
   }
 
   /// Its checks ask each server whether it leads. Each proxy has an opinion of its own.
@@ -137,7 +139,8 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
       if (server.state == unchecked)
         facts.warnings.push_back(
             gap(GapPart::leadership, GapReason::unsupported,
-                "servers of " + name + " have no `check`, so that it cannot know the leader", answer.member));
+                "the servers in backend " + name + " have no `check`, so HAProxy cannot identify the leader",
+                answer.member));
       facts.claims.push_back({.member = server.name,
                               .asked = answer.asked,
                               .claim = claim,
@@ -177,7 +180,7 @@ Result<std::unique_ptr<Probe>> make_haproxy(const ProbeContext& context, const H
 Result<std::string> check_proxy(const std::string& member) {
   if (is_socket(member)) return member;
   if (member.find_first_of(" \r\n") != std::string::npos)
-    return fail(ErrorKind::config, "a URL has no blanks");
+    return fail(ErrorKind::config, "a URL must not contain spaces");
   if (const auto url = page_of(member); !url) return std::unexpected(url.error());
   return member;
 }
@@ -186,31 +189,32 @@ ProbeMaker read_haproxy(config::Fields& fields) {
   HaproxyOptions options;
   const bool found = fields.addresses(
       "members", &options.members, {.canonical = &check_proxy},
-      "Of every proxy the URL of its statistics page, host:port, or the path of its socket.");
+      "For each proxy, the URL of its statistics page, its host:port, or the path of its stats socket.");
   fields.check("members", found || !options.members.empty(), "needs at least one address");
-  fields.optional("path", &options.path, "`stats uri`, for members that name no path.");
+  fields.optional("path", &options.path, "The `stats uri`, for members that do not specify a path.");
   fields.check("path", options.path.starts_with('/') && check_proxy("host" + options.path),
-               "must begin with a slash, and have no blanks");
+               "must begin with a slash and contain no spaces");
   config::tls_fields(fields, options.tls);
   for (const auto& member : options.members) {
     if (const auto good = check_proxy(member); !good)
       fields.check("members", false, quote_typed(member) + ": " + good.error().message());
     options.tls.enabled |= member.starts_with("https://");
   }
-  options.login = read_login(fields, "The user of `stats auth`.");
-  fields.list("backends", "What is expected of single backends; all others are `automatic`.",
+  options.login = read_login(fields, "User name from `stats auth`.");
+  fields.list("backends", "Expectations for individual backends. Unlisted backends use `automatic`.",
               [&options](config::Fields& inner) {
                 std::string name, expect = "all_up";
-                inner.required("name", &name, "As in haproxy.cfg.");
+                inner.required("name", &name, "Backend name, as in haproxy.cfg.");
                 inner.optional("expect", config::Choice{&expect, {"one_up", "all_up", "automatic"}},
-                               "`one_up`: its checks pass on a leader alone, and it is a scope. `all_up`: "
-                               "every enabled server. `automatic`: as many as were seen up together.");
-                inner.check("name", options.expected.emplace(name, expect).second, "is there twice");
+                               "Which servers should be up. `one_up`: only the leader passes the health "
+                               "check, and the backend is a scope. `all_up`: every enabled server. "
+                               "`automatic`: the highest number of servers seen up at the same time.");
+                inner.check("name", options.expected.emplace(name, expect).second, "is listed twice");
               });
   fields.optional("check_interval", &options.check_interval,
-                  "The longest `inter` of the backends with one_up, which the statistics do not tell. Two "
-                  "servers that are up for longer than `fall` times this are two leaders.");
-  fields.check("check_interval", options.check_interval <= std::chrono::hours(1), "must be 1h at most");
+                  "The longest `inter` among the `one_up` backends, which the statistics do not include. Two "
+                  "servers that are both up for longer than `fall` times this value count as two leaders.");
+  fields.check("check_interval", options.check_interval <= std::chrono::hours(1), "must be at most 1h");
   return with_certificates(options.tls,
                            [options](const ProbeContext& context) { return make_haproxy(context, options); });
 }
@@ -225,16 +229,17 @@ constexpr KnownProgram kHaproxyPrograms[] = {
 extern const ProbeKind kHaproxy;
 const ProbeKind kHaproxy{
     .system = "haproxy",
-    .summary = "HAProxy 2 and 3, by its statistics page or socket",
+    .summary = "HAProxy 2 and 3, probed through the statistics page or stats socket",
     .measures =
-        "The usable servers of each backend against what is expected; whom the proxy takes for the leader, "
-        "and two at once; load that is uneven beyond what weights and cookies explain; checks that pass "
-        "while answers fail.",
+        "Usable servers in each backend, compared with the expected number. Which server the proxy treats as "
+        "the leader, and whether there are two at once. Load imbalance that weights and cookies do not "
+        "explain. Servers that pass health checks but fail requests.",
     .asks =
-        "The statistics as CSV: the page with `stats show-legends`, or `show stat` at a socket (level user; "
-        "operator for the load).",
+        "CSV statistics, from the statistics page (with `stats show-legends`) or from `show stat` on a "
+        "socket (level user; level operator for load imbalance).",
     .cannot_see =
-        "Sessions that an old process keeps after a reload; the load where a hash or chance decides.",
+        "Sessions that an old process keeps after a reload. Load imbalance with hash-based or random "
+        "balancing.",
     .metrics = haproxy_families(),
     .read = read_haproxy,
     .programs = kHaproxyPrograms,

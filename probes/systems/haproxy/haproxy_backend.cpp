@@ -7,21 +7,23 @@ namespace {
 
 constexpr MetricFamily kBackendUsable{
     "quorumwatch_backend_usable_servers", MetricType::gauge,
-    "Servers to which the proxy would send a new session, backups among them.", "member backend"};
+    "Servers that can receive new sessions from the proxy, including backup servers.", "member backend"};
 constexpr MetricFamily kBackendExpected{
     "quorumwatch_backend_expected_servers", MetricType::gauge,
-    "How many should be usable: 1 (one_up), all that are enabled (all_up), or as many of them as were ever "
-    "seen up together (automatic; 0 before the backend's first session).",
+    "Expected number of usable servers: 1 (one_up), all enabled servers (all_up), or the most enabled "
+    "servers ever seen up at the same time (automatic; 0 until the backend's first session).",
     "member backend expect"};
 constexpr MetricFamily kBackendImbalance{
     "quorumwatch_backend_imbalance_ratio", MetricType::gauge,
-    "The load of the busiest server to that of the others, by weight: new choices, with leastconn open "
-    "sessions. Absent under 100 of them, and where a hash decides.",
+    "Ratio of the busiest server's load to that of the other servers, adjusted for weight. Load is the "
+    "number of times a server was selected, or its open sessions with leastconn. Absent below 100 selections "
+    "or sessions, and with hash-based balancing.",
     "member backend"};
-constexpr MetricFamily kBackendFailures{"quorumwatch_backend_failure_ratio", MetricType::gauge,
-                                        "The part of its last answers, 20 or more, that failed (5xx, no "
-                                        "connection, cut off), of the worst server whose checks pass.",
-                                        "member backend"};
+constexpr MetricFamily kBackendFailures{
+    "quorumwatch_backend_failure_ratio", MetricType::gauge,
+    "Fraction of recent responses (at least 20) that failed with a 5xx status, connection error or abort, "
+    "for the worst server that passes its health checks.",
+    "member backend"};
 constexpr const MetricFamily* kHaproxyFamilies[] = {&kBackendUsable, &kBackendExpected, &kBackendImbalance,
                                                     &kBackendFailures};
 
@@ -59,10 +61,11 @@ void HaproxyBackend::add(const wire::HaproxyBackend& said, std::string_view expe
   weigh_failures(usable, now);
   if (now - load_.taken < kRatioHolds)
     out.add(kBackendImbalance, load_.value,
-            load_.value >= 2 ? load_.server + " has twice the load of the others, or more" : "");
+            load_.value >= 2 ? load_.server + " has at least twice the load of the other servers" : "");
   if (now - failures_.taken < kRatioHolds)
-    out.add(kBackendFailures, failures_.value,
-            failures_.value > 0.5 ? failures_.server + " passes its checks and fails most requests" : "");
+    out.add(
+        kBackendFailures, failures_.value,
+        failures_.value > 0.5 ? failures_.server + " passes its health checks but fails most requests" : "");
 }
 
 void HaproxyBackend::weigh_load(const wire::HaproxyBackend& said, SteadyTime now) {

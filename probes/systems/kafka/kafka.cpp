@@ -184,10 +184,9 @@ class Kafka final : public Probe {
     if (!news) return;
     const std::string bootstrap = bootstrap_.empty() ? "" : bootstrap_.front().print();
     if (news->empty()) {
-      log::info("the kafka canary produces and consumes again", {{"bootstrap", bootstrap}});
+      log::info("kafka canary is producing and consuming again", {{"bootstrap", bootstrap}});
     } else {
-      log::warning("the kafka canary cannot produce and consume",
-                   {{"bootstrap", bootstrap}, {"reason", *news}});
+      log::warning("kafka canary cannot produce and consume", {{"bootstrap", bootstrap}, {"reason", *news}});
     }
   }
 
@@ -227,7 +226,7 @@ class Kafka final : public Probe {
   void tell_of_topics() {
     const bool none = cluster_.has_no_topic();
     if (none && !no_topic_) {
-      log::warning("kafka shows no topic: there is none, or the user may describe none",
+      log::warning("kafka lists no topics: none exist, or the user lacks Describe on all of them",
                    {{"bootstrap", bootstrap_.empty() ? "" : bootstrap_.front().print()}});
     }
     no_topic_ = none;
@@ -303,7 +302,7 @@ class Kafka final : public Probe {
     if (!read) return std::unexpected(read.error());
     if (read->error != kafka::ErrorCode::none) {
       const Error error(ErrorKind::rejected, kafka::describe(read->error));
-      brokers_.refused(broker, "list of its groups", reply.asked, error);
+      brokers_.refused(broker, "listing groups", reply.asked, error);
     }
     // Some of them may be there while others are still being loaded.
     groups.take_list(broker, *read);
@@ -426,32 +425,25 @@ void add_kafka_variables(RunbookVariables& variables) {
 extern const ProbeKind kKafka;
 const ProbeKind kKafka{
     .system = "kafka",
-    .summary = "Kafka 2.4 to 4.x: consumer groups, brokers, and the KRaft quorum.",
+    .summary = "Kafka 2.4 to 4.x: consumer groups, brokers and the KRaft quorum.",
     .measures =
-        "How far each group is behind in each topic (of consumers, of Kafka Streams, and share groups), its "
-        "state, members and assignment; which brokers answer, which partitions lack a leader or a replica or "
-        "refuse safe writes; who leads the KRaft quorum and how far its voters are behind. Whether `events` "
-        "arrive once and in order.",
+        "Lag per topic, state, members and assignment of each consumer group, Kafka Streams group and share "
+        "group. Which brokers respond. Partitions that are offline, under-replicated or rejecting acks=all "
+        "writes. The KRaft leader and the lag of its voters. Whether `events` arrive once and in order.",
     .asks =
-        "Metadata, ListGroups, DescribeGroups and its like for newer protocols, OffsetFetch, ListOffsets, "
-        "ListPartitionReassignments and DescribeConfigs of the brokers (ACL: Describe on the cluster, on "
-        "topics "
-        "and on groups; DescribeConfigs on topics adds the retention and the writes that are refused); where "
-        "it "
-        "is in doubt whether a message waits, a Fetch (ACL: Read on topics, optional); DescribeQuorum and an "
-        "empty Fetch of each controller (ACL: Describe and ClusterAction on the cluster).",
+        "Brokers: Metadata, ListGroups, DescribeGroups and its equivalents for newer group protocols, "
+        "OffsetFetch, ListOffsets, ListPartitionReassignments and DescribeConfigs (ACL: Describe on the "
+        "cluster, topics and groups; DescribeConfigs on topics adds retention and min.insync.replicas). "
+        "Fetch, if it is unclear whether the remaining offsets contain a message (optional ACL: Read on "
+        "topics). Controllers: DescribeQuorum and an empty Fetch (ACL: Describe and ClusterAction on the "
+        "cluster).",
     .cannot_see =
-        "Commits that are kept outside of Kafka, and what happens between two looks. Topics that its user "
-        "may "
-        "not describe: Kafka hides them without a word, and the rest looks healthy "
-        "(quorumwatch_kafka_partitions "
-        "says how much is seen). Of a cluster in ZooKeeper mode: the epoch of the controller. Of share "
-        "groups: "
-        "members, and before Kafka 4.2 how far they are. The canary alone cannot log "
-        "in by "
-        "SCRAM to Kafka 4 with a librdkafka as old as Debian 12's (2.0.2): quorumwatch_kafka_canary_up is 0 "
-        "then, "
-        "and the log says why.",
+        "Offsets stored outside Kafka, and changes between two probes. Topics on which the user lacks "
+        "Describe, because Kafka silently omits them (quorumwatch_kafka_partitions shows how many partitions "
+        "are visible). The controller epoch in ZooKeeper mode. The members of share groups and, before Kafka "
+        "4.2, their lag. With Debian 12's librdkafka (2.0.2), the canary cannot authenticate to Kafka 4 with "
+        "SCRAM; quorumwatch_kafka_canary_up is then 0 and the reason is logged. Other Kafka probing is "
+        "unaffected.",
     .metrics = families(),
     .read = &read,
     .threads_ended = &wait_for_kafka_canaries,

@@ -141,8 +141,8 @@ void KafkaBrokers::add_warnings(Facts& into) const {
     if (broker->gone || !broker->throttled) continue;
     into.warnings.push_back(
         gap(GapPart::consumer_groups, GapReason::timeout,
-            "it lets us wait, since we are beyond a quota, and not everything is asked in time: raise "
-            "request_percentage and consumer_byte_rate for our user",
+            "the broker is throttling quorumwatch for exceeding a quota, so some requests do not finish in "
+            "time: raise request_percentage and consumer_byte_rate for the quorumwatch user",
             broker->name()));
   }
 }
@@ -159,7 +159,7 @@ void KafkaBrokers::add_readings(const KafkaCluster& cluster, Facts& into) const 
     into.unanswered.push_back(
         {name,
          {now, now},
-         Error(ErrorKind::unreachable, "the cluster misses it, and nobody tells its address")});
+         Error(ErrorKind::unreachable, "the broker is missing from the cluster and its address is unknown")});
     into.readings.push_back({&kKafkaBrokerUp, {{"member", name}}, 0.0});
   }
 }

@@ -178,13 +178,15 @@ Result<std::int32_t> KafkaCanaryClient::find_topic(Nanoseconds patience) {
   const Owned<const rd_kafka_metadata_t> metadata(made);
   rd_kafka_poll(handles_->consumer.get(), 0);
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return fail(ErrorKind::unreachable, fmt::format("asking for the topic: {}", words(error)));
+    return fail(ErrorKind::unreachable, fmt::format("fetching topic metadata: {}", words(error)));
   }
-  if (metadata->topic_cnt != 1) return fail(ErrorKind::protocol, "asking for the topic: no answer about it");
+  if (metadata->topic_cnt != 1)
+    return fail(ErrorKind::protocol, "fetching topic metadata: the reply does not include the topic");
   const rd_kafka_metadata_topic_t& topic = metadata->topics[0];
   if (topic.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART || topic.partition_cnt == 0) {
-    return fail(ErrorKind::rejected,
-                fmt::format("topic {} is not there (or hidden from this user): create it", options_.topic));
+    return fail(
+        ErrorKind::rejected,
+        fmt::format("topic {} does not exist (or is hidden from this user): create it", options_.topic));
   }
   if (topic.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
     return fail(ErrorKind::rejected, fmt::format("topic {}: {}", options_.topic, words(topic.err)));
@@ -222,7 +224,7 @@ Result<std::int64_t> KafkaCanaryClient::end_of(std::int32_t partition, Nanosecon
                                                       partition, &start, &end, milliseconds(patience));
   if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return end;
   return fail(ErrorKind::unreachable,
-              fmt::format("asking partition {} for its end: {}", partition, words(error)));
+              fmt::format("fetching the end offset of partition {}: {}", partition, words(error)));
 }
 
 Result<void> KafkaCanaryClient::make_producer() {
@@ -289,8 +291,8 @@ std::string kafka_canary_login_flaw(const KafkaCanarySecurity& security, int lib
   constexpr int kSound = 0x020601ff;
   if (!security.mechanism.starts_with("SCRAM-") || librdkafka_version >= kSound) return {};
   const auto part = [librdkafka_version](int shift) { return librdkafka_version >> shift & 0xff; };
-  return fmt::format("librdkafka {}.{}.{} cannot log in to Kafka 4 by SCRAM, 2.6.1 can", part(24), part(16),
-                     part(8));
+  return fmt::format("librdkafka {}.{}.{} cannot authenticate to Kafka 4 with SCRAM: use 2.6.1 or later",
+                     part(24), part(16), part(8));
 }
 
 std::string kafka_canary_login_flaw(const KafkaCanarySecurity& security) {

@@ -7,35 +7,36 @@
 namespace qw::probes {
 namespace {
 
-const MetricFamily kUp{
-    "quorumwatch_kafka_canary_up", MetricType::gauge,
-    "Whether the canary produces and consumes, and no complaint is younger than its last message.", ""};
+const MetricFamily kUp{"quorumwatch_kafka_canary_up", MetricType::gauge,
+                       "Whether the canary is producing and consuming, with no error since its last message.",
+                       ""};
 const MetricFamily kSent{"quorumwatch_kafka_canary_sent_total", MetricType::counter,
-                         "Messages of the canary that were handed to the client library.", ""};
+                         "Canary messages passed to the client library.", ""};
 const MetricFamily kAcknowledged{"quorumwatch_kafka_canary_acknowledged_total", MetricType::counter,
-                                 "Messages of the canary that all in-sync replicas acknowledged.", ""};
+                                 "Canary messages acknowledged by all in-sync replicas.", ""};
 const MetricFamily kFailed{"quorumwatch_kafka_canary_failed_total", MetricType::counter,
-                           "Messages of the canary that were refused or not acknowledged in time.", ""};
+                           "Canary messages that were rejected or not acknowledged in time.", ""};
 const MetricFamily kReceived{"quorumwatch_kafka_canary_received_total", MetricType::counter,
-                             "Messages of the canary that were consumed, each counted once.", ""};
+                             "Canary messages consumed, excluding duplicates.", ""};
 const MetricFamily kLost{metric::kKafkaCanaryLostTotal, MetricType::counter,
-                         "Messages of the canary that were acknowledged and not consumed in time.", ""};
+                         "Canary messages that were acknowledged but not consumed in time.", ""};
 const MetricFamily kLate{"quorumwatch_kafka_canary_late_total", MetricType::counter,
-                         "Messages of the canary that were counted as lost and then consumed after all.", ""};
+                         "Canary messages that were counted as lost but consumed later.", ""};
 const MetricFamily kDuplicated{"quorumwatch_kafka_canary_duplicated_total", MetricType::counter,
-                               "Times that a message of the canary was consumed once more.", ""};
+                               "Duplicate deliveries of canary messages.", ""};
 const MetricFamily kReordered{"quorumwatch_kafka_canary_reordered_total", MetricType::counter,
-                              "Messages of the canary that came after a younger one of their partition.", ""};
+                              "Canary messages that arrived after a newer message in the same partition.",
+                              ""};
 const MetricFamily kErrors{"quorumwatch_kafka_canary_errors_total", MetricType::counter,
                            "Errors that the client library reported to the canary.", ""};
 const MetricFamily kWaiting{"quorumwatch_kafka_canary_waiting_messages", MetricType::gauge,
-                            "Messages of the canary that are under way.", ""};
-const MetricFamily kLatency{
-    "quorumwatch_kafka_canary_latency_seconds", MetricType::gauge,
-    "Time from producing to consuming the canary's last message; absent when none came.", ""};
-const MetricFamily kLatencyMax{
-    "quorumwatch_kafka_canary_latency_max_seconds", MetricType::gauge,
-    "Longest time from producing to consuming a message of the canary in the last minute.", ""};
+                            "Canary messages in flight.", ""};
+const MetricFamily kLatency{"quorumwatch_kafka_canary_latency_seconds", MetricType::gauge,
+                            "End-to-end latency of the last canary message, from producing to consuming. "
+                            "Absent if no message arrived.",
+                            ""};
+const MetricFamily kLatencyMax{"quorumwatch_kafka_canary_latency_max_seconds", MetricType::gauge,
+                               "Highest end-to-end latency of a canary message in the last minute.", ""};
 
 constexpr const MetricFamily* kFamilies[] = {&kUp,      &kSent,    &kAcknowledged, &kFailed,    &kReceived,
                                              &kLost,    &kLate,    &kDuplicated,   &kReordered, &kErrors,

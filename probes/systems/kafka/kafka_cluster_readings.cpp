@@ -11,44 +11,44 @@ namespace qw::probes {
 
 constexpr MetricFamily kKafkaBrokers{.name = "quorumwatch_kafka_brokers",
                                      .type = MetricType::gauge,
-                                     .help = "Brokers that the cluster counts as alive.",
+                                     .help = "Brokers that the cluster reports as live.",
                                      .labels = ""};
 constexpr MetricFamily kKafkaBrokerUp{
     .name = "quorumwatch_kafka_broker_up",
     .type = MetricType::gauge,
-    .help = "Whether the broker answered; 0 also for one that the cluster misses.",
+    .help = "Whether the broker responded. Also 0 for a broker that is missing from the cluster.",
     .labels = "member"};
 constexpr MetricFamily kKafkaBrokerLeaders{.name = "quorumwatch_kafka_broker_partitions_led",
                                            .type = MetricType::gauge,
-                                           .help = "Partitions that the broker leads.",
+                                           .help = "Partitions for which the broker is the leader.",
                                            .labels = "member"};
 constexpr MetricFamily kKafkaPartitions{.name = "quorumwatch_kafka_partitions",
                                         .type = MetricType::gauge,
-                                        .help = "Partitions of all topics that the user may see.",
+                                        .help = "Partitions in all topics that are visible to the user.",
                                         .labels = ""};
 constexpr MetricFamily kKafkaLeaderless{
     .name = metric::kKafkaPartitionsLeaderless,
     .type = MetricType::gauge,
-    .help = "Partitions that no living broker leads: nobody can write or read them.",
+    .help = "Partitions without a live leader. They cannot be read or written.",
     .labels = ""};
 constexpr MetricFamily kKafkaUnderReplicated{
     .name = metric::kKafkaPartitionsUnderReplicated,
     .type = MetricType::gauge,
     .help =
-        "Partitions with fewer replicas in sync than they should have; replicas on their way to another "
-        "broker are not missed.",
+        "Partitions with fewer in-sync replicas (ISR) than expected. Replicas that are being reassigned to "
+        "another broker do not count as missing.",
     .labels = ""};
 constexpr MetricFamily kKafkaUnderMinIsr{
     .name = metric::kKafkaPartitionsUnderMinIsr,
     .type = MetricType::gauge,
     .help =
-        "Partitions with fewer replicas in sync than min.insync.replicas asks for: writes with acks=all "
-        "fail. Absent where that is not known.",
+        "Partitions with fewer in-sync replicas than min.insync.replicas, so writes with acks=all fail. "
+        "Absent if unknown.",
     .labels = ""};
 constexpr MetricFamily kKafkaNotPreferred{
     .name = "quorumwatch_kafka_partitions_not_preferred",
     .type = MetricType::gauge,
-    .help = "Partitions that another broker leads than the first of their replicas.",
+    .help = "Partitions whose leader is not the preferred (first) replica.",
     .labels = ""};
 
 namespace {
@@ -107,8 +107,8 @@ void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std
   if (counts.hidden == 0 || brokers_.empty()) return;
   into.warnings.push_back(
       gap(GapPart::partitions, GapReason::unsupported,
-          fmt::format("{} {} led by brokers that have no listener like the one at {} (LISTENER_NOT_FOUND), "
-                      "and cannot be watched: give every broker that listener",
+          fmt::format("{} {} not monitored because the leader lacks the listener used at {} "
+                      "(LISTENER_NOT_FOUND): configure that listener on every broker",
                       counts.hidden, counts.hidden == 1 ? "partition is" : "partitions are",
                       brokers_.front().name)));
 }

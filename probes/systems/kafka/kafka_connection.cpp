@@ -43,7 +43,8 @@ Result<Secret> read_token(const std::string& file) {
   const std::string_view trimmed = trim(text);
   Secret token{std::string(trimmed)};
   std::ranges::fill(text, '\0');
-  if (token.empty()) return fail(ErrorKind::config, fmt::format("token_file: {}: no token in it", file));
+  if (token.empty())
+    return fail(ErrorKind::config, fmt::format("token_file: {}: the file contains no token", file));
   return token;
 }
 
@@ -155,7 +156,7 @@ Task<Result<void>> KafkaConnection::log_in(SteadyTime deadline) {
 
 Task<Result<void>> KafkaConnection::shake_hands(SteadyTime deadline) {
   if (!versions_.choose(kafka::Api::sasl_handshake) || !versions_.choose(kafka::Api::sasl_authenticate))
-    co_return fail(ErrorKind::rejected, "the broker knows no SASL");
+    co_return fail(ErrorKind::rejected, "the broker does not support SASL");
   const kafka::SaslHandshakeRequest request{login_->mechanism};
   std::vector<KafkaRequest> requests;
   requests.push_back(prepare(request));
@@ -168,8 +169,8 @@ Task<Result<void>> KafkaConnection::shake_hands(SteadyTime deadline) {
       if (offered.size() < 100) offered += (offered.empty() ? "" : ", ") + sanitize(mechanism, 30);
     }
     return fail(ErrorKind::rejected,
-                fmt::format("{}: {} (the broker has {})", login_->mechanism, kafka::describe(read->error),
-                            offered.empty() ? "none" : offered));
+                fmt::format("{}: {} (the broker supports {})", login_->mechanism,
+                            kafka::describe(read->error), offered.empty() ? "none" : offered));
   };
   co_return co_await exchange(std::move(requests), take, deadline);
 }
@@ -254,7 +255,7 @@ Task<Result<void>> KafkaConnection::talk(std::vector<KafkaRequest>& requests, co
     const auto head = kafka::read_reply_head(request.api, request.version, *frame);
     if (!head) co_return std::unexpected(head.error());
     if (head->correlation != request.correlation)
-      co_return fail(ErrorKind::protocol, "an answer to another question");
+      co_return fail(ErrorKind::protocol, "the reply's correlation ID does not match the request");
     auto& reply = sent[answered];
     reply.body = head->body;
     reply.asked.received = clock_.steady();

@@ -74,7 +74,7 @@ Task<KafkaControllers::Said> KafkaControllers::ask_one(Controller& controller, b
   if (done && !second_look && (is_new || controller.cluster_id.empty()))
     done = co_await ask_cluster(controller, deadline);
   if (done && !controller.connection.version(kafka::Api::describe_quorum))
-    done = fail(ErrorKind::protocol, "no controller of a KRaft quorum: it knows no DescribeQuorum");
+    done = fail(ErrorKind::protocol, "not a KRaft controller: DescribeQuorum is not supported");
   if (done) {
     std::vector<KafkaRequest> requests;
     requests.push_back(controller.connection.prepare(kafka::DescribeQuorumRequest()));
@@ -241,11 +241,10 @@ void KafkaControllers::warn_of_strangers(const Said& said, Facts& into) const {
   }
   if (strangers.size() > kMostNamed) names += fmt::format(" and {} more", strangers.size() - kMostNamed);
   const std::size_t missing = strangers.size() - nameless;
-  into.warnings.push_back(
-      hint(fmt::format("{} of {} voters of the KRaft quorum {} not watched ({}{}): name every controller "
-                       "under `controllers`",
-                       missing, said.quorum->voters.size(), missing == 1 ? "is" : "are",
-                       nameless > 0 ? "among " : "", names)));
+  into.warnings.push_back(hint(fmt::format(
+      "{} of {} voters in the KRaft quorum {} not monitored ({}{}): list every controller in `controllers`",
+      missing, said.quorum->voters.size(), missing == 1 ? "is" : "are", nameless > 0 ? "among " : "",
+      names)));
 }
 
 }  // namespace qw::probes

@@ -17,7 +17,7 @@ constexpr std::size_t kPartitionsAtOnce = 2000;
 /// A start moves only when old messages are deleted. Of partitions where nobody is behind it is asked so
 /// rarely.
 constexpr std::uint64_t kStartRounds = 10;
-constexpr std::string_view kWhat = "ends of its partitions";
+constexpr std::string_view kWhat = "fetching log end offsets";
 
 enum What : int { kEnd, kStableEnd, kStart, kConfigs };
 
@@ -230,7 +230,7 @@ Task<void> KafkaEnds::ask_at(const std::vector<OffsetQuestion>& questions, Facts
 
 Task<bool> KafkaEnds::ask_share_at(KafkaBroker& broker, std::vector<const OffsetQuestion*> questions,
                                    Facts& into, SteadyTime deadline) {
-  const bool open = co_await brokers_.open(broker, "offsets by time", deadline);
+  const bool open = co_await brokers_.open(broker, "fetching offsets by timestamp", deadline);
   if (!open) co_return false;
   const auto layers = layers_of(questions);
   std::vector<KafkaRequest> requests;
@@ -248,7 +248,8 @@ Task<bool> KafkaEnds::ask_share_at(KafkaBroker& broker, std::vector<const Offset
     }
     return {};
   };
-  co_return co_await brokers_.converse(broker, "offsets by time", std::move(requests), take, deadline);
+  co_return co_await brokers_.converse(broker, "fetching offsets by timestamp", std::move(requests), take,
+                                       deadline);
 }
 
 }  // namespace qw::probes

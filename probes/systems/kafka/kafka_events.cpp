@@ -32,7 +32,7 @@ void KafkaEvents::want_ends(KafkaCluster& cluster) const {
 Task<void> KafkaEvents::read(KafkaCluster& cluster, KafkaBrokers& brokers, Facts& into, SteadyTime deadline) {
   co_await check_.begin();
   Result<bool> outcome =
-      fail(ErrorKind::rejected, "the topic is not there, or the user lacks Describe on it");
+      fail(ErrorKind::rejected, "the topic does not exist, or the user lacks Describe on it");
   if (const auto* const topic = cluster.find(check_.options().topic)) {
     auto unread = find_unread(*topic, brokers);
     outcome = co_await read_all(std::move(unread), brokers, deadline);
@@ -44,7 +44,7 @@ std::vector<KafkaEvents::Unread> KafkaEvents::find_unread(const KafkaTopic& topi
   auto& places = check_.places();
   const auto identity = "id-" + wire::kafka::print(topic.id);
   if (const auto known = places["topic"]; known != identity) {
-    if (!known.empty()) check_.skip("the topic was made anew");
+    if (!known.empty()) check_.skip("the topic was recreated");
     places = {{"topic", identity}, {"partitions", std::to_string(topic.partitions.size())}};
   }
   const auto at_first = parse_uint64(places["partitions"]).value_or(topic.partitions.size());
@@ -65,7 +65,9 @@ std::vector<KafkaEvents::Unread> KafkaEvents::find_unread(const KafkaTopic& topi
     place = std::to_string(from);
     if (from != end) out.push_back({number, brokers.find(partition.leader), from, end});
   }
-  if (skipped > 0) check_.skip(fmt::format("{} were passed over after a whole window behind", skipped));
+  if (skipped > 0)
+    check_.skip(
+        fmt::format("{} offsets were skipped because the check was behind for a whole window", skipped));
   return out;
 }
 
@@ -73,7 +75,7 @@ Task<Result<bool>> KafkaEvents::read_all(std::vector<Unread> all, KafkaBrokers& 
                                          SteadyTime deadline) {
   Result<bool> outcome = true;
   if (std::erase_if(all, [](const Unread& one) { return one.leader == nullptr || !one.leader->well; }) > 0)
-    outcome = fail(ErrorKind::unreachable, "the leader of a partition does not answer");
+    outcome = fail(ErrorKind::unreachable, "a partition leader is unreachable");
   const auto enough = deadline - (deadline - clock_.steady()) / 4;
   while (!all.empty()) {
     if (!check_.may_read() || clock_.steady() >= enough) co_return false;
@@ -93,7 +95,7 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
   auto done = co_await connection.open(deadline);
   if (!done) co_return done;
   if (!connection.version_of<FetchRequest>())
-    co_return fail(ErrorKind::protocol, "the broker has no version of Fetch that we know");
+    co_return fail(ErrorKind::protocol, "the broker offers no supported Fetch version");
   const auto most = static_cast<std::int32_t>(std::min(kMostFetched, check_.options().max_bytes_per_second));
   std::vector<KafkaRequest> requests;
   requests.push_back(connection.prepare(FetchRequest{.topic = check_.options().topic,
@@ -112,7 +114,7 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
   if (!done) co_return done;
   const auto error = fetched->reply.error;
   if (error == ErrorCode::offset_out_of_range) {
-    check_.skip("the log no longer has the place where the check was");
+    check_.skip("the check's offset is no longer in the log");
     unread.from = unread.end;
     co_return done;
   }
@@ -129,7 +131,7 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
       });
   unread.from = fetched->read.until;
   if (fetched->read.damaged)
-    check_.skip("a batch is damaged, larger than 32 MiB or in the format of Kafka 0.10");
+    check_.skip("a record batch is corrupt, larger than 32 MiB or in the Kafka 0.10 format");
   co_return done;
 }
 

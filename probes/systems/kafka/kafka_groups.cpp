@@ -123,7 +123,7 @@ Task<std::unordered_map<std::string, std::int32_t>> KafkaGroups::find_coordinato
     }
     return {};
   };
-  co_await brokers_.converse(adviser, "coordinators of groups", std::move(requests), take, deadline);
+  co_await brokers_.converse(adviser, "finding group coordinators", std::move(requests), take, deadline);
   co_return found;
 }
 
@@ -225,7 +225,7 @@ Task<bool> KafkaGroups::ask_modern(Share& share, std::vector<std::string_view> n
   const KafkaTake take = [this, &share](std::size_t, const KafkaReply& reply) -> Result<void> {
     return take_modern(share, reply);
   };
-  co_return co_await brokers_.converse(*share.broker, "states of its groups", std::move(requests), take,
+  co_return co_await brokers_.converse(*share.broker, "describing groups", std::move(requests), take,
                                        deadline);
 }
 

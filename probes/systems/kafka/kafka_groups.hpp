@@ -50,7 +50,7 @@ class KafkaGroups {
 
  private:
   static constexpr std::size_t kMostNameBytes = 255;
-  static constexpr std::string_view kWhatCommits = "commits of its groups";
+  static constexpr std::string_view kWhatCommits = "fetching committed offsets";
 
   /// What the members of a group want to read.
   struct Subscriptions {

@@ -39,8 +39,8 @@ Result<void> KafkaNamedController::take(KafkaBroker& broker, const KafkaReply& r
 void KafkaNamedController::add_warnings(Facts& into) const {
   if (!is_random()) return;
   into.warnings.push_back(
-      hint("the brokers name a controller at random, as they do on their way from ZooKeeper to KRaft: name "
-           "the KRaft controllers under `controllers` to know who leads"));
+      hint("the brokers report a random controller, as they do during migration from ZooKeeper to KRaft: "
+           "list the KRaft controllers in `controllers` to monitor the leader"));
 }
 
 }  // namespace qw::probes

@@ -40,8 +40,8 @@ Task<bool> KafkaReassignments::ask(KafkaCluster& cluster, KafkaBrokers& brokers,
 void KafkaReassignments::add_warnings(Facts& into) const {
   if (refused_)
     into.warnings.push_back(
-        hint("replicas that are only on their way to another broker count as missing: allow "
-             "Describe on the cluster"));
+        hint("replicas that are being reassigned to another broker are counted as missing: allow Describe on "
+             "the cluster"));
 }
 
 }  // namespace qw::probes

@@ -28,15 +28,15 @@ struct Words {
 /// By right. What is asked rarely is told for long, so that its warning does not come and go.
 constexpr Words kWords[] = {
     {720, "topic", "topics",
-     "may not be read, so that marks of transactions cannot be told from messages that wait",
-     "allow Read, if that matters to you", std::nullopt},
+     "cannot be read, so transaction markers cannot be distinguished from unconsumed messages",
+     "allow Read on topics (optional)", std::nullopt},
     {180, "topic", "topics",
-     "may not be asked for the configuration, so that neither the age at which messages are deleted nor the "
-     "number of replicas that a safe write needs is known",
+     "cannot be queried for configuration, so retention and min.insync.replicas are unknown",
      "allow DescribeConfigs on topics", GapPart::topic_settings},
-    {12, "group", "groups", "may not be described, so that neither lag nor state is known",
-     "allow Describe on groups", GapPart::consumer_groups},
-    {12, "group", "groups", "may not be asked for members, for want of a right on a topic that is read",
+    {12, "group", "groups", "cannot be described, so lag and state are unknown", "allow Describe on groups",
+     GapPart::consumer_groups},
+    {12, "group", "groups",
+     "cannot be queried for members, because the user lacks permission on a consumed topic",
      "allow Describe on topics", GapPart::consumer_groups},
 };
 

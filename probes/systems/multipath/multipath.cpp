@@ -15,23 +15,25 @@ namespace qw::probes {
 namespace {
 
 constexpr MetricFamily kMultipathMaps{"quorumwatch_multipath_maps", MetricType::gauge,
-                                      "Multipath devices of this host.", ""};
+                                      "Number of multipath devices on this host.", ""};
 constexpr MetricFamily kPathsUsable{"quorumwatch_multipath_usable_paths", MetricType::gauge,
-                                    "Paths that carry I/O or stand by for it; absent for a leftover.", "map"};
+                                    "Paths that are active or on standby. Absent for a leftover device.",
+                                    "map"};
 constexpr MetricFamily kPathsStandby{"quorumwatch_multipath_standby_paths", MetricType::gauge,
-                                     "Those of the usable paths that lead to a standby controller (ghost).",
-                                     "map"};
-constexpr MetricFamily kPathsExpected{"quorumwatch_multipath_expected_paths", MetricType::gauge,
-                                      "The most paths that the device has had since the daemon started.",
-                                      "map"};
+                                     "Usable paths to a standby controller (ghost paths).", "map"};
+constexpr MetricFamily kPathsExpected{
+    "quorumwatch_multipath_expected_paths", MetricType::gauge,
+    "Highest number of paths that the device has had since the daemon started.", "map"};
 constexpr MetricFamily kPathFaults{"quorumwatch_multipath_path_faults_total", MetricType::counter,
-                                   "How often one of its paths has failed.", "map"};
+                                   "Path failures of the device.", "map"};
 constexpr MetricFamily kPathsQueueing{
     metric::kMultipathIoWaits, MetricType::gauge,
-    "Whether the device has no usable path and queues: programs hang without an error.", "map"};
+    "Whether the device has no usable path and is queueing I/O, which makes programs hang without an error.",
+    "map"};
 constexpr MetricFamily kPathsLeftover{
     metric::kMultipathLeftover, MetricType::gauge,
-    "Whether the device has no usable path and nobody uses it: its volume was taken away.", "map"};
+    "Whether the device has no usable path and is not in use, which indicates that its volume was removed.",
+    "map"};
 constexpr const MetricFamily* kMultipathFamilies[] = {&kMultipathMaps, &kPathsUsable, &kPathsStandby,
                                                       &kPathsExpected, &kPathFaults,  &kPathsQueueing,
                                                       &kPathsLeftover};
@@ -121,16 +123,16 @@ class Multipath final : public Probe {
 ProbeMaker read_multipath(config::Fields& fields) {
   MultipathOptions options;
   fields.optional("socket", &options.socket,
-                  "Where multipathd listens; `@` begins an abstract socket, which a Pod reaches with the "
-                  "host's network alone.");
-  fields.optional("sysfs", &options.sysfs, "Where the host's sysfs is.");
+                  "Socket of multipathd. A leading `@` denotes an abstract socket, which a Pod can reach "
+                  "only with host networking.");
+  fields.optional("sysfs", &options.sysfs, "Path of the host's sysfs.");
   return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     return std::make_unique<Multipath>(context, options);
   };
 }
 
 constexpr KnownProgram kMultipathPrograms[] = {
-    {.program = "multipathd", .complete = true, .advice = "No permission is needed."},
+    {.program = "multipathd", .complete = true, .advice = "No permissions are required."},
 };
 
 }  // namespace
@@ -138,14 +140,14 @@ constexpr KnownProgram kMultipathPrograms[] = {
 extern const ProbeKind kMultipath;
 const ProbeKind kMultipath{
     .system = "multipath",
-    .summary = "The multipath devices of this host; tested against a socket that answers as multipathd does",
+    .summary = "Multipath devices on the local host; tested only against a simulated multipathd socket",
     .measures =
-        "The usable paths of each device against what there were, standby paths among them; paths that flap; "
-        "I/O that waits for ever; devices that were left behind.",
-    .asks = "`show maps json` at the socket of multipathd, and sysfs; no permission needed.",
+        "Usable and standby paths of each device, compared with the highest number seen. Flapping paths. I/O "
+        "that is queued indefinitely. Leftover devices.",
+    .asks = "`show maps json` on the multipathd socket, and sysfs. No permissions are required.",
     .cannot_see =
-        "Paths that were missing before it first looked, and whether all lead through one portal. A device "
-        "without paths that a program holds open raw and does not use is taken for a leftover.",
+        "Paths that were already missing at the first probe. Whether all paths use the same portal. A device "
+        "without paths is mistaken for a leftover if a program holds the raw device open but idle.",
     .metrics = kMultipathFamilies,
     .read = read_multipath,
     .programs = kMultipathPrograms,

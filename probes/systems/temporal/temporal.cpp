@@ -38,8 +38,10 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
     const auto kind = told.error().kind();
     const bool no_api = kind == ErrorKind::protocol || kind == ErrorKind::refused;
     co_return fail(
-        kind, told.error().message() +
-                  (no_api ? " (the HTTP API is there since Temporal 1.22, at frontend.rpc.httpPort)" : ""));
+        kind,
+        told.error().message() +
+            (no_api ? " (the HTTP API requires Temporal 1.22 or later, and listens on frontend.rpc.httpPort)"
+                    : ""));
   }
 
   Facts read(std::span<const Said> /*answers*/) override {
@@ -61,7 +63,7 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
       } else {
         into.warnings.push_back(
             gap(GapPart::queues, gap_reason(told.error()),
-                "the task queue " + queue.topic() + " is not seen: " + told.error().message()));
+                "task queue " + queue.topic() + " is not monitored: " + told.error().message()));
       }
     }
     if (counted.empty()) ++failures_;
@@ -75,9 +77,9 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
       if (queue->are_workflows_due() && budget.allows(clock().steady()) && clock().steady() < enough) {
         const auto told = co_await queue->ask_workflows(server, budget, deadline);
         if (!told)
-          into.warnings.push_back(
-              gap(GapPart::workflows, gap_reason(told.error()),
-                  "the workflows of " + queue->topic() + " are not seen: " + told.error().message()));
+          into.warnings.push_back(gap(GapPart::workflows, gap_reason(told.error()),
+                                      "the workflows in task queue " + queue->topic() +
+                                          " are not monitored: " + told.error().message()));
       }
     }
     for (const auto* const queue : counted) queue->add_backlogs(server.name(), into);
@@ -92,19 +94,21 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
 ProbeMaker read_temporal(config::Fields& fields) {
   TemporalOptions options;
   options.access = read_http_access(
-      fields, 7243, "HTTP address of front ends, or of their balancer; the port is 7243 if not given.");
+      fields, 7243, "HTTP addresses of the frontends or their load balancer. The default port is 7243.");
   fields.optional("token_file", &options.token,
-                  "A token or API key with Read on the namespaces, where the server has an authorizer.");
+                  "File that contains a token or API key with Read on the namespaces. Required if the server "
+                  "has an authorizer.");
   fields.optional("namespaces", &options.namespaces,
-                  "Each of `task_queues` is watched in each of these; its `topic` is `namespace/queue` in "
-                  "one other than `default`.");
-  fields.required("task_queues", &options.task_queues, "Their names: Temporal does not list them.");
+                  "Namespaces in which each of `task_queues` is monitored. Outside `default`, the `topic` "
+                  "label is `namespace/queue`.");
+  fields.required("task_queues", &options.task_queues,
+                  "Names of the task queues to monitor. Temporal cannot list them.");
   const auto count = options.namespaces.size() * options.task_queues.size();
   fields.check("task_queues", count > 0 && count <= 500,
-               "expected 1 to 500 of them, in all namespaces together");
+               "expected 1 to 500 task queues across all namespaces");
   for (const auto& name : options.task_queues)
     fields.check("task_queues", !name.empty() && name.find_first_of("'\\") == std::string::npos,
-                 "a name must not be empty, nor have a quote or a backslash");
+                 "a name must not be empty or contain a quote or backslash");
   options.queues = read_queue_options(fields);
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
@@ -126,16 +130,17 @@ constexpr KnownProgram kTemporalPrograms[] = {
 extern const ProbeKind kTemporal;
 const ProbeKind kTemporal{
     .system = "temporal",
-    .summary = "Temporal's task queues, by its HTTP API (1.22 and later)",
+    .summary = "Temporal task queues, probed through the HTTP API (1.22 and later)",
     .measures =
-        "How many tasks wait and since when, with `workflow` and `activity` as the groups of each queue; "
-        "queues without workers; workflows whose task fails again and again (status poison). One that waits "
-        "for a timer or a person is no backlog.",
+        "Size and age of each task queue's backlog, with `workflow` and `activity` as its consumer groups. "
+        "Queues without workers. Workflows whose task fails repeatedly (status poison). A workflow that is "
+        "waiting for a timer or a person does not count as backlog.",
     .asks =
-        "GET /api/v1/system-info of every front end; task queues of one and, twice a `consumer_window` where "
-        "a count is in doubt, the 50 newest workflows that run (Read on the namespace).",
+        "GET /api/v1/system-info from every frontend, and task queues from one frontend. If a count is "
+        "suspect, the 50 newest running workflows, twice per `consumer_window`. Requires Read on the "
+        "namespace.",
     .cannot_see =
-        "Who owns which shard; sticky tasks. Stuck workflows beyond the 50 newest, where the server has no "
+        "Shard ownership. Sticky tasks. Stuck workflows other than the 50 newest, if the server lacks "
         "TemporalReportedProblems.",
     .metrics = {},
     .read = read_temporal,

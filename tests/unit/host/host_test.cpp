@@ -83,7 +83,7 @@ TEST_F(HostTest, AChronydThatNeverAnsweredIsLookedForEachHalfMinute) {
 TEST(HostOptions, APeerLimitOfNothingIsRefused) {
   const auto loaded = read_config(", peers: 0");
   ASSERT_EQ(loaded.problems.size(), 1u);
-  EXPECT_NE(loaded.problems[0].text.find("must be 1 to 1000"), std::string::npos);
+  EXPECT_NE(loaded.problems[0].text.find("must be between 1 and 1000"), std::string::npos);
 }
 
 }  // namespace

@@ -148,7 +148,7 @@ TEST_F(NodesTest, TheKernelOfANodeWithoutReflectorIsPinged) {
   make(fmt::format("members: [127.0.0.2], methods: [stamp, icmp], port: {}, packets: 10, spacing: 2ms",
                    free_port()));
   const auto facts = ask();
-  if (!facts.unanswered.empty() && facts.unanswered[0].error.message().contains("sockets need")) {
+  if (!facts.unanswered.empty() && facts.unanswered[0].error.message().contains("sockets require")) {
     GTEST_SKIP() << facts.unanswered[0].error.message();
   }
   EXPECT_TRUE(facts.unanswered.empty());
@@ -207,12 +207,13 @@ TEST_F(NodesTest, AWayThatIsCutInOneDirectionIsNamedByThePacketsThatStillComeThe
 TEST(NodesOptions, AreCheckedAsAWhole) {
   EXPECT_TRUE(
       configure("members: [10.0.0.1, \"_stamp._udp.nodes.example\"], zones: {10.0.0.1: rack-a}").empty());
-  EXPECT_THAT(configure("members: [10.0.0.1, 10.0.0.1]"), ::testing::ElementsAre("10.0.0.1 is there twice"));
+  EXPECT_THAT(configure("members: [10.0.0.1, 10.0.0.1]"), ::testing::ElementsAre("10.0.0.1 is listed twice"));
   EXPECT_THAT(configure("members: [a], methods: [ping]"),
               ::testing::ElementsAre("unknown method 'ping'; known: stamp, icmp, tcp"));
-  EXPECT_THAT(configure("members: [a], methods: [tcp]"), ::testing::ElementsAre("tcp needs tcp_port"));
+  EXPECT_THAT(configure("members: [a], methods: [tcp]"),
+              ::testing::ElementsAre("the tcp method requires tcp_port"));
   EXPECT_THAT(configure("members: [a], zones: {b: rack}"),
-              ::testing::ElementsAre("'b' is not among the members"));
+              ::testing::ElementsAre("'b' is not listed in 'members'"));
   EXPECT_THAT(configure("members: [a], packets: 5000, spacing: 10us"), ::testing::SizeIs(2));
 }
 

@@ -224,7 +224,7 @@ TEST_F(TargetTest, NoFactsAtAllAreNoSuccess) {
   script.answers.push_back(Facts());
   const auto round = measure();
   EXPECT_FALSE(round.success);
-  EXPECT_EQ(round.reason, "redis sessions: there was nobody to ask");
+  EXPECT_EQ(round.reason, "redis sessions: the target has no members to probe");
 }
 
 TEST_F(TargetTest, TwoClaimsAreLookedAtAgainOneMemberAtATimeWithTheWholeDeadline) {

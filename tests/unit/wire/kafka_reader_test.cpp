@@ -85,12 +85,12 @@ TEST(KafkaReader, RefusesLengthsThatCanNotBe) {
     bool flexible;
     const char* message;
   } cases[] = {
-      {"0005 6869", false, "reply: it ends in the middle of a text at offset 2"},
-      {"fffe", false, "reply: a negative length at offset 2"},
-      {"ffff", false, "reply: null where a text belongs at offset 2"},
-      {"00", true, "reply: null where a text belongs at offset 1"},
-      {"ffffffff0f", true, "reply: it ends in the middle of a text at offset 5"},
-      {"00", false, "reply: it ends in the middle of a number at offset 0"},
+      {"0005 6869", false, "reply: truncated string at offset 2"},
+      {"fffe", false, "reply: negative length at offset 2"},
+      {"ffff", false, "reply: unexpected null string at offset 2"},
+      {"00", true, "reply: unexpected null string at offset 1"},
+      {"ffffffff0f", true, "reply: truncated string at offset 5"},
+      {"00", false, "reply: truncated number at offset 0"},
   };
   for (const auto& test : cases) {
     const std::string bytes = from_hex(test.hex);
@@ -117,9 +117,8 @@ TEST(KafkaReader, CapsTheElementsOfAllArraysTogether) {
   Reader in(bytes, false, 3);
   EXPECT_EQ(in.array(1), 2U);
   EXPECT_EQ(in.array(4), 0U);
-  EXPECT_EQ(
-      in.end("reply").error(),
-      Error(ErrorKind::too_large, "reply: more array elements than are allowed in a reply at offset 8"));
+  EXPECT_EQ(in.end("reply").error(),
+            Error(ErrorKind::too_large, "reply: too many array elements in the reply at offset 8"));
 }
 
 TEST(KafkaReader, GivesNothingAfterTheFirstProblem) {
@@ -130,13 +129,13 @@ TEST(KafkaReader, GivesNothingAfterTheFirstProblem) {
   EXPECT_EQ(in.int64(), 0);
   EXPECT_EQ(in.array(1), 0U);
   EXPECT_EQ(in.rest(), "");
-  EXPECT_EQ(in.end("reply").error().message(), "reply: null where a text belongs at offset 2");
+  EXPECT_EQ(in.end("reply").error().message(), "reply: unexpected null string at offset 2");
 }
 
 TEST(KafkaReader, RefusesWhatIsLeftOver) {
   Reader in = classic("abc");
   in.int8();
-  EXPECT_EQ(in.end("Metadata v9").error().message(), "Metadata v9: 2 bytes are left over at offset 1");
+  EXPECT_EQ(in.end("Metadata v9").error().message(), "Metadata v9: 2 trailing bytes at offset 1");
 }
 
 TEST(KafkaReader, PrintsIds) {

@@ -111,16 +111,16 @@ TEST(Resp, RefusesWhatIsNotTheProtocol) {
     std::string_view bytes;
     std::string_view message;
   } cases[] = {
-      {"HTTP/1.1 400 Bad Request\r\n", "not RESP: no reply starts with byte 0x48 at offset 0"},
-      {"_\r\n", "not RESP: no reply starts with byte 0x5f at offset 0"},
-      {"\r\n", "not RESP: no reply starts with byte 0x0d at offset 0"},
+      {"HTTP/1.1 400 Bad Request\r\n", "not RESP: invalid type byte 0x48 at offset 0"},
+      {"_\r\n", "not RESP: invalid type byte 0x5f at offset 0"},
+      {"\r\n", "not RESP: invalid type byte 0x0d at offset 0"},
       {":12a\r\n", "not RESP: expected a number at offset 0"},
       {":\r\n", "not RESP: expected a number at offset 0"},
       {":9223372036854775808\r\n", "not RESP: expected a number at offset 0"},
       {"$-2\r\n", "not RESP: negative length at offset 0"},
       {"*-2\r\n", "not RESP: negative count at offset 0"},
-      {"$3\r\nfoobar\r\n", "not RESP: bulk string is not as long as announced at offset 7"},
-      {"*1\r\nx", "not RESP: no reply starts with byte 0x78 at offset 4"},
+      {"$3\r\nfoobar\r\n", "not RESP: bulk string does not match its declared length at offset 7"},
+      {"*1\r\nx", "not RESP: invalid type byte 0x78 at offset 4"},
   };
   for (const auto& c : cases) {
     const Outcome outcome = read(c.bytes);
@@ -137,17 +137,17 @@ TEST(Resp, RefusesAnAnnouncementBeforeItsBytesCome) {
     std::string bytes;
     std::string_view message;
   } cases[] = {
-      {"*221422214\r\n", "array of 221422214 where 100000 elements are allowed in a reply at offset 0"},
+      {"*221422214\r\n", "array of 221422214 elements exceeds the reply limit of 100000 at offset 0"},
       {"*2\r\n*60000\r\n", ""},
       {"*9223372036854775807\r\n",
-       "array of 9223372036854775807 where 100000 elements are allowed in a reply at offset 0"},
-      {"$1000000000\r\n", "string of 1000000000 bytes where 1048576 are allowed in a reply at offset 0"},
+       "array of 9223372036854775807 elements exceeds the reply limit of 100000 at offset 0"},
+      {"$1000000000\r\n", "string of 1000000000 bytes exceeds the reply limit of 1048576 at offset 0"},
       {"$9223372036854775807\r\n",
-       "string of 9223372036854775807 bytes where 1048576 are allowed in a reply at offset 0"},
-      {deep, "more than 8 arrays in each other at offset 32"},
-      {"+" + std::string(20'000, 'x'), "line of more than 16384 bytes at offset 0"},
-      {":" + std::string(40, '1'), "line of more than 32 bytes at offset 0"},
-      {"*" + std::string(40, '0'), "line of more than 32 bytes at offset 0"},
+       "string of 9223372036854775807 bytes exceeds the reply limit of 1048576 at offset 0"},
+      {deep, "arrays nested more than 8 deep at offset 32"},
+      {"+" + std::string(20'000, 'x'), "line exceeds 16384 bytes at offset 0"},
+      {":" + std::string(40, '1'), "line exceeds 32 bytes at offset 0"},
+      {"*" + std::string(40, '0'), "line exceeds 32 bytes at offset 0"},
   };
   for (const auto& c : cases) {
     const Outcome outcome = read(c.bytes);

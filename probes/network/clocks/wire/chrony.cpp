@@ -43,9 +43,9 @@ std::string_view status_text(std::uint16_t status) {
     case 4:
       return "no such source";
     case 18:
-      return "the protocol's version is another";
+      return "protocol version mismatch";
     case 19:
-      return "the question has the wrong length";
+      return "invalid request length";
     default:
       return "refused";
   }
@@ -63,14 +63,15 @@ double get_float(Bytes bytes, std::size_t at) {
 Result<Bytes> body_of(Bytes bytes, ChronyCommand command) {
   const auto& shape = shape_of(command);
   if (bytes.size() < kHeader || get_big_endian<std::uint8_t>(bytes, 1) != kReply)
-    return fail(ErrorKind::protocol, "chrony: this is no reply");
+    return fail(ErrorKind::protocol, "chrony: the packet is not a reply");
   const auto status = get_big_endian<std::uint16_t>(bytes, kStatus);
   if (status != 0)
     return fail(ErrorKind::rejected, fmt::format("chrony: status {}: {}", status, status_text(status)));
   const auto kind = get_big_endian<std::uint16_t>(bytes, kReplyKind);
   if (kind != shape.reply) {
     return fail(ErrorKind::protocol,
-                fmt::format("chrony: a reply of kind {} and not {}: another version?", kind, shape.reply));
+                fmt::format("chrony: reply type is {}, expected {}: the chrony version may be unsupported",
+                            kind, shape.reply));
   }
   if (bytes.size() < shape.length) return fail(ErrorKind::protocol, "chrony: the reply is too short");
   return bytes.subspan(kHeader);
@@ -164,7 +165,7 @@ Result<ChronySource> parse_chrony_source(Bytes bytes) {
   const auto number = [&](std::size_t at) { return get_big_endian<std::uint16_t>(*body, at); };
   const auto state = number(24);
   if (state > kLastState)
-    return fail(ErrorKind::protocol, fmt::format("chrony: a source in state {}", state));
+    return fail(ErrorKind::protocol, fmt::format("chrony: unknown source state {}", state));
   return ChronySource{.name = get_address(*body, 0, number(26) == kReferenceClock),
                       .poll = static_cast<std::int16_t>(number(20)),
                       .stratum = number(22),

@@ -70,7 +70,7 @@ Result<NtpReply> parse_ntp_reply(Bytes bytes, WallTime near) {
   const unsigned version = flags >> 3U & 7U;
   if ((flags & 7U) != kServer || version < 1 || version > 4) {
     return fail(ErrorKind::protocol,
-                fmt::format("ntp: mode {} version {} is no reply of a server", flags & 7U, version));
+                fmt::format("ntp: not a server reply (mode {}, version {})", flags & 7U, version));
   }
   NtpReply reply;
   reply.stratum = get_big_endian<std::uint8_t>(bytes, kStratum);
@@ -84,11 +84,11 @@ Result<NtpReply> parse_ntp_reply(Bytes bytes, WallTime near) {
   reply.root_dispersion = short_time(get_big_endian<std::uint32_t>(bytes, kRootDispersion));
   const auto received = get_big_endian<std::uint64_t>(bytes, kReceive);
   const auto transmitted = get_big_endian<std::uint64_t>(bytes, kTransmit);
-  if (received == 0 || transmitted == 0) return fail(ErrorKind::protocol, "ntp: the reply has no times");
+  if (received == 0 || transmitted == 0) return fail(ErrorKind::protocol, "ntp: the reply has no timestamps");
   reply.received = from_ntp_time(received, near);
   reply.transmitted = from_ntp_time(transmitted, near);
   if (reply.transmitted < reply.received)
-    return fail(ErrorKind::protocol, "ntp: it answered before it was asked");
+    return fail(ErrorKind::protocol, "ntp: the reply's transmit timestamp precedes its receive timestamp");
   return reply;
 }
 

@@ -97,7 +97,7 @@ std::array<std::byte, kStampSize> write_stamp_request(const StampRequest& reques
 
 Result<StampRequest> read_stamp_request(ConstBytes bytes) {
   if (bytes.size() < kShortestStampRequest) {
-    return fail(ErrorKind::protocol, fmt::format("a STAMP request of {} bytes", bytes.size()));
+    return fail(ErrorKind::protocol, fmt::format("STAMP request is too short ({} bytes)", bytes.size()));
   }
   auto request = read_sender(bytes);
   // TWAMP has padding where STAMP has the session, and so has a sender of few bytes.
@@ -121,7 +121,7 @@ void write_stamp_reply(const StampReply& reply, MutableBytes into) {
 
 Result<StampReply> read_stamp_reply(ConstBytes bytes) {
   if (bytes.size() < kShortestStampReply) {
-    return fail(ErrorKind::protocol, fmt::format("a STAMP reply of {} bytes", bytes.size()));
+    return fail(ErrorKind::protocol, fmt::format("STAMP reply is too short ({} bytes)", bytes.size()));
   }
   StampReply reply{.sequence = get<std::uint32_t>(bytes, 0),
                    .timestamp = get<std::uint64_t>(bytes, 4),

@@ -21,7 +21,7 @@ Result<EtcdLease> parse_etcd_lease(std::string_view body) {
   auto root = JsonReader::of(body);
   EtcdLease out;
   out.id = parse_int64(root.text("ID")).value_or(0);
-  if (out.id == 0) root.complain("ID", "a lease");
+  if (out.id == 0) root.complain("ID", "a lease ID");
   if (root.has("grantedTTL")) {
     out.granted = bounded_time<std::chrono::seconds>(root.decimal("grantedTTL"));
     // Until a new leader has taken the leases over, they last for ever.

@@ -15,7 +15,7 @@ constexpr std::size_t kMaxBody = 4096;
 
 Result<WallTime> parse_etcd_probing(std::string_view body) {
   const auto malformed = [] {
-    return fail(ErrorKind::protocol, "etcd: /raft/probing: no time in the reply");
+    return fail(ErrorKind::protocol, "etcd: /raft/probing: the reply has no timestamp");
   };
   if (body.size() > kMaxBody) return malformed();
   boost::system::error_code error;

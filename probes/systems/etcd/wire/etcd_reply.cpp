@@ -41,7 +41,7 @@ Result<std::vector<EtcdProgress>> read_progress(const json::object& peers) {
   std::vector<EtcdProgress> progress;
   for (const auto& [key, value] : peers) {
     const auto id = parse_hex_uint64(std::string_view(key.data(), key.size()));
-    if (!id || !value.is_object()) return malformed("raft.status.progress: expected members by hex id");
+    if (!id || !value.is_object()) return malformed("raft.status.progress: expected hex member IDs as keys");
     JsonReader reader(value.get_object(), fmt::format("raft.status.progress.{:x}", *id));
     progress.push_back(
         {.id = *id, .match = reader.plain("match"), .sending = parse_sending(reader.text("state"))});
@@ -108,12 +108,12 @@ std::optional<EtcdAlarm> parse_alarm(std::string_view text) {
 /// "id":5303474902600168587.
 std::uint64_t decimal_id(JsonReader& member) {
   const auto id = member.decimal("ID");
-  if (id == 0) member.complain("ID", "a member");
+  if (id == 0) member.complain("ID", "a member ID");
   return id;
 }
 std::uint64_t plain_id(JsonReader& member) {
   const auto id = member.plain("id");
-  if (id == 0) member.complain("id", "a member");
+  if (id == 0) member.complain("id", "a member ID");
   return id;
 }
 
@@ -155,9 +155,9 @@ Result<EtcdVars> parse_etcd_vars(std::string_view body) {
   vars.lead = reader.hex("lead");
   vars.lead_transferee = reader.hex("leadtransferee");
   const auto state = parse_state(reader.text("raftState"));
-  if (!state) reader.complain("raftState", "a state of raft");
+  if (!state) reader.complain("raftState", "a Raft state");
   const auto* peers = reader.object("progress");
-  if (vars.id == 0) reader.complain("id", "a member");
+  if (vars.id == 0) reader.complain("id", "a member ID");
   if (!reader.good()) return reader.error();
 
   auto progress = read_progress(*peers);
@@ -181,8 +181,8 @@ Result<EtcdStatus> parse_etcd_status(std::string_view body) {
   EtcdStatus status;
   status.cluster_id = from.decimal("cluster_id");
   status.member_id = from.decimal("member_id");
-  if (status.cluster_id == 0) from.complain("cluster_id", "a cluster");
-  if (status.member_id == 0) from.complain("member_id", "a member");
+  if (status.cluster_id == 0) from.complain("cluster_id", "a cluster ID");
+  if (status.member_id == 0) from.complain("member_id", "a member ID");
   if (!from.good()) return from.error();
 
   status.version = sanitize(reader.text("version"), 32);
@@ -212,7 +212,7 @@ Result<EtcdMembers> parse_etcd_members(std::string_view body) {
   EtcdMembers members;
   members.cluster_id = from.decimal("cluster_id");
   members.member_id = from.decimal("member_id");
-  if (members.cluster_id == 0) from.complain("cluster_id", "a cluster");
+  if (members.cluster_id == 0) from.complain("cluster_id", "a cluster ID");
   if (!from.good()) return from.error();
   if (list == nullptr || list->empty()) return malformed("members: expected at least one");
 
@@ -239,8 +239,8 @@ Result<std::vector<std::uint64_t>> parse_etcd_peers(std::string_view body) {
   // etcd_network_active_peers{Local="e285923851f2723f",Remote="4999ba532caeb48b"} 1
   static constexpr std::string_view kFamily = "etcd_network_active_peers{";
   static constexpr std::string_view kRemote = "Remote=\"";
-  if (body.size() > kMaxJsonBytes) return fail(ErrorKind::too_large, "the reply has more than 1 MiB");
-  if (!body.contains("etcd_")) return malformed("expected the metrics of etcd");
+  if (body.size() > kMaxJsonBytes) return fail(ErrorKind::too_large, "the reply exceeds 1 MiB");
+  if (!body.contains("etcd_")) return malformed("expected etcd metrics");
   std::vector<std::uint64_t> peers;
   for (auto at = body.find(kFamily); at != body.npos; at = body.find(kFamily, at + kFamily.size())) {
     if (at > 0 && body[at - 1] != '\n') continue;
@@ -253,7 +253,7 @@ Result<std::vector<std::uint64_t>> parse_etcd_peers(std::string_view body) {
     auto id = line.substr(remote + kRemote.size());
     id = id.substr(0, id.find('"'));
     const auto member = parse_hex_uint64(id);
-    if (!member) return malformed("etcd_network_active_peers: expected a hex id");
+    if (!member) return malformed("etcd_network_active_peers: expected a hex ID");
     if (trim(line.substr(end + 3)) == "0") continue;
     if (peers.size() == kMaxJsonEntries) return malformed("expected at most 1,024 peers");
     peers.push_back(*member);
@@ -274,10 +274,10 @@ Result<std::string> parse_etcd_token(std::string_view body) {
   JsonReader reader(*root, "");
   const auto token = reader.text("token");
   if (!reader.good()) return reader.error();
-  if (token.empty() || token.size() > kMaxToken) return malformed("token: expected one");
+  if (token.empty() || token.size() > kMaxToken) return malformed("token: empty or too long");
   // It becomes a header line, so nothing but visible characters may get in.
   for (const char c : token) {
-    if (c <= ' ' || c > '~') return malformed("token: expected visible characters");
+    if (c <= ' ' || c > '~') return malformed("token: expected printable characters");
   }
   return std::string(token);
 }
@@ -302,7 +302,9 @@ Error read_etcd_refusal(unsigned status, std::string_view body) {
   auto text = message.empty() ? fmt::format("HTTP status {}", status)
                               : fmt::format("HTTP status {}: {}", status, message);
   if (message.contains("permission denied")) {
-    text += " (its user lacks the role root, which 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 want for this)";
+    text +=
+        " (the user lacks the root role, which etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 require for this "
+        "request)";
   }
   return {rejected ? ErrorKind::rejected : ErrorKind::protocol, std::move(text)};
 }

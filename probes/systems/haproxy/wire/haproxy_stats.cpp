@@ -74,7 +74,7 @@ HaproxyServer read_haproxy_server(const StatsRow& row) {
 Result<HaproxyStats> parse_haproxy_stats(std::string_view csv) {
   if (!csv.starts_with("# pxname,"))
     return fail(ErrorKind::protocol,
-                "these are not the statistics of HAProxy: check the path against its `stats uri`");
+                "the response is not HAProxy statistics: check that the path matches `stats uri`");
   csv.remove_prefix(2);
   std::map<std::string_view, std::size_t> columns;
   for (std::size_t i = 0; const auto name : take_cells(csv)) columns.emplace(name, i++);

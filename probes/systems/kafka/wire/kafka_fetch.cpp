@@ -62,7 +62,7 @@ Result<FetchReply> FetchReply::read(std::string_view body, std::int16_t version,
     in.skip_tags();
   }
   in.skip_tags();
-  if (partitions > 1) in.refuse("it is not about one partition");
+  if (partitions > 1) in.refuse("expected exactly one partition");
   const auto end = in.end(print(Api::fetch, version));
   if (!end) return std::unexpected(end.error());
   if (partitions == 0 && reply.error == ErrorCode::none) reply.error = ErrorCode::throttling_quota_exceeded;

@@ -65,13 +65,13 @@ std::optional<std::int16_t> common_version(VersionRange ours, VersionRange their
 Result<std::size_t> read_frame_size(std::string_view size, std::size_t max_bytes) {
   Reader in(size, false);
   const std::int32_t announced = in.int32();
-  auto all = in.end("size of a reply");
+  auto all = in.end("reply size");
   if (!all) return std::unexpected(all.error());
   if (announced < 4)
-    return fail(ErrorKind::protocol, fmt::format("not Kafka: a reply of {} bytes", announced));
+    return fail(ErrorKind::protocol, fmt::format("not Kafka: invalid reply size of {} bytes", announced));
   if (std::cmp_greater(announced, max_bytes)) {
     return fail(ErrorKind::too_large,
-                fmt::format("a reply of {} bytes where {} are allowed", announced, max_bytes));
+                fmt::format("reply of {} bytes exceeds the limit of {}", announced, max_bytes));
   }
   return static_cast<std::size_t>(announced);
 }
@@ -95,7 +95,7 @@ std::int32_t read_throttle_ms(Api api, std::int16_t version, std::string_view bo
 Result<std::int32_t> read_correlation(std::string_view frame) {
   Reader in(frame, false);
   const std::int32_t correlation = in.int32();
-  if (!in.ok()) return std::unexpected(in.end("header of a reply").error());
+  if (!in.ok()) return std::unexpected(in.end("reply header").error());
   return correlation;
 }
 

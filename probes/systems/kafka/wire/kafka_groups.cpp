@@ -111,7 +111,7 @@ Result<Assignment> read_assignment(std::string_view bytes, std::size_t max_eleme
   Assignment assignment;
   if (bytes.empty()) return assignment;
   Reader in(bytes, false, max_elements);
-  if (in.int16() < 0) in.refuse("a negative version");
+  if (in.int16() < 0) in.refuse("negative version");
   for (std::size_t count = in.array(6); count > 0 && in.ok(); --count) {
     AssignedTopic topic;
     topic.topic = in.text();
@@ -122,17 +122,17 @@ Result<Assignment> read_assignment(std::string_view bytes, std::size_t max_eleme
     assignment.topics.push_back(topic);
   }
   // What follows is the assignor's own, and what versions after ours may add: neither counts here.
-  if (!in.ok()) return std::unexpected(in.end("assignment of a member").error());
+  if (!in.ok()) return std::unexpected(in.end("member assignment").error());
   return assignment;
 }
 
 Result<std::vector<std::string_view>> read_subscription(std::string_view bytes, std::size_t max_elements) {
   Reader in(bytes, false, max_elements);
-  if (in.int16() < 0) in.refuse("a negative version");
+  if (in.int16() < 0) in.refuse("negative version");
   std::vector<std::string_view> topics;
   for (std::size_t count = in.array(2); count > 0 && in.ok(); --count) topics.push_back(in.text());
   // What follows is the assignor's own, and what it has already.
-  if (!in.ok()) return std::unexpected(in.end("subscription of a member").error());
+  if (!in.ok()) return std::unexpected(in.end("member subscription").error());
   return topics;
 }
 

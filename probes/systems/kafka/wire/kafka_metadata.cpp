@@ -20,14 +20,14 @@ Broker read_broker(Reader& in) {
 /// The number of brokers in a list of them. A partition has a few replicas; more than fit are a broken reply.
 std::uint16_t read_count(Reader& in) {
   const std::size_t count = in.array(4);
-  if (count > UINT16_MAX) in.refuse("a partition with more than 65535 replicas");
+  if (count > UINT16_MAX) in.refuse("partition has more than 65535 replicas");
   for (std::size_t i = 0; i < count && in.ok(); ++i) in.int32();
   return static_cast<std::uint16_t>(count);
 }
 
 void read_replicas(Reader& in, Partition& partition) {
   const std::size_t count = in.array(4);
-  if (count > UINT16_MAX) in.refuse("a partition with more than 65535 replicas");
+  if (count > UINT16_MAX) in.refuse("partition has more than 65535 replicas");
   for (std::size_t i = 0; i < count && in.ok(); ++i) {
     const std::int32_t replica = in.int32();
     if (i == 0) partition.preferred = replica;

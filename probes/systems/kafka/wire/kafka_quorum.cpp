@@ -61,7 +61,7 @@ void read_leader(Reader& in, std::string_view content, QuorumView& view) {
   const std::int32_t id = leader.int32();
   const std::int32_t epoch = leader.int32();
   leader.skip_tags();
-  if (!leader.ok()) return in.refuse("a leader that is cut off");
+  if (!leader.ok()) return in.refuse("truncated leader field");
   if (id >= 0) view.leader = id;
   if (epoch >= 0) view.epoch = epoch;
 }
@@ -110,7 +110,7 @@ Result<DescribeQuorumReply> DescribeQuorumReply::read(std::string_view body, std
   if (version >= 2) read_nodes(in, reply.nodes);
   in.skip_tags();
   if (partitions > 1 || (partitions == 0 && reply.error == ErrorCode::none)) {
-    in.refuse("it is not about one partition");
+    in.refuse("expected exactly one partition");
   }
   const auto end = in.end(print(Api::describe_quorum, version));
   if (!end) return std::unexpected(end.error());
@@ -162,7 +162,7 @@ Result<QuorumView> QuorumView::read(std::string_view body, std::int16_t version)
   in.skip_tags();
   if (error != ErrorCode::none) view = {.error = error, .leader = {}, .epoch = {}};
   if (partitions > 1 || (partitions == 0 && error == ErrorCode::none)) {
-    in.refuse("it is not about one partition");
+    in.refuse("expected exactly one partition");
   }
   const auto end = in.end(print(Api::fetch, version));
   if (!end) return std::unexpected(end.error());

@@ -20,12 +20,12 @@ bool is_whole_multipath_message(std::string_view bytes) {
 }
 
 Result<std::vector<MultipathMap>> parse_multipath_maps(std::string_view message) {
-  if (!is_whole_multipath_message(message)) return malformed("the reply is cut off");
+  if (!is_whole_multipath_message(message)) return malformed("the reply is truncated");
   message.remove_prefix(sizeof(std::size_t));
   const auto text = trim(message.substr(0, message.find('\0')));
   if (text.ends_with("timeout"))
-    return fail(ErrorKind::timeout, "multipathd gave up on the question: raise its uxsock_timeout");
-  if (!text.starts_with('{')) return malformed("multipathd says: " + sanitize(text));
+    return fail(ErrorKind::timeout, "multipathd timed out on the request: raise its uxsock_timeout");
+  if (!text.starts_with('{')) return malformed("multipathd replied: " + sanitize(text));
   auto root = JsonReader::of(text, kMaxJsonListBytes);
   if (!root.has("maps")) root.complain("maps", "a list");
   std::vector<MultipathMap> out;

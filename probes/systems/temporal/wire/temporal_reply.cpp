@@ -30,7 +30,7 @@ TemporalTask read_temporal_task(JsonReader from, bool activity) {
 Result<std::string> parse_temporal_version(std::string_view body) {
   auto root = JsonReader::of(body);
   if (!root.has("serverVersion") && !root.has("capabilities"))
-    root.complain("serverVersion", "a version of Temporal");
+    root.complain("serverVersion", "a Temporal version");
   return root.finish(root.name("serverVersion"));
 }
 

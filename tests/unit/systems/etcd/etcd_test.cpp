@@ -478,7 +478,7 @@ TEST_F(EtcdProbe, WhereTheGatewayIsClosedOnlyWhatItTellsIsMissingAndAWarningSays
   const Case cases[] = {
       {404, "404 page not found\n", "enable-grpc-gateway"},
       {400, "CommonName of client sending a request against gateway will be ignored\n",
-       "no common name (CN)"},
+       "must not have a common name (CN)"},
       {503, R"({"error":"all SubConns are in TransientFailure"})", "clientAuth"},
   };
   for (const auto& one : cases) {
@@ -504,9 +504,10 @@ TEST_F(EtcdProbe, WhereTheGatewayIsClosedOnlyWhatItTellsIsMissingAndAWarningSays
     ASSERT_THAT(facts.memberships, SizeIs(1)) << "by the leader's own progress";
     EXPECT_EQ(facts.memberships[0].voters, 3U);
     EXPECT_THAT(facts.readings, IsEmpty()) << "no alarm is known not to be active";
-    EXPECT_THAT(texts(facts), ElementsAre(AllOf(StartsWith("its alarms, version and cluster are not known"),
-                                                HasSubstr(one.cure)),
-                                          HasSubstr("more members than are configured")));
+    EXPECT_THAT(texts(facts),
+                ElementsAre(AllOf(StartsWith("the member's alarms, version and cluster ID are unknown"),
+                                  HasSubstr(one.cure)),
+                            HasSubstr("more members than are configured")));
     probe_.reset();
   }
 }
@@ -520,7 +521,7 @@ TEST_F(EtcdProbe, AMemberWithoutAStatusBelongsToTheClusterThatListsIt) {
   const Facts facts = ask();
   ASSERT_THAT(facts.claims, SizeIs(2));
   EXPECT_EQ(facts.claims[1].tenure.lineage, kLineage);
-  EXPECT_THAT(texts(facts), ::testing::Contains(StartsWith(name(1) + ": its version and cluster")));
+  EXPECT_THAT(texts(facts), ::testing::Contains(StartsWith(name(1) + ": the member's version and cluster")));
 }
 
 /// Members and alarms that are active.
@@ -551,8 +552,9 @@ TEST_F(EtcdProbe, HealthTellsTheAlarmsWhereNoStatusDoes) {
   };
   const auto full = probe_with({"GET /health?exclude=NOSPACE"});
   EXPECT_THAT(active_alarms(full), ElementsAre(name(0) + " NOSPACE"));
-  EXPECT_THAT(texts(full), ElementsAre(StartsWith(name(0) + ": its version and cluster are not known"),
-                                       HasSubstr("more members")));
+  EXPECT_THAT(texts(full),
+              ElementsAre(StartsWith(name(0) + ": the member's version and cluster ID are unknown"),
+                          HasSubstr("more members")));
   EXPECT_THAT(active_alarms(ask()), SizeIs(1)) << "it stays known";
   EXPECT_EQ(servers_[0]->count("GET /health"), 1U) << "and is not asked for in each round";
   EXPECT_THAT(active_alarms(probe_with({"GET /health?exclude=NOSPACE&exclude=CORRUPT"})), SizeIs(2));
@@ -711,7 +713,7 @@ TEST_F(EtcdProbe, SaysWhichConfiguredMemberTheClusterListsNoMore) {
   at(replies, kMembers).body = changed(at(replies, kMembers).body, "13510015062231200447", "77");
   servers_[0]->set_script(always(replies));
   EXPECT_THAT(texts(ask()),
-              ::testing::Contains(name(1) + ": the cluster does not list it any more: take it out of "
+              ::testing::Contains(name(1) + ": the cluster no longer lists this member: remove it from "
                                             "'members'"));
 }
 
@@ -728,8 +730,8 @@ TEST_F(EtcdProbe, SaysWhereTheClusterWasWhenNobodyThatItAsksIsLeft) {
   answers = false;
   const auto facts = ask();
   EXPECT_THAT(facts.claims, IsEmpty());
-  EXPECT_THAT(texts(facts),
-              ElementsAre(AllOf(StartsWith("the cluster also had members"), HasSubstr("127.0.0.1:23793"))));
+  EXPECT_THAT(texts(facts), ElementsAre(AllOf(StartsWith("the cluster last listed members"),
+                                              HasSubstr("127.0.0.1:23793"))));
 }
 
 TEST_F(EtcdProbe, CorruptionOfTheWholeClusterIsAnAlarmOfEveryMember) {
@@ -837,7 +839,7 @@ TEST_F(EtcdProbeWithUsers, AMissingRoleIsSaidAndNoReasonToLogInAgain) {
   for (int round = 0; round < 3; ++round) {
     const Facts facts = ask();
     EXPECT_THAT(facts.claims, SizeIs(2));
-    EXPECT_THAT(texts(facts), ElementsAre(HasSubstr("lacks the role root"), HasSubstr("more members")));
+    EXPECT_THAT(texts(facts), ElementsAre(HasSubstr("lacks the root role"), HasSubstr("more members")));
   }
   EXPECT_EQ(logins(), 1U);
 }
@@ -906,11 +908,11 @@ TEST(EtcdOptions, AreCheckedAtLoad) {
   const std::pair<std::string, std::string> cases[] = {
       {"interval: 5s", "members"},
       {"members: []", "needs at least one address"},
-      {"members: ['10.0.0.1:2379', '10.0.0.1']", "10.0.0.1:2379 is there twice"},
+      {"members: ['10.0.0.1:2379', '10.0.0.1']", "10.0.0.1:2379 is listed twice"},
       {"members: ['10.0.0.1:notaport']", "members"},
-      {"members: [a], username: monitor", "username and password_file go together"},
-      {"members: [a], election_timeout: 0s", "must be more than 0"},
-      {"members: [a], heartbeat_interval: 0s", "must be more than 0"},
+      {"members: [a], username: monitor", "username and password_file must be set together"},
+      {"members: [a], election_timeout: 0s", "must be greater than 0"},
+      {"members: [a], heartbeat_interval: 0s", "must be greater than 0"},
       {"members: [a], election_timout: 1s", "election_timeout"},
   };
   for (const auto& [options, message] : cases) {
@@ -954,7 +956,7 @@ TEST_F(EtcdProbe, ThePeerAddressTellsTheClusterWhereClientsAreRefused) {
   ASSERT_THAT(facts.memberships, SizeIs(1));
   EXPECT_EQ(facts.memberships[0].voters, 1U);
   EXPECT_EQ(facts.memberships[0].learners, 1U);
-  EXPECT_THAT(texts(facts), ElementsAre(StartsWith(name(0) + ": its alarms and version are not known"),
+  EXPECT_THAT(texts(facts), ElementsAre(StartsWith(name(0) + ": the member's alarms and version are unknown"),
                                         HasSubstr("10.0.0.7:2379")));
 }
 
@@ -980,7 +982,7 @@ TEST(EtcdConfiguration, TakesAddressesAsEtcdctlWantsThem) {
   std::vector<config::Problem> problems;
   EXPECT_FALSE(configure("members: ['http://10.0.0.1:2379'], tls: {}", &problems));
   ASSERT_THAT(problems, SizeIs(1));
-  EXPECT_THAT(problems[0].text, HasSubstr("all members speak the same"));
+  EXPECT_THAT(problems[0].text, HasSubstr("all members must use the same scheme"));
 }
 
 }  // namespace

@@ -274,7 +274,7 @@ TEST(KafkaCanaryLogin, NamesTheFlawOfAnOldLibraryWhereItMatters) {
   KafkaCanarySecurity security;
   security.mechanism = "SCRAM-SHA-512";
   EXPECT_EQ(kafka_canary_login_flaw(security, 0x020002ff),
-            "librdkafka 2.0.2 cannot log in to Kafka 4 by SCRAM, 2.6.1 can");
+            "librdkafka 2.0.2 cannot authenticate to Kafka 4 with SCRAM: use 2.6.1 or later");
   EXPECT_EQ(kafka_canary_login_flaw(security, 0x020601ff), "");
   security.mechanism = "PLAIN";
   EXPECT_EQ(kafka_canary_login_flaw(security, 0x020002ff), "");

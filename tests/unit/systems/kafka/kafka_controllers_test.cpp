@@ -47,8 +47,8 @@ TEST_F(KafkaControllersTest, TheLeaderTellsFromHowManyVotersItHears) {
   ASSERT_EQ(facts.warnings.size(), 1U);
   EXPECT_EQ(
       facts.warnings[0].text,
-      "2 of 5 voters of the KRaft quorum are not watched (controller 104 at c104:9093, controller 105 at "
-      "c105:9093): name every controller under `controllers`");
+      "2 of 5 voters in the KRaft quorum are not monitored (controller 104 at c104:9093, controller 105 at "
+      "c105:9093): list every controller in `controllers`");
 
   controller(0).quorum.silent_ms = {{102, 400}, {105, 1000}};
   EXPECT_EQ(ask().memberships.at(0).heard_from, 4U) << "one has not fetched for a whole fetch timeout";
@@ -148,7 +148,7 @@ TEST_F(KafkaControllersTest, ABrokerListedAsAControllerIsToldApart) {
   const Facts facts = ask();
   ASSERT_NE(silent_in(facts, controller(0).address()), nullptr);
   EXPECT_THAT(silent_in(facts, controller(0).address())->error.message(),
-              ::testing::HasSubstr("no controller"));
+              ::testing::HasSubstr("not a KRaft controller"));
 }
 
 }  // namespace

@@ -221,10 +221,9 @@ TEST_F(KafkaGroupsTest, AGroupThatIsHiddenIsNoTroubleOfItsCoordinator) {
   EXPECT_EQ(committed_in(facts, "shop"), 40U);
   EXPECT_TRUE(facts.unanswered.empty());
   ASSERT_EQ(facts.warnings.size(), 1U);
-  EXPECT_EQ(
-      facts.warnings[0].text,
-      "4 groups (a, b, c and 1 more) may not be described, so that neither lag nor state is known: allow "
-      "Describe on groups");
+  EXPECT_EQ(facts.warnings[0].text,
+            "4 groups (a, b, c and 1 more) cannot be described, so lag and state are unknown: allow "
+            "Describe on groups");
 }
 
 TEST_F(KafkaGroupsTest, AGroupThatReadsAHiddenTopicDoesNotTellItsMembers) {
@@ -239,7 +238,7 @@ TEST_F(KafkaGroupsTest, AGroupThatReadsAHiddenTopicDoesNotTellItsMembers) {
   EXPECT_EQ(committed_in(facts, "shop"), 40U);
   EXPECT_EQ(group_in(facts, "shop")->members, std::nullopt);
   ASSERT_EQ(facts.warnings.size(), 1U);
-  EXPECT_THAT(facts.warnings[0].text, HasSubstr("1 group (shop) may not be asked for members"));
+  EXPECT_THAT(facts.warnings[0].text, HasSubstr("1 group (shop) cannot be queried for members"));
   broker(1).error.clear();
   EXPECT_TRUE(ask().warnings.empty());
 }
@@ -285,7 +284,7 @@ TEST_F(KafkaReadsTest, WhoMayNotReadIsToldOnceAndNotAskedAgain) {
   const Facts facts = ask();
   EXPECT_TRUE(facts.unanswered.empty());
   ASSERT_EQ(facts.warnings.size(), 1U);
-  EXPECT_THAT(facts.warnings[0].text, HasSubstr("1 topic (orders) may not be read"));
+  EXPECT_THAT(facts.warnings[0].text, HasSubstr("1 topic (orders) cannot be read"));
 }
 
 TEST_F(KafkaReadsTest, ALeaderThatIsSlowToReadIsNoneTheWorse) {

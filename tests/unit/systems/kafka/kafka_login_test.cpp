@@ -56,7 +56,7 @@ TEST_F(KafkaLoginTest, AMechanismThatTheBrokerLacksIsToldWithThoseItHas) {
         "}");
   const Facts facts = ask();
   ASSERT_EQ(facts.unanswered.size(), 1U);
-  EXPECT_THAT(facts.unanswered[0].error.message(), HasSubstr("the broker has OAUTHBEARER"));
+  EXPECT_THAT(facts.unanswered[0].error.message(), HasSubstr("the broker supports OAUTHBEARER"));
 }
 
 TEST_F(KafkaLoginTest, ABearerTokenIsReadAgainAtEachLogIn) {
@@ -90,8 +90,8 @@ TEST_F(KafkaLoginTest, ASessionThatIsAboutToEndIsRenewed) {
 
 TEST_F(KafkaLoginTest, WhatIsMissingForAMechanismIsAProblemOfTheConfiguration) {
   EXPECT_THAT(configure("bootstrap: [a:1], sasl: {mechanism: PLAIN}"),
-              ElementsAre(HasSubstr("is needed for this mechanism")));
-  EXPECT_THAT(configure("bootstrap: [a:1], sasl: {}"), ElementsAre(HasSubstr("needs 'mechanism'")));
+              ElementsAre(HasSubstr("is required for this mechanism")));
+  EXPECT_THAT(configure("bootstrap: [a:1], sasl: {}"), ElementsAre(HasSubstr("requires 'mechanism'")));
 }
 
 TEST_F(KafkaLoginTest, AFilterThatIsNoPatternIsAProblemOfTheConfiguration) {

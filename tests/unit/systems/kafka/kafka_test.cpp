@@ -129,7 +129,8 @@ TEST_F(KafkaRound, ABrokerThatFallsSilentAmidTheRoundKeepsWhatItSaid) {
   EXPECT_EQ(log_in(facts, "orders", 0)->end, 100U);
   EXPECT_FALSE(log_in(facts, "orders", 1)->end);
   ASSERT_NE(silent_in(facts, broker(2).address()), nullptr);
-  EXPECT_THAT(silent_in(facts, broker(2).address())->error.message(), HasSubstr("ends of its partitions: "));
+  EXPECT_THAT(silent_in(facts, broker(2).address())->error.message(),
+              HasSubstr("fetching log end offsets: "));
 }
 
 TEST_F(KafkaRound, NeverTakesALateAnswerForTheNextRounds) {
@@ -472,7 +473,7 @@ TEST_F(KafkaRound, AListenerThatALeaderLacksIsNoMissingLeader) {
   EXPECT_FALSE(log_in(facts, "orders", 1)->leaderless);
   EXPECT_FALSE(log_in(facts, "orders", 1)->end);
   ASSERT_EQ(facts.warnings.size(), 1U);
-  EXPECT_THAT(facts.warnings[0].text, HasSubstr("no listener like the one at " + broker(1).address()));
+  EXPECT_THAT(facts.warnings[0].text, HasSubstr("lacks the listener used at " + broker(1).address()));
 }
 
 TEST_F(KafkaRound, AnAddressThatNobodyConfiguredIsToldAsAdvertised) {

@@ -71,7 +71,7 @@ TEST(Temporal, SaysWhatKeepsItFromSeeing) {
   EXPECT_THAT(TextCluster(kTemporal, {{{"GET /api/v1/system-info HTTP/1.1", http("", "404 No")}}}, kJobs)
                   .round()
                   .reason,
-              HasSubstr("since Temporal 1.22"));
+              HasSubstr("requires Temporal 1.22"));
   auto server = front_end("");
   server["GET /api/v1/namespaces/default/task-queues/jobs"] = http("Request unauthorized.", "403 No");
   const TextCluster one(kTemporal, {server}, kJobs);

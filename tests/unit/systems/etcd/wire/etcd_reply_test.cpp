@@ -101,11 +101,12 @@ TEST(EtcdVarsReply, ThatIsWrongIsAnErrorWithThePlace) {
       {R"("term":2)", R"("term":18446744073709551616)", "raft.status.term: expected a number"},
       {R"("id":"a1",)", "", "raft.status.id: expected a hex string"},
       {R"("id":"a1")", R"("id":"xyz")", "raft.status.id: expected a hex string"},
-      {R"("id":"a1")", R"("id":"0")", "raft.status.id: expected a member"},
+      {R"("id":"a1")", R"("id":"0")", "raft.status.id: expected a member ID"},
       {R"("lead":"b2",)", "", "raft.status.lead: expected a hex string"},
-      {"StateFollower", "StateDreaming", "raft.status.raftState: expected a state of raft"},
+      {"StateFollower", "StateDreaming", "raft.status.raftState: expected a Raft state"},
       {R"("progress":{})", R"("progress":[])", "raft.status.progress: expected an object"},
-      {R"("progress":{})", R"("progress":{"zz":{}})", "raft.status.progress: expected members by hex id"},
+      {R"("progress":{})", R"("progress":{"zz":{}})",
+       "raft.status.progress: expected hex member IDs as keys"},
       {R"("progress":{})", R"("progress":{"b2":{"next":3}})",
        "raft.status.progress.b2.match: expected a number"},
   };
@@ -215,13 +216,12 @@ TEST(EtcdStatusReply, HasCorruptionOfTheWholeCluster) {
 TEST(EtcdStatusReply, ThatIsWrongIsAnErrorWithThePlace) {
   const std::pair<std::string, std::string> cases[] = {
       {"{}", "header: expected an object"},
-      {R"({"header":{}})", "header.cluster_id: expected a cluster"},
-      {R"({"header":{"cluster_id":"1"}})", "header.member_id: expected a member"},
+      {R"({"header":{}})", "header.cluster_id: expected a cluster ID"},
+      {R"({"header":{"cluster_id":"1"}})", "header.member_id: expected a member ID"},
       {R"({"header":{"cluster_id":1,"member_id":"2"}})", "header.cluster_id: expected a decimal string"},
       {R"({"header":{"cluster_id":"-1","member_id":"2"}})", "header.cluster_id: expected a decimal string"},
       {R"({"header":{"cluster_id":"1","member_id":"2"},"leader":"x"})", "leader: expected a decimal string"},
-      {R"({"header":{"cluster_id":"1","member_id":"2"},"isLearner":"yes"})",
-       "isLearner: expected true or false"},
+      {R"({"header":{"cluster_id":"1","member_id":"2"},"isLearner":"yes"})", "isLearner: expected a boolean"},
       {R"({"header":{"cluster_id":"1","member_id":"2"},"errors":{}})", "errors: expected a list"},
       {R"({"header":{"cluster_id":"1","member_id":"2"},"errors":[1]})", "errors: expected strings"},
       {"[]", "not a JSON object"},
@@ -352,9 +352,10 @@ TEST(EtcdRefusal, TellsRightsFromOtherTrouble) {
        "expected",
        ErrorKind::protocol},
       {403, R"({"error":"etcdserver: permission denied"})",
-       "HTTP status 403: etcdserver: permission denied (its user lacks the role root, which 3.5.28 to 3.5.31 "
+       "HTTP status 403: etcdserver: permission denied (the user lacks the root role, which etcd 3.5.28 to "
+       "3.5.31 "
        "and "
-       "3.6.0 to 3.6.11 want for this)",
+       "3.6.0 to 3.6.11 require for this request)",
        ErrorKind::rejected},
       {403, "<html>", "HTTP status 403", ErrorKind::rejected},
       {404, "404 page not found\n", "HTTP status 404", ErrorKind::protocol},

@@ -43,7 +43,7 @@ TEST(KafkaFrame, EncodesClassicHeadersWithoutTags) {
 TEST(KafkaFrame, ReadsSizesWithinTheCap) {
   EXPECT_EQ(read_frame_size(from_hex("00000400"), 1024), 1024U);
   EXPECT_EQ(read_frame_size(from_hex("00000401"), 1024).error(),
-            Error(ErrorKind::too_large, "a reply of 1025 bytes where 1024 are allowed"));
+            Error(ErrorKind::too_large, "reply of 1025 bytes exceeds the limit of 1024"));
   EXPECT_EQ(read_frame_size(from_hex("00000003"), 1024).error().kind(), ErrorKind::protocol);
   EXPECT_EQ(read_frame_size(from_hex("ffffffff"), 1024).error().kind(), ErrorKind::protocol);
   EXPECT_EQ(read_frame_size("HTT", 1024).error().kind(), ErrorKind::protocol);
