@@ -47,8 +47,8 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
     auto& said = answer.said;
     if (said.local["release_version"].starts_with("3."))
       co_return fail(ErrorKind::rejected,
-                     "it says release 3: Cassandra 3 and managed services such as Amazon Keyspaces have no "
-                     "views of members");
+                     "the node reports version 3: Cassandra 3 and managed services such as Amazon Keyspaces "
+                     "are not supported because they do not expose each node's view of the cluster");
     const auto peers = co_await node.query("SELECT peer, peer_port, host_id FROM system.peers_v2", deadline);
     if (!peers) co_return std::unexpected(peers.error());
     auto gossip = co_await node.query(
@@ -61,7 +61,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
     } else {
       const auto reason = cql_gap_reason(peers->rows ? gossip->rows.error() : peers->rows.error());
       const std::string text =
-          "whom it takes for dead is not seen: that needs Cassandra 4.1, and GRANT SELECT ON "
+          "cannot read which peers this node considers down: this requires Cassandra 4.1 and GRANT SELECT ON "
           "system_views.gossip_info";
       // Older versions have no such table, and nothing can be configured about that.
       said.besides.warnings.push_back(reason == GapReason::missing
@@ -107,20 +107,21 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
 
 ProbeMaker read_cassandra(config::Fields& fields) {
   CassandraOptions options;
-  options.access = read_access(fields, 9042, "CQL address of every node; the port is 9042 if not given.");
+  options.access = read_access(fields, 9042, "CQL address of every node (default port 9042).");
   options.login = read_login(
-      fields, "A role that may log in and has SELECT on system_views.gossip_info, where nodes ask for one.");
+      fields,
+      "A role with LOGIN and with SELECT on system_views.gossip_info, if the nodes require authentication.");
   std::string table = "quorumwatch.staleness";
-  const bool writes =
-      fields.object("staleness",
-                    "Write a row at QUORUM in each round and read it at ONE through each node. The table "
-                    "must be there: `quorumwatch probes cassandra` has the statements.",
-                    [&table](config::Fields& inner) {
-                      inner.optional("table", &table, "With the columns `id text PRIMARY KEY, n bigint`.");
-                      const auto parts = split(table, '.');
-                      inner.check("table", parts.size() == 2 && std::ranges::all_of(parts, is_label_name),
-                                  "expected KEYSPACE.TABLE, of letters, digits and '_'");
-                    });
+  const bool writes = fields.object(
+      "staleness",
+      "Write a row at QUORUM in each probe round and read it at ONE through each node. The table must exist; "
+      "`quorumwatch probes cassandra` prints the statements that create it.",
+      [&table](config::Fields& inner) {
+        inner.optional("table", &table, "Table with the columns `id text PRIMARY KEY, n bigint`.");
+        const auto parts = split(table, '.');
+        inner.check("table", parts.size() == 2 && std::ranges::all_of(parts, is_label_name),
+                    "expected KEYSPACE.TABLE, using only letters, digits and '_'");
+      });
   if (writes) options.table = table;
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
@@ -152,17 +153,17 @@ constexpr KnownProgram kCassandraPrograms[] = {
 extern const ProbeKind kCassandra;
 const ProbeKind kCassandra{
     .system = "cassandra",
-    .summary = "Cassandra 4.0 to 5.0, by CQL",
+    .summary = "Cassandra 4.0 to 5.0, through CQL",
     .measures =
-        "Whose schema is the odd one; whom each node takes for dead, and whether that one lives; "
-        "replacements that failed; with `staleness`, for how long reads at ONE give old data.",
+        "Schema disagreement; which peers each node considers down, and whether they are in fact running; "
+        "failed node replacements; with `staleness`, how long reads at ONE return stale data.",
     .asks =
-        "system.local and system.peers_v2 (a login) and system_views.gossip_info (SELECT on it); with "
-        "`staleness`, SELECT and MODIFY on its table.",
+        "system.local and system.peers_v2 (any role) and system_views.gossip_info (requires SELECT); with "
+        "`staleness`, SELECT and MODIFY on the staleness table.",
     .cannot_see =
-        "Whom a node takes for dead, where it has no gossip_info (early 4.0) and in one look alone. Whether "
-        "other rows than its own differ between replicas. A read at ONE may be answered by another replica "
-        "than the node asked.",
+        "Which peers a node considers down, if it has no gossip_info table (early 4.0) or is probed only "
+        "once. Differences between replicas in rows other than the staleness row. A read at ONE may be "
+        "served by a replica other than the queried node.",
     .metrics = kCassandraFamilies,
     .read = read_cassandra,
     .programs = kCassandraPrograms,

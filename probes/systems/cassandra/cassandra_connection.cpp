@@ -43,7 +43,8 @@ Task<Result<std::unique_ptr<net::Stream>>> CassandraConnection::open(SteadyTime 
   auto reply = co_await exchange_frames(**stream, Secret(wire::cql::write_startup()), password, deadline);
   if (reply && reply->opcode == wire::cql::Opcode::authenticate) {
     if (login_.username.empty())
-      co_return fail(ErrorKind::rejected, "the node asks for a login: set 'username' and 'password_file'");
+      co_return fail(ErrorKind::rejected,
+                     "the node requires authentication: set 'username' and 'password_file'");
     reply = co_await exchange_frames(
         **stream, Secret(wire::cql::write_login(login_.username, password.reveal())), password, deadline);
   }

@@ -8,23 +8,26 @@
 
 namespace qw::probes {
 
-const MetricFamily kCassandraSchemas{
-    "quorumwatch_cassandra_schema_versions", MetricType::gauge,
-    "Different schemas among the members of one release, by their own words; of the release that has most.",
-    ""};
+const MetricFamily kCassandraSchemas{"quorumwatch_cassandra_schema_versions", MetricType::gauge,
+                                     "Number of distinct schema versions that members of the same release "
+                                     "report. With several releases, the highest such number.",
+                                     ""};
 const MetricFamily kCassandraOddSchema{
     metric::kCassandraSchemaOdd, MetricType::gauge,
-    "Whether another schema than the member's is held by as many members of its release, or more.", "member"};
-const MetricFamily kCassandraReleases{
-    "quorumwatch_cassandra_releases", MetricType::gauge,
-    "Different releases among the members, such as 4.1 and 5.0: their schemas are not compared.", ""};
+    "1 if at least as many members of the same release have another schema version as have this member's.",
+    "member"};
+const MetricFamily kCassandraReleases{"quorumwatch_cassandra_releases", MetricType::gauge,
+                                      "Number of distinct releases among the members, such as 4.1 and 5.0. "
+                                      "Schemas are not compared across releases.",
+                                      ""};
 const MetricFamily kCassandraGhosts{
     "quorumwatch_cassandra_ghost_peers", MetricType::gauge,
-    "Rows of the member's system.peers_v2 of nodes that have left, were replaced or have another address.",
+    "Rows in the member's system.peers_v2 for nodes that have left, were replaced or changed their address.",
     "member"};
 const MetricFamily kCassandraReplacements{
     metric::kCassandraFailedReplacements, MetricType::gauge,
-    "Nodes that began to replace another and fell silent, as this member sees it.", "member"};
+    "Nodes that started to replace another node and then stopped responding, as seen by this member.",
+    "member"};
 
 namespace {
 

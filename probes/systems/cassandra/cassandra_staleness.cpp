@@ -10,8 +10,8 @@
 namespace qw::probes {
 
 const MetricFamily kCassandraStale{"quorumwatch_cassandra_stale_seconds", MetricType::gauge,
-                                   "How long ago a write at QUORUM was acknowledged that a read at ONE "
-                                   "through this member does not see; only with `staleness`.",
+                                   "Time since the acknowledgement of a QUORUM write that a read at ONE "
+                                   "through this member does not return. Requires `staleness`.",
                                    "member"};
 
 CassandraStaleness::CassandraStaleness(std::string table) : table_(std::move(table)), row_(random_name()) {}
@@ -34,7 +34,7 @@ Task<void> CassandraStaleness::ask(std::vector<CassandraConnection*> nodes, Fact
     ++failures_;
     into.warnings.push_back(gap(GapPart::staleness,
                                 written ? cql_gap_reason(written->rows.error()) : gap_reason(written.error()),
-                                "the row of 'staleness' was not written: " +
+                                "cannot write the 'staleness' row: " +
                                     (written ? written->rows.error() : written.error()).message()));
   }
   if (acknowledged_.empty()) co_return;
@@ -49,7 +49,7 @@ Task<bool> CassandraStaleness::read(CassandraConnection& node, Facts& into, Stea
       co_await node.query(fmt::format("SELECT n FROM {} WHERE id = '{}'", table_, row_), deadline);
   if (told && !told->rows)
     into.warnings.push_back(gap(GapPart::staleness, cql_gap_reason(told->rows.error()),
-                                "the row of 'staleness' was not read: " + told->rows.error().message(),
+                                "cannot read the 'staleness' row: " + told->rows.error().message(),
                                 node.name()));
   if (!told || !told->rows) co_return false;
   const auto missed =

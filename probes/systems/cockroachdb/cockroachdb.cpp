@@ -18,21 +18,23 @@ namespace qw::probes {
 namespace {
 
 constexpr MetricFamily kCockroachLive{"quorumwatch_cockroachdb_live_nodes", MetricType::gauge,
-                                      "Nodes that live, as this member sees it.", "member"};
+                                      "Live nodes, as seen by this member.", "member"};
 constexpr MetricFamily kCockroachOffset{"quorumwatch_cockroachdb_clock_offset_ratio", MetricType::gauge,
-                                        "The mean offset of the node's clock from the others, as it measures "
-                                        "it, to `max_offset`; at 0.8 it stops itself.",
+                                        "The node's self-reported mean clock offset from the other nodes, "
+                                        "divided by `max_offset`. The node shuts down at 0.8.",
                                         "member"};
-constexpr MetricFamily kCockroachUnavailable{metric::kCockroachdbUnavailableRanges, MetricType::gauge,
-                                             "Ranges that have no quorum or cannot get a lease, at least: "
-                                             "the largest of three counts that the node has of them.",
-                                             "member"};
+constexpr MetricFamily kCockroachUnavailable{
+    metric::kCockroachdbUnavailableRanges, MetricType::gauge,
+    "Lower bound on the number of ranges that have no quorum or cannot acquire a lease: the highest of three "
+    "counts that the node reports.",
+    "member"};
 constexpr MetricFamily kCockroachUnder{
     "quorumwatch_cockroachdb_under_replicated_ranges", MetricType::gauge,
-    "Ranges that the node answers for and that have too few living replicas.", "member"};
+    "Ranges that the node is responsible for and that have too few live replicas.", "member"};
 constexpr MetricFamily kCockroachLeaseless{
     "quorumwatch_cockroachdb_ranges_without_lease", MetricType::gauge,
-    "Ranges that the node leads and that have no leaseholder; an idle one needs none.", "member"};
+    "Ranges whose Raft leader is this node and that have no leaseholder. An idle range does not need one.",
+    "member"};
 constexpr const MetricFamily* kCockroachFamilies[] = {
     &kCockroachLive,      &kCockroachOffset, &kCockroachUnavailable, &kCockroachUnder,
     &kCockroachLeaseless, &kMemberServing,   &kMembersDown,          &kMembersUnseen};
@@ -60,8 +62,8 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     const auto vars = co_await member.get("/_status/vars", &wire::parse_cockroach_vars, deadline);
     if (!vars) {
       const bool redirected = vars.error().message().contains("HTTP status 307");
-      co_return std::unexpected(redirected ? Error(ErrorKind::rejected, "it redirects to HTTPS: set 'tls'")
-                                           : vars.error());
+      co_return std::unexpected(
+          redirected ? Error(ErrorKind::rejected, "the node redirects to HTTPS: set 'tls'") : vars.error());
     }
     const auto health = co_await member.exchange(net::HttpRequest("GET", "/health?ready=1"), deadline);
     if (!health) co_return std::unexpected(health.error());
@@ -86,8 +88,8 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
       const auto& vars = said.vars;
       const auto out = Readings(facts).of("member", member);
       out.add(kMemberServing, said.ready,
-              most == 0 ? "no node sees any other alive: the range that keeps their liveness has stalled"
-                        : "it drains, starts, or reaches no quorum");
+              most == 0 ? "no node reports any live node: the liveness range is unavailable"
+                        : "the node is draining, is starting or cannot reach a quorum");
       out.add(kCockroachLive, vars.live_nodes);
       out.add(kMembersUnseen, most - vars.live_nodes.value_or(0));
       if (most > 0) out.add(kMembersDown, std::max(0.0, static_cast<double>(nodes.size()) - most));
@@ -116,11 +118,11 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
 
 ProbeMaker read_cockroachdb(config::Fields& fields) {
   CockroachOptions options;
-  options.access = read_http_access(fields, 8080,
-                                    "HTTP address of every node, each its own and not the public service's; "
-                                    "the port is 8080 if not given.");
-  fields.optional("max_offset", &options.max_offset, "--max-offset of the nodes.");
-  fields.check("max_offset", options.max_offset > Nanoseconds{}, "must be longer than 0");
+  options.access = read_http_access(
+      fields, 8080,
+      "HTTP address of every node (default port 8080). Do not use the address of the public service.");
+  fields.optional("max_offset", &options.max_offset, "The nodes' --max-offset.");
+  fields.check("max_offset", options.max_offset > Nanoseconds{}, "must be greater than 0");
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access);
     if (!members) return std::unexpected(members.error());
@@ -145,14 +147,14 @@ extern const ProbeKind kCockroachdb;
 const ProbeKind kCockroachdb{
     .system = "cockroachdb",
     .summary =
-        "CockroachDB, by the HTTP address of each node; tested on a recorded answer of 19.2.2, and on no "
-        "running server",
+        "CockroachDB, through each node's HTTP endpoint; tested only against a recorded reply from 19.2.2, "
+        "not against a running server",
     .measures =
-        "Which nodes serve, whether they agree on how many live, their clocks against the offset at which a "
-        "node stops itself, and ranges without a quorum or a leaseholder.",
-    .asks = "GET /health?ready=1 and /_status/vars of every node; no permission needed.",
+        "Which nodes are ready, whether they agree on the number of live nodes, their clock offsets relative "
+        "to the offset at which a node shuts down, and ranges without a quorum or a leaseholder.",
+    .asks = "GET /health?ready=1 and /_status/vars on every node. No permissions are required.",
     .cannot_see =
-        "Epochs of liveness; a dead node that was never decommissioned, unless it is still among `members`.",
+        "Liveness epochs. A dead node that was never decommissioned, unless it is still listed in `members`.",
     .metrics = kCockroachFamilies,
     .read = read_cockroachdb,
     .programs = kCockroachdbPrograms,

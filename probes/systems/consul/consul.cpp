@@ -96,8 +96,8 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     same_.join(facts);
     if (!several_datacenters()) return;
     const std::string text =
-        "the members are of several datacenters, each with a leader of its own, and no lock is read: make a "
-        "target of each";
+        "the members belong to several datacenters, each with its own leader, so locks are not read: "
+        "configure one target per datacenter";
     facts.warnings.push_back(locks_.any() ? gap(GapPart::locks, GapReason::unsupported, text) : hint(text));
   }
 
@@ -215,14 +215,14 @@ class Consul final : public MemberProbe<HttpMember, Said> {
 
 ProbeMaker read(config::Fields& fields) {
   Options options;
-  options.access =
-      read_http_access(fields, kPort,
-                       "HTTP address of every server, each its own and not a client agent's nor a load "
-                       "balancer's; the port is 8500 if not given.");
+  options.access = read_http_access(fields, kPort,
+                                    "HTTP address of every server (default port 8500). Do not use the "
+                                    "address of a client agent or a load balancer.");
   fields.optional("token_file", &options.token,
-                  "An ACL token with agent:read, operator:read and node:read, where ACLs are on.");
+                  "An ACL token with agent:read, operator:read and node:read, if ACLs are enabled.");
   options.locks = read_lock_options(
-      fields, "Keys that sessions acquire (of `consul lock NAME`: NAME/.lock); each is a scope.");
+      fields,
+      "Keys that sessions acquire (for `consul lock NAME`, the key is NAME/.lock). Each key is a scope.");
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, {"X-Consul-Token", options.token.value});
@@ -248,16 +248,16 @@ constexpr KnownProgram kConsulPrograms[] = {
 extern const ProbeKind kConsul;
 const ProbeKind kConsul{
     .system = "consul",
-    .summary = "Consul's servers, each asked at its HTTP address",
+    .summary = "Consul servers, through each server's HTTP API",
     .measures =
-        "Who leads and in which raft term, how far each server's log is behind, and how many more voters may "
-        "fail; the gossip as each server sees it; who holds each of `locks`.",
+        "The leader and its Raft term, each server's log lag, and the failure tolerance; each server's view "
+        "of the gossip pool; the holder of each of `locks`.",
     .asks =
         "GET /v1/agent/self (ACL: agent:read), /v1/operator/raft/configuration (operator:read) and "
         "/v1/agent/members (node:read); with `locks`, /v1/kv (key:read) and /v1/session/info (session:read).",
     .cannot_see =
-        "What client agents see, and the gossip between datacenters. Who votes, without operator:read. "
-        "Holders that come and go between two looks, where the key is deleted each time.",
+        "The view of client agents, and WAN gossip. Which servers are voters, without operator:read. Lock "
+        "holders that come and go between two probes, if the key is deleted each time.",
     .metrics = kFamilies,
     .read = read,
     .programs = kConsulPrograms,

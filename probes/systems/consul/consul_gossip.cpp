@@ -10,11 +10,11 @@ namespace qw::probes {
 
 const MetricFamily kGossipMembers{
     "quorumwatch_gossip_members", MetricType::gauge,
-    "Nodes by their state in the gossip of this server; those that failed or left stay for three days.",
+    "Nodes in this server's gossip pool, by state. Nodes that failed or left remain listed for three days.",
     "member state"};
 const MetricFamily kGossipDisputed{metric::kGossipDisputedMembers, MetricType::gauge,
-                                   "Nodes that were alive for another server and not for this one, in both "
-                                   "of the last two looks at the gossip.",
+                                   "Nodes that another server reported as alive and this server did not, in "
+                                   "both of the last two gossip polls.",
                                    "member"};
 
 namespace {
@@ -70,8 +70,8 @@ void ConsulGossip::add_readings(const std::string& member, Facts& into) const {
   if (known == known_.end()) return;
   const auto& readings = known->second.readings;
   if (readings.empty())
-    into.warnings.push_back(
-        gap(GapPart::membership, GapReason::permission, "the gossip is hidden: the token lacks node:read"));
+    into.warnings.push_back(gap(GapPart::membership, GapReason::permission,
+                                "cannot list the gossip members: the token lacks node:read"));
   into.readings.insert(into.readings.end(), readings.begin(), readings.end());
 }
 

@@ -47,9 +47,8 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
     holder.session = session.value_or(std::nullopt);
     // A session that is not listed and has held the key since the look before has not just ended.
     if (same && session && !holder.session)
-      warnings_.push_back(
-          gap(GapPart::locks, GapReason::permission,
-              "the holders of locks and their delays are hidden: the token lacks session:read"));
+      warnings_.push_back(gap(GapPart::locks, GapReason::permission,
+                              "cannot read lock holders and lock delays: the token lacks session:read"));
   }
   if (!holder.id.empty()) name_holder(holder, grant);
   if (before.session) {
@@ -79,7 +78,8 @@ Task<Result<void>> ConsulLocks::take_and_release(std::string name, SteadyTime de
   const auto taken = co_await put(path_of_key(name) + "?acquire=" + id, "", deadline);
   const auto ended = co_await put("/v1/session/destroy/" + id, "", deadline);
   if (!taken || !ended) co_return std::unexpected(taken ? ended.error() : taken.error());
-  if (trim(*taken) != "true") co_return fail(ErrorKind::protocol, "a lock that nobody holds was refused");
+  if (trim(*taken) != "true")
+    co_return fail(ErrorKind::protocol, "Consul refused to grant a lock that is not held");
   co_return Result<void>();
 }
 

@@ -119,8 +119,8 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
       if (too_large_.contains(answer.member))
         facts.warnings.push_back(
             gap(GapPart::queues, GapReason::limit,
-                "its consumers are not monitored because their list exceeds 16 MiB (about 10,000 consumers): "
-                "delete unused consumers, or spread them over more servers",
+                "this server's consumers are not monitored because their list exceeds 16 MiB (about 10,000 "
+                "consumers): delete unused consumers, or spread them over more servers",
                 answer.member));
       if (answer.said.state.meta) add_groups(answer, facts);
     }
@@ -194,8 +194,8 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
       }
     }
     if (!gone.empty())
-      facts.warnings.push_back(hint("peers that are offline still count for the quorum: " + name_some(gone) +
-                                    "; where one is gone for good, nats server cluster peer-remove"));
+      facts.warnings.push_back(hint("offline peers still count toward the quorum: " + name_some(gone) +
+                                    "; if a peer is permanently gone, run nats server cluster peer-remove"));
   }
 
   std::string member_named(const std::string& name) const {
@@ -219,14 +219,14 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
 
 ProbeMaker read_nats(config::Fields& fields) {
   NatsOptions options;
-  options.access = read_http_access(
-      fields, 8222, "Monitoring address of every server with JetStream; the port is 8222 if not given.");
-  fields.optional("path", &options.path, "The servers' http_base_path, where they have one.");
+  options.access =
+      read_http_access(fields, 8222, "Monitoring address of every JetStream server (default port 8222).");
+  fields.optional("path", &options.path, "The servers' http_base_path, if set.");
   fields.check("path", options.path.empty() || options.path.starts_with('/'), "must begin with a slash");
   options.path = net::encode_path(options.path.substr(0, options.path.find_last_not_of('/') + 1));
   options.wanted = read_name_filter(
       fields, "streams",
-      "Which streams are watched, by their names: `account/stream` in an account other than the global one.");
+      "Streams to monitor, by name. Use `account/stream` for an account other than the global one.");
   options.queues = read_queue_options(fields);
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
@@ -250,15 +250,15 @@ constexpr KnownProgram kNatsPrograms[] = {
 extern const ProbeKind kNats;
 const ProbeKind kNats{
     .system = "nats",
-    .summary = "NATS JetStream 2.9 and later, by the monitoring port",
+    .summary = "NATS JetStream 2.9 and later, through the monitoring port",
     .measures =
-        "Who leads the meta group and each stream, in which term, and how many more servers may fail; how "
-        "far replicas, durable consumers, mirrors and sources are behind.",
-    .asks = "GET /jsz, /raftz and /varz of every server; no permission needed.",
+        "The leader, term and failure tolerance of the meta group and of each stream; the lag of replicas, "
+        "durable consumers, mirrors and sources.",
+    .asks = "GET /jsz, /raftz and /varz on every server. No permissions are required.",
     .cannot_see =
-        "Terms, where a server has no /raftz (2.9 and early 2.10). Consumers whose leader is not among the "
-        "members, ephemeral ones, and accounts beyond the first 1,024. Messages that a stream's limits "
-        "removed unread.",
+        "Terms, if a server has no /raftz (2.9 and early 2.10). Consumers whose leader is not in `members`, "
+        "ephemeral consumers, and accounts beyond the first 1,024. Unread messages that a stream's limits "
+        "removed.",
     .metrics = {},
     .read = read_nats,
     .programs = kNatsPrograms,

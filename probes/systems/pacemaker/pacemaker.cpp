@@ -40,7 +40,7 @@ class CrmMon {
   Task<Result<std::string>> ask_for_peer(SteadyTime deadline) {
     constexpr long kMostAtOnce = 8;
     const auto turn = turns_;
-    if (turn.use_count() > kMostAtOnce) co_return fail(ErrorKind::internal, "too many ask at the same time");
+    if (turn.use_count() > kMostAtOnce) co_return fail(ErrorKind::internal, "too many concurrent requests");
     co_return co_await ask(deadline);
   }
 
@@ -120,13 +120,14 @@ ProbeMaker read_pacemaker(config::Fields& fields) {
   std::vector<std::string> peers;
   std::set<net::HostPort> seen;
   fields.optional("peers", &peers,
-                  "The daemons on the other nodes, host[:port] of their pages, at best on another network "
-                  "than Corosync's; this one may be among them. Each names the others, and answers them at "
-                  "/api/v1/local/pacemaker.");
+                  "HTTP addresses (host[:port]) of the quorumwatch daemons on the other nodes, preferably on "
+                  "a different network from Corosync's. The list may include this daemon. Each daemon lists "
+                  "the others and serves its node's status to them at /api/v1/local/pacemaker.");
   options.peers.members = read_members(fields, {.key = "peers", .default_port = kPagePort}, peers, seen);
   config::tls_fields(fields, options.peers.tls);
-  options.login = read_login(fields, "The user of the peers' pages, where they want a login.");
-  fields.optional("programs", &options.programs, "The folder of crm_mon and crm_node.");
+  options.login =
+      read_login(fields, "User name for the peers' HTTP endpoints, if they require authentication.");
+  fields.optional("programs", &options.programs, "Directory that contains crm_mon and crm_node.");
   return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto daemons =
         HttpMember::make(context, options.peers,
@@ -153,15 +154,15 @@ const ProbeKind kPacemaker{
     .system = "pacemaker",
     .summary = "Pacemaker 2.0.3 to 3 and Corosync on this host, with a daemon on each node",
     .measures =
-        "Who runs each resource or is promoted in a clone (scopes), by each node's own word, and two that "
-        "run the same one; quorum; nodes that are unclean or were fenced; fencing that is off or fails; "
-        "maintenance.",
+        "Which node runs each resource or promoted clone instance (one scope each), as reported by that "
+        "node, and resources that run on two nodes; quorum; unclean and fenced nodes; disabled or failing "
+        "fencing; maintenance mode.",
     .asks =
-        "crm_mon and crm_node on this host (the group haclient, with an ACL that only reads), and the same "
-        "of the daemons in `peers`.",
+        "crm_mon and crm_node on this host (requires the haclient group and a read-only ACL), and the same "
+        "output from the daemons in `peers`.",
     .cannot_see =
-        "A node whose daemon it does not reach: that a resource runs twice is then a danger, and not proven. "
-        "Resources in bundles; single rings of Corosync.",
+        "A node whose daemon is unreachable: a resource running twice is then reported as a risk, not as "
+        "confirmed. Resources in bundles. Individual Corosync rings.",
     .metrics = pacemaker_families(),
     .read = read_pacemaker,
     .programs = kPacemakerPrograms,

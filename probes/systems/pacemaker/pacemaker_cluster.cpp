@@ -9,26 +9,28 @@ namespace {
 
 constexpr MetricFamily kPacemakerQuorate{
     metric::kPacemakerQuorate, MetricType::gauge,
-    "Whether the node's part of the cluster has the quorum; of two nodes both sides keep it.", "member"};
-constexpr MetricFamily kPacemakerUnclean{metric::kPacemakerUncleanNodes, MetricType::gauge,
-                                         "Nodes that are lost and not fenced yet: their resources wait.",
-                                         "member"};
+    "1 if the node's partition has quorum. In a two-node cluster, both partitions keep quorum.", "member"};
+constexpr MetricFamily kPacemakerUnclean{
+    metric::kPacemakerUncleanNodes, MetricType::gauge,
+    "Nodes that are lost and not yet fenced. Their resources are not recovered until they are fenced.",
+    "member"};
 constexpr MetricFamily kPacemakerStandby{metric::kPacemakerStandbyNodes, MetricType::gauge,
-                                         "Nodes that were told to run nothing.", "member"};
+                                         "Nodes in standby mode.", "member"};
 constexpr MetricFamily kPacemakerMaintenance{
     metric::kPacemakerMaintenanceNodes, MetricType::gauge,
-    "Nodes in maintenance, all where the cluster is: nothing on them is monitored.", "member"};
+    "Nodes in maintenance mode (all nodes if the cluster is). Pacemaker does not monitor their resources.",
+    "member"};
 constexpr MetricFamily kPacemakerFencing{metric::kPacemakerFencingReady, MetricType::gauge,
-                                         "0 where fencing is off, none of its devices runs, or it has failed "
-                                         "for a node that is still unclean; absent for a single node.",
+                                         "0 if fencing is disabled, no fencing device is running, or fencing "
+                                         "failed for a node that is still unclean. Absent for a single node.",
                                          "member"};
 constexpr MetricFamily kPacemakerFenced{metric::kPacemakerFencedTotal, MetricType::counter,
-                                        "Nodes that were fenced, by the history that the cluster keeps.",
+                                        "Nodes fenced, according to the cluster's fencing history.",
                                         "member"};
-constexpr MetricFamily kPacemakerTakeover{
-    metric::kPacemakerUnfencedTakeover, MetricType::gauge,
-    "Where fencing is off: whether this node has started a resource that a lost node ran, and may still run.",
-    "member scope"};
+constexpr MetricFamily kPacemakerTakeover{metric::kPacemakerUnfencedTakeover, MetricType::gauge,
+                                          "1 if this node started a resource that a lost node ran and may "
+                                          "still be running. Present only if fencing is disabled.",
+                                          "member scope"};
 constexpr const MetricFamily* kPacemakerFamilies[] = {
     &kPacemakerQuorate, &kPacemakerUnclean, &kPacemakerStandby,  &kPacemakerMaintenance,
     &kPacemakerFencing, &kPacemakerFenced,  &kPacemakerTakeover, &kMembersDown};
@@ -50,15 +52,15 @@ void add_nodes(const wire::PacemakerStatus& said, const Readings& out) {
 
 void add_fencing(const wire::PacemakerStatus& said, const Readings& out) {
   out.add(kPacemakerFenced, said.fenced.size(),
-          said.fenced.empty() ? "" : "the last that was fenced is " + said.fenced.front());
+          said.fenced.empty() ? "" : "the most recently fenced node is " + said.fenced.front());
   if (said.nodes.size() < 2) return;
   std::string flaw;
   for (const auto& [name, node] : said.nodes) {
-    if (node.unclean && said.not_fenced.contains(name)) flaw = "it has failed for " + name;
+    if (node.unclean && said.not_fenced.contains(name)) flaw = "fencing failed for " + name;
   }
   // A watchdog (SBD) fences without a device.
-  if (said.devices > 0 && said.devices_running == 0) flaw = "none of its devices runs";
-  if (!said.fencing) flaw = "it is switched off";
+  if (said.devices > 0 && said.devices_running == 0) flaw = "no fencing device is running";
+  if (!said.fencing) flaw = "fencing is disabled";
   out.add(kPacemakerFencing, flaw.empty(), flaw);
 }
 

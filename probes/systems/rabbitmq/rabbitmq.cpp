@@ -15,7 +15,7 @@ namespace {
 
 constexpr MetricFamily kRabbitmqSplit{
     metric::kRabbitmqMetadataSplit, MetricType::gauge,
-    "Whether the node keeps its metadata in Mnesia and runs apart from another that runs too.", "member"};
+    "1 if the node stores its metadata in Mnesia and is partitioned from another running node.", "member"};
 constexpr const MetricFamily* kRabbitmqFamilies[] = {&kRabbitmqSplit, &kRabbitmqDropped, &kRabbitmqHidden,
                                                      &kMembersDown, &kMembersUnseen};
 
@@ -126,14 +126,14 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
 
 ProbeMaker read_rabbitmq(config::Fields& fields) {
   RabbitmqOptions options;
-  options.access = read_http_access(fields, 15672,
-                                    "Management address of every node; the port is 15672 if not given. A "
-                                    "balancer's alone shows the queues, and no split.");
+  options.access =
+      read_http_access(fields, 15672,
+                       "Management API address of every node (default port 15672). With only a load "
+                       "balancer's address, queues are monitored but network partitions are not detected.");
   options.login = read_login(
-      fields, "A user with the tag `monitoring` and an entry of permissions on each virtual host.", true);
+      fields, "A user with the `monitoring` tag and a permissions entry on each virtual host.", true);
   options.wanted = read_name_filter(
-      fields, "queues",
-      "Which queues are watched, by their names: `host/queue` on a virtual host other than `/`.");
+      fields, "queues", "Queues to monitor, by name. Use `vhost/queue` for a virtual host other than `/`.");
   options.queues =
       read_queue_options(fields, {"(?i)(.*[._:-])?(dlq|dead|dead.?letters?|parked|parking(.?lot)?)",
                                   ".*_(error|skipped)", "mqtt-subscription-.*"});
@@ -161,18 +161,18 @@ constexpr KnownProgram kRabbitmqPrograms[] = {
 extern const ProbeKind kRabbitmq;
 const ProbeKind kRabbitmq{
     .system = "rabbitmq",
-    .summary = "RabbitMQ 3.10 to 4.x, by its management API",
+    .summary = "RabbitMQ 3.10 to 4.x, through the management API",
     .measures =
-        "How far the consumers of each queue are behind and why, poison messages and dead letters; who leads "
-        "each quorum queue and which members are away or behind; nodes that do not see each other.",
+        "Consumer lag of each queue and its cause, poison messages and dead letters; the leader of each "
+        "quorum queue and its offline or lagging members; network partitions.",
     .asks =
-        "GET /api/overview and /api/nodes of every node; /api/queues, /api/vhosts, /api/exchanges and "
-        "/api/bindings of one (the tag `monitoring`, and permissions that match nothing on each virtual "
-        "host).",
+        "GET /api/overview and /api/nodes on every node; /api/queues, /api/vhosts, /api/exchanges and "
+        "/api/bindings on one node. Requires the `monitoring` tag and, on each virtual host, permissions "
+        "that match nothing.",
     .cannot_see =
-        "Which message is the poison: none is taken out. Streams and exclusive queues. How far members of a "
-        "quorum queue are behind, before RabbitMQ 4 and beyond the 20 busiest queues. Its numbers are as old "
-        "as the broker's statistics: 5 s.",
+        "Which message is the poison message, because no message is consumed. Streams and exclusive queues. "
+        "Replication lag of quorum queues before RabbitMQ 4, and beyond the 20 busiest queues. Values are as "
+        "old as the broker's statistics (5 s).",
     .metrics = kRabbitmqFamilies,
     .read = read_rabbitmq,
     .programs = kRabbitmqPrograms,

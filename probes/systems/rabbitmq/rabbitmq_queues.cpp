@@ -9,12 +9,13 @@
 
 namespace qw::probes {
 
-const MetricFamily kRabbitmqDropped{"quorumwatch_rabbitmq_dropped_messages", MetricType::gauge,
-                                    "About so many messages reached the delivery limit of a queue without a "
-                                    "dead-letter exchange, by the broker's counters; absent where none did.",
-                                    "topic"};
+const MetricFamily kRabbitmqDropped{
+    "quorumwatch_rabbitmq_dropped_messages", MetricType::gauge,
+    "Approximate number of messages dropped at the delivery limit of a queue without a dead-letter exchange, "
+    "from the broker's counters. Absent if none were dropped.",
+    "topic"};
 const MetricFamily kRabbitmqHidden{"quorumwatch_rabbitmq_hidden_virtual_hosts", MetricType::gauge,
-                                   "Virtual hosts whose queues the user may not see.", ""};
+                                   "Virtual hosts whose queues the user lacks permission to list.", ""};
 
 namespace {
 
@@ -54,11 +55,11 @@ Task<bool> RabbitmqQueues::ask(HttpMember& node, Nodes nodes, Facts& into, Stead
   const auto listed = co_await list(node, into, deadline);
   if (!listed) {
     const bool late = listed.error().kind() == ErrorKind::timeout;
-    into.warnings.push_back(
-        gap(GapPart::queues, gap_reason(listed.error()),
-            late ? "it did not list the queues in time: a node hangs, or so many need a longer 'timeout'"
-                 : "it did not list the queues: " + listed.error().message(),
-            node.name()));
+    into.warnings.push_back(gap(GapPart::queues, gap_reason(listed.error()),
+                                late ? "listing the queues timed out: check for a hung node, or raise "
+                                       "'timeout' if there are many queues"
+                                     : "cannot list the queues: " + listed.error().message(),
+                                node.name()));
     if (queues_.empty()) co_return false;
   }
   dead_letters_ = (dead_letters_ && !listed) || std::ranges::any_of(queues_, [](const auto& queue) {
@@ -96,7 +97,7 @@ Task<Result<void>> RabbitmqQueues::list(HttpMember& node, Facts& into, SteadyTim
     std::ranges::move(told->value.queues, std::back_inserter(queues_));
     if (page == kMostPages && pages_ > page)
       into.warnings.push_back(
-          gap(GapPart::queues, GapReason::limit, "only the first 20,000 queues are seen"));
+          gap(GapPart::queues, GapReason::limit, "only the first 20,000 queues are monitored"));
     page = page < std::min(pages_, kMostPages) ? page + 1 : 1;
   }
   co_return Result<void>();
@@ -134,16 +135,16 @@ Task<void> RabbitmqQueues::add_totals(HttpMember& node, Facts& into, SteadyTime 
 void RabbitmqQueues::add_layout_warnings(Facts& into) const {
   if (!hidden_) {
     into.warnings.push_back(
-        hint("bindings and virtual hosts are not known, so that dead-letter queues are known "
-             "by 'parked' alone: raise 'timeout'"));
+        hint("bindings and virtual hosts could not be read, so dead-letter queues are recognized only by "
+             "'parked': raise 'timeout'"));
     return;
   }
   Readings(into).add(kRabbitmqHidden, hidden_->size());
   if (!hidden_->empty())
     into.warnings.push_back(
         gap(GapPart::queues, GapReason::permission,
-            fmt::format("the user sees {} of {} virtual hosts and has no permission on {}: rabbitmqctl "
-                        "set_permissions -p VHOST USER '^$' '^$' '^$'",
+            fmt::format("the user can access {} of {} virtual hosts and has no permissions on {}: run "
+                        "rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'",
                         vhosts_ - hidden_->size(), vhosts_, name_some(*hidden_))));
 }
 

@@ -196,9 +196,8 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
 };
 
 ProbeMaker read(config::Fields& fields) {
-  const auto access = read_access(fields, kPort,
-                                  "Client address of every member, observers included; the port is 2181 if "
-                                  "not given.");
+  const auto access =
+      read_access(fields, kPort, "Client address of every member, including observers (default port 2181).");
   const auto make = [access](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto clients = TextClient::make(context, access);
     if (!clients) return std::unexpected(clients.error());
@@ -217,16 +216,14 @@ extern const ProbeKind kZookeeper;
 const ProbeKind kZookeeper{
     .system = "zookeeper",
     .summary = "ZooKeeper 3.5 to 3.9, and ClickHouse Keeper",
-    .measures =
-        "Who leads and since which epoch, how far each follower is behind, and how many more voters may "
-        "fail.",
+    .measures = "The leader and its epoch, each follower's lag, and the failure tolerance.",
     .asks =
-        "The word `srvr` of each member, which every ZooKeeper allows, and `mntr` of the leader, if "
-        "4lw.commands.whitelist has it; no permission needed.",
+        "The `srvr` command on every member, which ZooKeeper always allows, and `mntr` on the leader if it "
+        "is in 4lw.commands.whitelist. No permissions are required.",
     .cannot_see =
-        "Clocks. Which member leads where the leader serves no clients (leaderServes=no). Voters that are "
-        "not configured, where `mntr` is not allowed. Epochs of ClickHouse Keeper: its elections are counted "
-        "by changes of the leader.",
+        "Clocks. Which member is the leader, if the leader serves no clients (leaderServes=no). Voters "
+        "missing from `members`, if `mntr` is not allowed. ClickHouse Keeper's epochs: its elections are "
+        "counted from leader changes.",
     .metrics = {},
     .read = read,
     .runbook_variables = add_zookeeper_variables,

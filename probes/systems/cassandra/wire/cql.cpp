@@ -46,7 +46,7 @@ std::string print_cell(ColumnType type, std::string_view bytes) {
 
 SqlRows read_rows(BigEndian& in) {
   constexpr std::int32_t kOneTable = 1;
-  if (in.int32() != kOneTable) in.refuse("rows come in pages, or without their columns");
+  if (in.int32() != kOneTable) in.refuse("the result is paged or has no column metadata");
   std::vector<std::pair<std::string_view, ColumnType>> columns(in.array(4));
   in.skip_text();  // keyspace
   in.skip_text();  // table
@@ -54,7 +54,7 @@ SqlRows read_rows(BigEndian& in) {
     name = in.text().substr(0, 64);
     const auto number = in.uint16();
     if (number == 0 || number >= std::to_underlying(ColumnType::list))
-      in.refuse("a column has a type that was not asked for");
+      in.refuse("a column has an unexpected type");
     type = static_cast<ColumnType>(number);
   }
   SqlRows rows(in.array(std::max<std::size_t>(1, 4 * columns.size())));
@@ -85,9 +85,10 @@ Result<Head> read_head(std::string_view head) {
   constexpr int kWarns = 8;
   if (head.size() != kHeadBytes || head[0] != '\x84')
     return fail(ErrorKind::protocol,
-                "it does not speak CQL 4: is this the native port, and does it want 'tls'?");
+                "the reply is not CQL protocol version 4: check that this is the native transport port, and "
+                "whether it requires 'tls'");
   const auto bytes = static_cast<std::uint32_t>(BigEndian(head.substr(5), false).int32());
-  if (bytes > 1U << 20U) return fail(ErrorKind::too_large, "the reply has more than 1 MiB");
+  if (bytes > 1U << 20U) return fail(ErrorKind::too_large, "the reply exceeds 1 MiB");
   return Head{static_cast<Opcode>(head[4]), (head[1] & kWarns) != 0, bytes};
 }
 

@@ -39,7 +39,8 @@ Result<CockroachVars> parse_cockroach_vars(std::string_view page) {
   }
   if (!out.live_nodes)
     return fail(ErrorKind::protocol,
-                "there is no liveness_livenodes: it is no node of CockroachDB, or has joined no cluster yet");
+                "the metric liveness_livenodes is missing: this is not a CockroachDB node, or it has not "
+                "joined a cluster yet");
   return out;
 }
 

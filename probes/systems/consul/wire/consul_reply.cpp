@@ -27,7 +27,7 @@ Result<ConsulSelf> parse_consul_self(std::string_view body) {
   auto stats = root.inner("Stats");
   auto member = root.inner("Member");
   if (root.good() && !stats.has("raft"))
-    return fail(ErrorKind::rejected, "it is a client agent and no server: name the servers");
+    return fail(ErrorKind::rejected, "this is a client agent, not a server: list only servers in 'members'");
   auto raft = stats.inner("raft");
   ConsulSelf out;
   out.id = config.name("NodeID");
@@ -35,7 +35,7 @@ Result<ConsulSelf> parse_consul_self(std::string_view body) {
   const auto host = member.name("Addr");
   out.address = (host.contains(':') ? "[" + host + "]" : host) + ":" + member.inner("Tags").name("port");
   const auto state = state_of(raft.text("state"));
-  if (!state) raft.complain("state", "a state of raft");
+  if (!state) raft.complain("state", "a Raft state");
   out.state = state.value_or(ConsulState::follower);
   out.term = raft.decimal("term");
   out.commit = raft.decimal("commit_index");

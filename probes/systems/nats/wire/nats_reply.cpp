@@ -64,8 +64,8 @@ NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
 
 Result<NatsJetStream> parse_nats_jsz(std::string_view body) {
   auto root = JsonReader::of(body, kMaxJsonListBytes);
-  if (!root.has("server_id")) root.complain("server_id", "the id of a NATS server");
-  if (root.flag("disabled")) return fail(ErrorKind::rejected, "JetStream is off on this server");
+  if (!root.has("server_id")) root.complain("server_id", "a NATS server ID");
+  if (root.flag("disabled")) return fail(ErrorKind::rejected, "JetStream is disabled on this server");
   NatsJetStream out{root.name("server_id"),
                     root.if_inner("config").name("domain"),
                     read_nats_group(root, "meta_cluster", "_meta_"),

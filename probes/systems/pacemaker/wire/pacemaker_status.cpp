@@ -43,11 +43,11 @@ class StatusReader {
     if (whole && !out_.nodes.empty()) return std::move(out_);
     if (!out_.nodes.empty())
       return fail(ErrorKind::protocol,
-                  "what crm_mon prints is cut off, or has more than 64 nodes or 2,000 resources");
+                  "the output of crm_mon is truncated, or lists more than 64 nodes or 2,000 resources");
     return fail(
         ErrorKind::rejected,
-        "crm_mon tells no state (" + sanitize(message_.empty() ? trim(xml) : message_, 100) +
-            "): Pacemaker is not running, or the user is not in the group haclient or has no ACL to read");
+        "crm_mon reported no cluster status (" + sanitize(message_.empty() ? trim(xml) : message_, 100) +
+            "): Pacemaker is not running, or the user is not in the haclient group or has no read ACL");
   }
 
  private:
@@ -137,8 +137,8 @@ Result<PacemakerStatus> parse_pacemaker_status(std::string_view text) {
   if (!out) return out;
   out->self = shown_name(trim(self), 256);
   if (!out->nodes.contains(out->self))
-    return fail(ErrorKind::protocol,
-                "the cluster has no node '" + out->self + "', which crm_node says that this is");
+    return fail(ErrorKind::protocol, "the cluster has no node '" + out->self +
+                                         "', which crm_node reports as the local node's name");
   return out;
 }
 

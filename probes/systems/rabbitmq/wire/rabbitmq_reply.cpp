@@ -41,7 +41,7 @@ void read_queue_counts(JsonReader& from, RabbitmqQueue& out) {
 Result<std::string> parse_rabbitmq_self(std::string_view body) {
   auto root = JsonReader::of(body);
   if (root.good() && !root.has("node"))
-    return fail(ErrorKind::rejected, "it names no node: the user needs the tag 'monitoring'");
+    return fail(ErrorKind::rejected, "the reply contains no node name: give the user the 'monitoring' tag");
   return root.finish(root.name("node"));
 }
 

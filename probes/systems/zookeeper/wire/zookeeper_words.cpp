@@ -28,7 +28,7 @@ std::optional<unsigned> count_of(std::string_view text) {
 Result<ZookeeperState> parse_zookeeper_srvr(std::string_view text) {
   ZookeeperState out;
   if (text.contains("not in the whitelist"))
-    return fail(ErrorKind::rejected, "it does not allow 'srvr': add it to 4lw.commands.whitelist");
+    return fail(ErrorKind::rejected, "the server does not allow 'srvr': add it to 4lw.commands.whitelist");
   if (text.contains("not currently serving requests")) return out;
   const bool read_only = text.contains("READ-ONLY mode");
   bool any_zxid = false, any_mode = false;
@@ -49,7 +49,9 @@ Result<ZookeeperState> parse_zookeeper_srvr(std::string_view text) {
     }
   }
   if (read_only) return ZookeeperState();
-  if (!any_mode || !any_zxid) return fail(ErrorKind::protocol, "this is no answer to 'srvr': not ZooKeeper?");
+  if (!any_mode || !any_zxid)
+    return fail(ErrorKind::protocol,
+                "unexpected reply to 'srvr': check that this is a ZooKeeper client port");
   return out;
 }
 

@@ -114,7 +114,7 @@ TEST(Consul, SaysWhyItGetsNoAnswer) {
   Datacenter two({says(http(R"({"Config":{},"Stats":{"consul":{"server":"false"}},"Member":{}})")),
                   says(http("Permission denied: token lacks permission 'agent:read'", "403 Forbidden"))});
   EXPECT_FALSE(two.round().success);
-  EXPECT_THAT(two.round().reason, HasSubstr("it is a client agent and no server: name the servers"));
+  EXPECT_THAT(two.round().reason, HasSubstr("this is a client agent, not a server"));
   EXPECT_THAT(two.round().reason, HasSubstr("Permission denied: token lacks permission 'agent:read'"));
   EXPECT_TRUE(two.round().facts.claims.empty());
 }

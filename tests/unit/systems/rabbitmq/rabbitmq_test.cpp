@@ -26,7 +26,7 @@ constexpr const char* kUser = "username: u";
 
 TEST(Rabbitmq, AUserWithoutPermissionsSeesNoBacklogAndIsToldSo) {
   const TextCluster one(kRabbitmq, {broker("")}, kUser);
-  EXPECT_THAT(one.warnings(), HasSubstr("sees 0 of 2 virtual hosts"));
+  EXPECT_THAT(one.warnings(), HasSubstr("can access 0 of 2 virtual hosts"));
   EXPECT_EQ(one.value("quorumwatch_target_incomplete", "reason", "permission"), 1);
   EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
 }
