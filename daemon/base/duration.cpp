@@ -116,8 +116,9 @@ Result<Nanoseconds> parse_duration(std::string_view text) {
     while (i < kUnits.size() && !(kUnits[i].notation && kUnits[i].name == unit_of(word))) ++i;
     if (i == kUnits.size()) return not_a_duration(text);
     if (i < next_unit) {
-      return fail(ErrorKind::config, fmt::format("expected each unit once and from large to small, got '{}'",
-                                                 sanitize(text, 60)));
+      return fail(ErrorKind::config,
+                  fmt::format("expected each unit at most once, from largest to smallest, got '{}'",
+                              sanitize(text, 60)));
     }
     next_unit = i + 1;
     const auto amount = read_amount(number, kUnits[i].nanoseconds);
@@ -148,7 +149,7 @@ std::string format_duration(Nanoseconds duration) {
 std::string spoken_duration(double seconds) {
   if (std::isnan(seconds)) return "an unknown time";
   seconds = std::abs(seconds);
-  if (std::isinf(seconds)) return "for ever";
+  if (std::isinf(seconds)) return "forever";
   const auto one_decimal = [](double value, std::string_view unit) {
     const auto text = fmt::format("{:.1f}", value);
     return fmt::format("{} {}", text.ends_with(".0") ? text.substr(0, text.size() - 2) : text, unit);

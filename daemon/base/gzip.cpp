@@ -34,7 +34,7 @@ class Deflater {
 
   std::string compress(std::string_view page) {
     if (page.size() > std::numeric_limits<uInt>::max() / 2)
-      throw std::length_error("page too large to compress");
+      throw std::length_error("response too large to compress");
     stream_.next_in = const_cast<Bytef*>(reinterpret_cast<const Bytef*>(page.data()));
     stream_.avail_in = static_cast<uInt>(page.size());
     std::string out;
@@ -45,7 +45,7 @@ class Deflater {
       ended_ = deflate(&stream_, Z_FINISH) == Z_STREAM_END;
       return room - stream_.avail_out;
     });
-    if (!ended_) throw std::runtime_error("deflate did not finish within its own bound");
+    if (!ended_) throw std::runtime_error("deflate output exceeded deflateBound");
     out.shrink_to_fit();
     return out;
   }

@@ -121,7 +121,9 @@ Choice choose(const Process& process, std::uint16_t port, const std::string& adv
     const bool elsewhere = process.sockets_read && !listens_on(process, port, udp);
     return {
         {advertised, port},
-        elsewhere ? fmt::format("it does not listen on port {} itself: is something in between?", port) : ""};
+        elsewhere
+            ? fmt::format("the process does not listen on advertised port {}; check for a proxy or NAT", port)
+            : ""};
   }
   auto heard = heard_at(process, port, udp);
   if (heard.empty() && !process.sockets_read && !advertised.empty()) heard.push_back("127.0.0.1");
@@ -133,10 +135,10 @@ Choice choose(const Process& process, std::uint16_t port, const std::string& adv
     if (!outside.empty()) out.note = fmt::format("also at {}", fmt::join(outside, ", "));
     return out;
   }
-  if (heard.empty()) return {{}, "it is not known where it listens"};
-  if (process.own_network) return {{heard.front(), port}, "only this host can ask it"};
-  if (process.network.empty()) return {{}, "it listens on loopback, and whether on ours is not known"};
-  return {{}, "it listens only on the loopback of its network namespace: nobody outside can ask it"};
+  if (heard.empty()) return {{}, "the listen address is unknown"};
+  if (process.own_network) return {{heard.front(), port}, "reachable only from this host"};
+  if (process.network.empty()) return {{}, "listens on loopback in an unknown network namespace"};
+  return {{}, "listens only on loopback and is unreachable from outside its network namespace"};
 }
 
 }  // namespace qw::discover

@@ -105,7 +105,7 @@ void add_members(const Server& server, Entry& members, Finding& to) {
     add_item(members.list, {"ntp://" + print(time.place), who});
     return;
   }
-  to.notes.push_back(fmt::format("{}: neither cmdallow nor allow lets us ask it.", who));
+  to.notes.push_back(fmt::format("{}: neither cmdallow nor allow permits queries from quorumwatch.", who));
 }
 
 }  // namespace
@@ -130,10 +130,10 @@ std::vector<Finding> find_clocks(const HostView& view, HostFiles& files) {
   out.usable = !members.list.empty();
   out.entries.push_back(std::move(members));
   if (!sources.empty()) {
-    out.notes.push_back(fmt::format(
-        "It sets its clock by {}. Watch those too (ntp://HOST) if they are yours; strangers' want "
-        "to be asked no more than once a minute (interval: 1m).",
-        fmt::join(sources, ", ")));
+    out.notes.push_back(
+        fmt::format("Time sources: {}. Monitor them too (ntp://HOST) if you operate them. Query public "
+                    "servers at most once a minute (interval: 1m).",
+                    fmt::join(sources, ", ")));
   }
   std::vector<Finding> all;
   all.push_back(std::move(out));

@@ -69,9 +69,10 @@ Server read_server(const Process& process, HostFiles& files) {
     add_environment(process.environment, out.settings);
   } else if (const auto text = files.read(process, "/etc/default/etcd"); text) {
     add_environment(read_environment_file(*text), out.settings);
-    out.notes.push_back("its environment may not be read; /etc/default/etcd was read in its place");
+    out.notes.push_back("cannot read the process environment; using /etc/default/etcd instead");
   } else if (flags.size() < 2) {
-    out.notes.push_back("its environment may not be read, and may say more than its command line");
+    out.notes.push_back(
+        "cannot read the process environment, so settings that are not on the command line may be missing");
   }
   auto path = value_of(flags, "config-file");
   if (path.empty()) path = value_of(out.settings, "config-file");
@@ -157,11 +158,11 @@ void add_timing(const Server& server, const std::string& flag, std::uint64_t usu
 }
 
 void add_tls(const Server& server, HostFiles& files, Finding& to) {
-  auto tls = tls_entry(files, *server.process, value_of(server.settings, "trusted-ca-file"),
-                       "its --trusted-ca-file");
+  auto tls =
+      tls_entry(files, *server.process, value_of(server.settings, "trusted-ca-file"), "--trusted-ca-file");
   if (value_of(server.settings, "client-cert-auth") == "true") {
     tls.notes.push_back(
-        "It asks for a certificate: name cert_file and key_file of one made for quorumwatch "
+        "The server requires a client certificate. Issue one for quorumwatch and set cert_file and key_file "
         "(quorumwatch probes etcd).");
   }
   to.entries.push_back(std::move(tls));
@@ -187,10 +188,8 @@ void add_others(const std::vector<const Server*>& servers, Finding& to) {
     }
   }
   for (const auto& one : others) {
-    to.notes.push_back(fmt::format(
-        "Not on this host: member {}, which its peers reach at {}. Add the address at which clients "
-        "reach it.",
-        one.note, one.text));
+    to.notes.push_back(fmt::format("Not on this host: member {}, peer address {}. Add its client address.",
+                                   one.note, one.text));
   }
 }
 
@@ -207,7 +206,7 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
     if (!value_of(server->settings, "discovery").empty() ||
         !value_of(server->settings, "discovery-srv").empty())
       out.notes.push_back(
-          fmt::format("{}: it finds its members by a discovery service, which was not asked.", who));
+          fmt::format("{}: members come from a discovery service, which was not queried.", who));
     const auto client = client_of(*server);
     if (client.choice.place.port == 0) {
       out.notes.push_back(fmt::format("{}: {}.", who, client.choice.note));

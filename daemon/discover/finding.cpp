@@ -14,18 +14,18 @@ Entry tls_entry(HostFiles& files, const Process& process, const std::string& ca_
   const auto path = absolute(process.folder, ca_file);
   if (path.empty()) {
     out.notes.push_back(
-        "It speaks TLS. Who signed its certificate is not in its files: name ca_file, unless this system "
-        "trusts them.");
+        "The server uses TLS, but its configuration names no CA. Set ca_file unless this host already trusts "
+        "the CA.");
   } else if (is_valid_utf8(path) && files.is_same_here(process, path)) {
-    out.notes.push_back(fmt::format(
-        "It speaks TLS. These are the authorities that it checks others by ({}); mostly they signed its own "
-        "certificate too.",
-        whose));
+    out.notes.push_back(
+        fmt::format("The server uses TLS. ca_file holds the CAs that the server trusts ({}), which usually "
+                    "also signed its certificate.",
+                    whose));
     out.mapping.emplace_back("ca_file", path);
   } else {
     out.notes.push_back(
-        fmt::format("It speaks TLS. {} names {}, which cannot be read here: name ca_file, unless this "
-                    "system trusts them.",
+        fmt::format("The server uses TLS. {} is {}, which cannot be read here. Set ca_file unless this host "
+                    "already trusts the CA.",
                     whose, path));
   }
   return out;
@@ -33,8 +33,8 @@ Entry tls_entry(HostFiles& files, const Process& process, const std::string& ca_
 
 void add_password(const std::string& prefix, const std::string& file, const std::string& who, Finding& to) {
   const auto note = fmt::format(
-      "{} for a password: put it into a file (`quorumwatch probes {}` has an account with the least rights).",
-      who, to.system);
+      "{} a password. Store it in a file (`quorumwatch probes {}` shows a least-privilege account).", who,
+      to.system);
   to.entries.push_back(
       {.key = prefix + "username", .notes = {note}, .text = "quorumwatch", .is_example = true});
   to.entries.push_back({.key = prefix + "password_file", .text = file, .is_example = true});

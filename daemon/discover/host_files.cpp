@@ -69,7 +69,8 @@ Result<int> HostFiles::open_root(const Process& process) const {
 
 Result<std::string> HostFiles::read(const Process& process, const std::string& path) {
   const auto whole = absolute(process.folder, path);
-  if (whole.empty()) return fail(ErrorKind::unreachable, "it is not known in which folder that is");
+  if (whole.empty())
+    return fail(ErrorKind::unreachable, "the path is relative and the working directory is unknown");
   if (++files_ > kMaxFiles || total_ >= kMaxTotal) return fail(ErrorKind::too_large, "too many files");
   const auto opened = open_root(process);
   if (!opened) return std::unexpected(opened.error());

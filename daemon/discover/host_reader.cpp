@@ -117,7 +117,7 @@ class HostReader {
     view.name = trim(slurp(proc_ + "sys/kernel/hostname", kMaxSmall).value_or(""));
     own_ = link_of(proc_ + "self/ns/net");
     auto names = names_in(proc_, kMaxProcesses);
-    if (!names) view.problems.push_back(proc_ + " cannot be read: no process was seen");
+    if (!names) view.problems.push_back(proc_ + " cannot be read, so no processes were found");
     std::vector<std::uint64_t> pids;
     for (const auto& name : names.value_or(std::vector<std::string>{})) {
       if (const auto pid = parse_uint64(name)) pids.push_back(*pid);
@@ -207,20 +207,20 @@ class HostReader {
   void add_problems(HostView& view) const {
     if (own_.empty())
       view.problems.push_back(
-          "our own network namespace cannot be read: every process counts as in another one");
+          "cannot read the network namespace of quorumwatch, so every process is assumed to be in another "
+          "namespace");
     if (closed_ > 0) {
-      view.problems.push_back(fmt::format(
-          "{} processes of other users hide their sockets and their folders: run this as root to see them",
-          closed_));
+      view.problems.push_back(
+          fmt::format("cannot read the sockets and directories of {} processes owned by other users; run as "
+                      "root to include them",
+                      closed_));
     }
     if (descriptors_ >= kMaxDescriptors)
-      view.problems.push_back(
-          "there are too many open files: of some processes the sockets were not looked at");
+      view.problems.push_back("too many open files; the sockets of some processes were skipped");
     if (networks_read_ > kMaxNetworks)
-      view.problems.push_back(
-          "there are too many network namespaces: of some the sockets were not looked at");
+      view.problems.push_back("too many network namespaces; the sockets in some were skipped");
     if (view.processes.size() >= kMaxProcesses)
-      view.problems.push_back("there are too many processes: some were not looked at");
+      view.problems.push_back("too many processes; some were skipped");
   }
 
   std::string proc_;

@@ -160,14 +160,15 @@ std::string for_listener(const Server& server, const Listener& listener, const s
 void add_tls(const Server& server, const Listener& listener, HostFiles& files, Finding& to) {
   const auto store = for_listener(server, listener, "ssl.truststore.location");
   const bool pem = upper(for_listener(server, listener, "ssl.truststore.type")) == "PEM";
-  auto entry = tls_entry(files, *server.process, pem ? store : "", "its ssl.truststore.location");
+  auto entry = tls_entry(files, *server.process, pem ? store : "", "ssl.truststore.location");
   if (!pem && !store.empty()) {
     entry.notes.push_back(fmt::format(
-        "Its authorities are in {}, which is no PEM file: export them (keytool -exportcert -rfc).", store));
+        "The CAs are in {}, which is not a PEM file. Export them (keytool -exportcert -rfc).", store));
   }
   if (for_listener(server, listener, "ssl.client.auth") == "required")
     entry.notes.emplace_back(
-        "It asks for a certificate: name cert_file and key_file of one made for quorumwatch.");
+        "The server requires a client certificate. Issue one for quorumwatch and set cert_file and "
+        "key_file.");
   to.entries.push_back(std::move(entry));
 }
 
@@ -176,7 +177,8 @@ void add_sasl(const Server& server, const Listener& listener, Finding& to) {
       list_of({{"x", for_listener(server, listener, "sasl.enabled.mechanisms")}}, "x", "GSSAPI");
   Entry entry{.key = "sasl", .is_mapping = true, .is_example = true};
   entry.notes.push_back(
-      fmt::format("It wants a log-in by one of {}: put the password into a file (quorumwatch probes kafka).",
+      fmt::format("The broker requires SASL authentication ({}). Store the password in a file (quorumwatch "
+                  "probes kafka).",
                   fmt::join(mechanisms, ", ")));
   entry.mapping = {
       {"mechanism", "SCRAM-SHA-512"}, {"username", "quorumwatch"}, {"password_file", "kafka.password"}};
@@ -210,15 +212,15 @@ class Cluster {
     }
     out_.usable = !bootstrap_.list.empty();
     if (!out_.usable)
-      out_.notes.emplace_back("None of its brokers can be asked from here: name some in bootstrap.");
+      out_.notes.emplace_back("No broker is reachable from this host. Add brokers to bootstrap.");
     out_.entries.push_back(std::move(bootstrap_));
     const auto misfit =
         std::ranges::find_if(servers_, [](const auto* one) { return !controllers_fit(*one); });
     if (misfit != servers_.end()) {
       controllers_.is_example = true;
-      controllers_.notes.push_back(
-          fmt::format("The controllers speak {} and the brokers {}, quorumwatch asks both in one way.",
-                      (*misfit)->controller->protocol, (*misfit)->clients.front().protocol));
+      controllers_.notes.push_back(fmt::format(
+          "The controllers use {} and the brokers use {}, but quorumwatch needs the same protocol for both.",
+          (*misfit)->controller->protocol, (*misfit)->clients.front().protocol));
     }
     if (!controllers_.list.empty()) out_.entries.push_back(std::move(controllers_));
     if (first_) {
@@ -235,16 +237,16 @@ class Cluster {
     const auto who = fmt::format("{}, {}", describe(*server.process), server.file);
     for (const auto& note : server.notes)
       out_.notes.push_back(fmt::format("{}: {}.", describe(*server.process), note));
-    if (!server.cluster.empty()) add_note(fmt::format("Cluster id {}.", server.cluster));
+    if (!server.cluster.empty()) add_note(fmt::format("Cluster ID {}.", server.cluster));
     if (!value_of(server.settings, "zookeeper.connect").empty())
-      add_note("It lives with ZooKeeper, which is a target of its own.");
+      add_note("This cluster uses ZooKeeper, which is a separate target.");
     if (!server.clients.empty()) {
       const auto& listener = server.clients.front();
       std::vector<std::string> others;
       for (std::size_t i = 1; i < server.clients.size(); ++i) others.push_back(server.clients[i].name);
       if (!others.empty())
-        add_note(fmt::format("The listener {} is used; there are also {}.", listener.name,
-                             fmt::join(others, ", ")));
+        add_note(
+            fmt::format("Using listener {}. Other listeners: {}.", listener.name, fmt::join(others, ", ")));
       if (listener.choice.place.port == 0)
         out_.notes.push_back(fmt::format("{}: {}.", who, listener.choice.note));
       else

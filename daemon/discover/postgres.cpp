@@ -71,7 +71,7 @@ class Reader {
 
   void read(const std::string& path, bool must_be_there = true) {
     if (--left_ < 0) {
-      if (left_ == -1) to_.notes.emplace_back("it includes too many files: not all were read");
+      if (left_ == -1) to_.notes.emplace_back("the configuration includes too many files; some were skipped");
       return;
     }
     const auto text = files_.read(process_, path);
@@ -115,7 +115,7 @@ Server read_server(const Process& process, HostFiles& files) {
   out.data = folder.starts_with('/') ? folder : process.folder;
   if (out.data.empty() && variable != process.environment.end()) out.data = variable->second;
   if (out.data.empty()) {
-    out.notes.emplace_back("its data folder is not known");
+    out.notes.emplace_back("the data directory is unknown");
   } else {
     Reader reader(process, files, out);
     reader.read(absolute(out.data, value_of(given, "config_file", "postgresql.conf")));
@@ -134,7 +134,7 @@ Server read_server(const Process& process, HostFiles& files) {
   if (port && (listens_on(process, *port) || !process.sockets_read)) out.port = *port;
   out.choice = choose(process, out.port);
   if (process.sockets_read && process.listens.empty())
-    out.choice = {{}, "it listens on Unix sockets only, where quorumwatch does not ask"};
+    out.choice = {{}, "listens only on Unix sockets, which quorumwatch does not probe"};
   return out;
 }
 
@@ -186,15 +186,13 @@ void add_tls(const std::vector<const Server*>& servers, HostFiles& files, Findin
   if (server == servers.end()) return;
   const auto authorities = absolute((*server)->data, value_of((*server)->settings, "ssl_ca_file"));
   if (!authorities.empty() && files.is_same_here(*(*server)->process, authorities)) {
-    to.entries.push_back(tls_entry(files, *(*server)->process, authorities, "its ssl_ca_file"));
+    to.entries.push_back(tls_entry(files, *(*server)->process, authorities, "ssl_ca_file"));
     return;
   }
-  to.entries.push_back(
-      {.key = "sslmode",
-       .notes =
-           {"It speaks TLS. Who signed its certificate is not known here, so it is not checked; better is "
-            "tls: {ca_file: FILE}."},
-       .text = "require"});
+  to.entries.push_back({.key = "sslmode",
+                        .notes = {"The server uses TLS. Its CA is unknown, so the certificate is not "
+                                  "verified. To verify it, set tls: {ca_file: FILE}."},
+                        .text = "require"});
 }
 
 Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
@@ -226,8 +224,8 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
       if (is_loopback(primary.host) ||
           std::ranges::find(here, key_of(*server->process, primary)) != here.end())
         continue;
-      add_item(members.list,
-               {print(primary), fmt::format("not seen here, the primary of {}", describe(*server->process))});
+      add_item(members.list, {print(primary), fmt::format("not found on this host; primary of {}",
+                                                          describe(*server->process))});
     }
   }
   for (const auto* server : servers) {
@@ -235,21 +233,22 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
       const bool known = std::ranges::any_of(
           members.list, [&](const auto& one) { return read_place(one.text).value_or(Place()).host == host; });
       if (!known)
-        out.notes.push_back(fmt::format("{} sends its log to {}: add that standby with its port.",
+        out.notes.push_back(fmt::format("{} streams WAL to {}. Add that standby with its port.",
                                         describe(*server->process), host));
     }
   }
   if (!members.list.empty())
     out.notes.emplace_back(
-        "Standbys on other hosts are not in these files: add each with its own address, never a pooler's.");
+        "Standbys on other hosts are not discovered. Add each by its own address, not through a connection "
+        "pooler.");
   out.usable = !members.list.empty();
   out.entries.push_back(std::move(members));
   out.entries.push_back(
       {.key = "username",
-       .notes = {"A role that has to be made (quorumwatch probes postgres); this one is only proposed."},
+       .notes = {"Suggested role name. Create the role first (quorumwatch probes postgres)."},
        .text = "quorumwatch"});
   out.entries.push_back({.key = "password_file",
-                         .notes = {"Where pg_hba.conf asks for its password: put it into a file."},
+                         .notes = {"If pg_hba.conf requires a password for this role, store it in a file."},
                          .text = "postgres.password",
                          .is_example = true});
   add_tls(servers, files, out);

@@ -41,7 +41,7 @@ class Group {
     for (const auto* server : servers_) add_here(*server);
     for (const auto* server : servers_) add_named(*server);
     out_.usable = !members_.list.empty();
-    if (members_.list.empty()) out_.notes.emplace_back("No data node of it can be asked from here.");
+    if (members_.list.empty()) out_.notes.emplace_back("No data node is reachable from this host.");
     finish();
     return std::move(out_);
   }
@@ -81,7 +81,7 @@ class Group {
   void add_named(const RedisServer& server) {
     const auto add = [&](Entry& to, const Place& place) {
       if (is_loopback(place.host) || known_.contains(key_of(*server.process, place))) return;
-      add_item(to.list, {print(place), fmt::format("not seen here, named in {}", server.file)});
+      add_item(to.list, {print(place), fmt::format("not found on this host; listed in {}", server.file)});
     };
     if (server.master) add(members_, *server.master);
     for (const auto& [name, group] : server.monitored) {
@@ -100,26 +100,27 @@ class Group {
       out_.entries.push_back({.key = "sentinel_master", .text = name_});
     } else if (any([](const auto* one) { return one->cluster; })) {
       out_.entries.push_back({.key = "shards",
-                              .notes = {"A Redis Cluster: its other nodes are found from these."},
+                              .notes = {"Redis Cluster: the other nodes are discovered from these members."},
                               .text = "all"});
     } else if (out_.usable) {
-      out_.notes.emplace_back("No Sentinel was found for it.");
+      out_.notes.emplace_back("No Sentinel was found for this target.");
     }
     const auto tls = std::ranges::find_if(servers_, [](const auto* one) { return one->tls; });
     if (tls != servers_.end()) {
-      auto entry = tls_entry(files_, *(*tls)->process, (*tls)->ca_file, "its tls-ca-cert-file");
+      auto entry = tls_entry(files_, *(*tls)->process, (*tls)->ca_file, "tls-ca-cert-file");
       if ((*tls)->client_certificate)
         entry.notes.emplace_back(
-            "It asks for a certificate: name cert_file and key_file of one made for quorumwatch.");
+            "The server requires a client certificate. Issue one for quorumwatch and set cert_file and "
+            "key_file.");
       out_.entries.push_back(std::move(entry));
       if (any([](const auto* one) { return !one->tls && !one->file.empty(); }))
         out_.notes.emplace_back(
-            "Some of its servers speak TLS and some do not: quorumwatch needs all of them to be the same.");
+            "Only some of the servers use TLS. quorumwatch requires TLS on all of them or on none.");
     }
     if (any([](const auto* one) { return one->password && !one->sentinel; }))
-      add_password("", "redis.password", "The data nodes ask", out_);
+      add_password("", "redis.password", "The data nodes require", out_);
     if (any([](const auto* one) { return one->password && one->sentinel; }))
-      add_password("sentinel_", "sentinel.password", "The Sentinels ask", out_);
+      add_password("sentinel_", "sentinel.password", "The Sentinels require", out_);
   }
 
   std::vector<const RedisServer*> servers_;

@@ -177,7 +177,7 @@ RedisServer read_redis_server(const Process& process, HostFiles& files) {
   if (out.file.empty()) {
     if (!refused.empty()) out.notes.push_back(refused.front());
     out.notes.emplace_back(
-        "its configuration file was not found: whom it follows, TLS and passwords are not known");
+        "the configuration file was not found, so the replication, TLS and password settings are unknown");
   }
   out.choice = choose(process, out.port, out.announced);
   if (out.choice.place.port && out.announced_port && !out.announced.empty())

@@ -268,7 +268,7 @@ Result<Settings> read_etcd_file(std::string_view text) {
   config::Document document;
   if (!config::parse_document(text, document, problems) || !document.root() ||
       document.root()->kind != config::Node::Kind::mapping)
-    return fail(ErrorKind::config, "it is not a YAML mapping");
+    return fail(ErrorKind::config, "not a YAML mapping");
   Settings out;
   add_yaml(*document.root(), out);
   for (const auto& entry : document.root()->entries) {

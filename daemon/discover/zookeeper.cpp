@@ -82,8 +82,8 @@ void add_others(const std::vector<const Server*>& servers, Entry& members, Findi
         return std::ranges::find(own, key) != own.end();
       };
       if (std::ranges::any_of(servers, is_here)) continue;
-      const auto note = fmt::format("Not on this host: {} at {}. Add the address at which clients reach it.",
-                                    peer.name, peer.election.host);
+      const auto note =
+          fmt::format("Not on this host: {} at {}. Add its client address.", peer.name, peer.election.host);
       if (!peer.client.empty()) {
         add_item(members.list, {peer.client, peer.name});
       } else if (std::ranges::find(to.notes, note) == to.notes.end()) {

@@ -79,7 +79,7 @@ Look FileList::look() {
   // More than any system takes, so that it keeps what it has; and no more than the loop can handle.
   if (out.addresses.size() > kMaxAddresses) {
     out.addresses.resize(kMaxAddresses);
-    out.problems.push_back(fmt::format("the files together have more than {} addresses", kMaxAddresses));
+    out.problems.push_back(fmt::format("the files contain more than {} addresses in total", kMaxAddresses));
   }
   return out;
 }
@@ -90,10 +90,10 @@ void FileList::look_at(Pattern& pattern, Look& out) const {
   if (!matches.problem.empty()) {
     out.problems.push_back(matches.problem);
   } else if (matches.paths.empty() && known) {
-    out.problems.push_back(fmt::format("{}: the file is gone", pattern.text));
+    out.problems.push_back(fmt::format("{}: the file no longer exists", pattern.text));
   } else if (matches.paths.empty()) {
     auto& list = pattern.text.contains('*') ? out.unmatched : out.absent;
-    list.push_back(fmt::format("{}: there is no such file yet", pattern.text));
+    list.push_back(fmt::format("{}: the file does not exist yet", pattern.text));
   } else {
     for (const auto& path : matches.paths) {
       auto& file = pattern.files[path];

@@ -88,7 +88,7 @@ class SdReader {
   std::vector<SdAddress> read(const Node* root) {
     if (root == nullptr) {
       // Somebody may be just writing it: members do not go away because of that.
-      problems_.add({}, "", "nothing in the file; nobody at all is []");
+      problems_.add({}, "", "the file is empty; write [] for no members");
       return {};
     }
     if (root->kind != Node::Kind::list) {
@@ -115,7 +115,7 @@ class SdReader {
         check_labels(*entry.value, join_path(path, entry.key));
       } else {
         problems_.add(entry.place, path,
-                      fmt::format("unknown key {}; known here: targets, labels", quote(entry.key)));
+                      fmt::format("unknown key {}; valid keys: targets, labels", quote(entry.key)));
       }
     }
   }
@@ -136,10 +136,10 @@ class SdReader {
   void check_labels(const Node& labels, const std::string& path) {
     if (labels.kind == Node::Kind::nothing) return;
     if (labels.kind != Node::Kind::mapping)
-      return problems_.add(labels.place, path, "expected a mapping of texts");
+      return problems_.add(labels.place, path, "expected a mapping of strings");
     for (const auto& entry : labels.entries) {
       const bool good = is_text(*entry.value) || entry.value->kind == Node::Kind::nothing;
-      if (!good) problems_.add(entry.value->place, join_path(path, entry.key), "expected a text");
+      if (!good) problems_.add(entry.value->place, join_path(path, entry.key), "expected a string");
     }
   }
 

@@ -30,12 +30,12 @@ Result<void> refuse_foreign(std::string_view text) {
   if (text.empty()) return bad("empty address; expected host:port");
   for (const char c : text) {
     if (static_cast<unsigned char>(c) <= ' ' || c == '\x7f')
-      return bad("an address has no blanks or control characters");
+      return bad("an address must not contain spaces or control characters");
   }
   if (text.find("://") != std::string_view::npos)
     return bad("expected host:port without a scheme such as http://");
   if (text.find('@') != std::string_view::npos)
-    return bad("user names and passwords do not belong into an address");
+    return bad("an address must not contain a username or password");
   if (text.find_first_of("/?#") != std::string_view::npos) return bad("expected host:port without a path");
   return {};
 }
@@ -44,8 +44,7 @@ Result<Parts> take_apart(std::string_view text) {
   Parts parts;
   if (text.front() == '[') {
     const auto close = text.find(']');
-    if (close == std::string_view::npos)
-      return bad("the bracket is not closed; expected [IPv6 address]:port");
+    if (close == std::string_view::npos) return bad("missing ']'; expected [IPv6 address]:port");
     parts.host = text.substr(1, close - 1);
     parts.bracketed = true;
     text.remove_prefix(close + 1);
@@ -74,7 +73,7 @@ Result<std::uint16_t> parse_port(std::string_view text) {
       error == std::errc::invalid_argument) {
     return bad("expected a port number after ':'");
   }
-  if (error != std::errc() || value == 0 || value > 65535) return bad("the port must be within 1 and 65535");
+  if (error != std::errc() || value == 0 || value > 65535) return bad("the port must be between 1 and 65535");
   return static_cast<std::uint16_t>(value);
 }
 
@@ -104,16 +103,16 @@ Result<void> check_name(std::string_view host) {
   while (true) {
     const auto dot = host.find('.');
     label = host.substr(0, dot);
-    if (label.empty()) return bad("the host name has an empty part between its dots");
-    if (label.size() > 63) return bad("a part of the host name is longer than 63 characters");
+    if (label.empty()) return bad("the host name has an empty label between two dots");
+    if (label.size() > 63) return bad("a label in the host name is longer than 63 characters");
     if (!std::ranges::all_of(label, [](char c) { return is_alphanumeric(c) || c == '-' || c == '_'; })) {
-      return bad("a host name has letters, digits, '-', '_' and '.' only");
+      return bad("a host name may contain only letters, digits, '-', '_' and '.'");
     }
     if (dot == std::string_view::npos) break;
     host.remove_prefix(dot + 1);
   }
   if (std::ranges::all_of(label, is_digit)) {
-    return bad("not an IPv4 address, and no host name ends with a number");
+    return bad("invalid IPv4 address (a host name cannot end in a numeric label)");
   }
   return {};
 }

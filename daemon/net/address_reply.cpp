@@ -21,13 +21,15 @@ Result<void> check_flags(unsigned flags, unsigned answers) {
   constexpr unsigned kNoSuchName = 3, kRefused = 5;
   const auto code = flags & 0xfU;
   if (code == kRefused)
-    return fail(ErrorKind::rejected, "REFUSED: it does not answer us, or not for this name");
+    return fail(ErrorKind::rejected,
+                "REFUSED: the name server rejects queries from this host or for this name");
   if (code != 0 && code != kNoSuchName)
     return fail(ErrorKind::rejected, code == 2 ? "SERVFAIL" : "error " + std::to_string(code));
   if (answers > 0) return {};
-  if ((flags & kIsCut) != 0) return fail(ErrorKind::too_large, "the answer does not fit into a datagram");
+  if ((flags & kIsCut) != 0)
+    return fail(ErrorKind::too_large, "the DNS response is truncated (too large for UDP)");
   if ((flags & (kIsAuthoritative | kHasRecursion)) == 0)
-    return fail(ErrorKind::rejected, "it refers to other servers");
+    return fail(ErrorKind::rejected, "the name server returned a referral instead of an answer");
   return {};
 }
 
@@ -56,7 +58,7 @@ Result<AddressReply> read_address_reply(std::string_view message, const AddressQ
   if (const auto good = check_flags(flags, answers); !good) return std::unexpected(good.error());
   reader.skip(4);
   if (questions != 1 || lower_case(reader.name()) != question.name)
-    return fail(ErrorKind::protocol, "it answers another question");
+    return fail(ErrorKind::protocol, "the DNS response does not match the query");
   reader.skip(4);
   AddressReply out;
   for (unsigned i = 0; i < answers; ++i) {
@@ -66,7 +68,7 @@ Result<AddressReply> read_address_reply(std::string_view message, const AddressQ
     const auto told = reader.uint32(), length = reader.uint16();
     auto data = reader;
     reader.skip(length);
-    if (reader.broken()) return fail(ErrorKind::protocol, "a broken DNS message");
+    if (reader.broken()) return fail(ErrorKind::protocol, "malformed DNS message");
     std::array<char, INET6_ADDRSTRLEN> text{};
     if (question.ipv6 ? type == kTypeAaaa && length == 16 : type == kTypeA && length == 4) {
       out.addresses.insert(

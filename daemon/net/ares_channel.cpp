@@ -87,9 +87,9 @@ Error failure(int status, const char* nothing) {
     case ARES_EBADNAME:
       return {ErrorKind::unreachable, nothing};
     case ARES_ETIMEOUT:
-      return {ErrorKind::timeout, "the name servers do not answer"};
+      return {ErrorKind::timeout, "the name servers are not responding"};
     case ARES_ECONNREFUSED:
-      return {ErrorKind::timeout, "no name server can be reached"};
+      return {ErrorKind::timeout, "all name servers are unreachable"};
     case ARES_ECANCELLED:
     case ARES_EDESTRUCTION:
       return {ErrorKind::canceled, "canceled"};

@@ -32,7 +32,7 @@ std::string subject_in(const X509* certificate) {
     if (name->type == GEN_DNS)
       return sanitize(std::string(name->d.dNSName->data, name->d.dNSName->data + name->d.dNSName->length));
   }
-  return "without a name";
+  return "(unnamed)";
 }
 
 Certificate certificate_of(const X509* one) {
@@ -48,7 +48,7 @@ Result<Certificate> parse_certificate(std::string_view pem) {
   const std::unique_ptr<X509, decltype(&X509_free)> read(
       text ? PEM_read_bio_X509(text.get(), nullptr, no_password, nullptr) : nullptr, &X509_free);
   ERR_clear_error();
-  if (!read) return fail(ErrorKind::protocol, "it holds no certificate in PEM form");
+  if (!read) return fail(ErrorKind::protocol, "no PEM certificate found");
   return certificate_of(read.get());
 }
 
@@ -65,7 +65,7 @@ Task<Result<void>> greet(Stream& plain, Greeting greeting, SteadyTime deadline) 
     if (!written) co_return written;
     const auto answer = co_await read_exactly(plain, 1, deadline);
     if (!answer) co_return std::unexpected(answer.error());
-    if (*answer != "S") co_return fail(ErrorKind::protocol, "the server has no TLS");
+    if (*answer != "S") co_return fail(ErrorKind::protocol, "TLS is not enabled on the server");
   } else if (greeting == Greeting::mysql) {
     // The server's greeting is one short packet.
     auto hello = co_await read_exactly(plain, 4, deadline);

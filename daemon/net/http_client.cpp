@@ -21,7 +21,7 @@ constexpr std::size_t kReadSize = 16 << 10;
 class Busy {
  public:
   explicit Busy(std::shared_ptr<bool> busy) : busy_(std::move(busy)) {
-    assert(!*busy_ && "one exchange at a time");
+    assert(!*busy_ && "another HTTP request is in progress on this connection");
     *busy_ = true;
   }
   ~Busy() { *busy_ = false; }
@@ -45,9 +45,9 @@ bool has_control(std::string_view text) {
 
 /// The bytes of a request, unless a part of it would forge another header or another request.
 Result<std::string> compose(const HttpRequest& request, const HostPort& to) {
-  if (!is_token(request.method)) return fail(ErrorKind::config, "http: the method is not a word");
+  if (!is_token(request.method)) return fail(ErrorKind::config, "http: invalid request method");
   if (!request.target.starts_with('/') || has_control(request.target) || request.target.contains(' ')) {
-    return fail(ErrorKind::config, "http: the request target must start with '/' and have no blanks");
+    return fail(ErrorKind::config, "http: the request target must start with '/' and contain no spaces");
   }
   std::string out =
       fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: quorumwatch\r\nAccept-Encoding: identity\r\n",

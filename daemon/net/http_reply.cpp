@@ -51,7 +51,7 @@ class ReplyParser final : public http::basic_parser<false> {
     if (wanted && value.size() <= kMaxKept) kept.assign(value.data(), value.size());
     if (name == http::field::date && value.size() <= kMaxDate) date.assign(value.data(), value.size());
     const bool plain = value.empty() || beast::iequals(value, "identity");
-    if (name == http::field::content_encoding && !plain) refuse("compressed although not asked for", error);
+    if (name == http::field::content_encoding && !plain) refuse("unexpected compressed response", error);
     if (name == http::field::transfer_encoding && !plain && !beast::iequals(value, "chunked")) {
       refuse("unknown transfer encoding", error);
     }
@@ -133,7 +133,7 @@ Result<void> HttpReplyReader::put_eof() {
   if (!self.started) return fail(ErrorKind::refused, "closed by peer");
   error_code error;
   if (self.parser->got_some()) self.parser->put_eof(error);
-  if (error || !done()) return fail(ErrorKind::protocol, "http: the reply is cut off");
+  if (error || !done()) return fail(ErrorKind::protocol, "http: the response is truncated");
   return {};
 }
 
@@ -198,7 +198,7 @@ Result<void> HttpReplyReader::Impl::check_start() const {
   const auto first = std::string_view(rest).substr(offset, kStart.size());
   if (kStart.starts_with(first)) return {};
   const bool tls = first[0] == '\x15' || first[0] == '\x16';  // an alert or a handshake record (RFC 8446 5.1)
-  return fail(ErrorKind::protocol, tls ? "http: the peer speaks tls" : "http: not an http reply");
+  return fail(ErrorKind::protocol, tls ? "http: the peer uses TLS" : "http: not an http reply");
 }
 
 Result<void> HttpReplyReader::Impl::check_caps() const {
@@ -226,8 +226,8 @@ Result<void> HttpReplyReader::Impl::after_header() {
   if (parser->status < 100 || parser->status > 599)
     return fail(ErrorKind::protocol, "http: status out of range");
   if (parser->status >= 200) return {};
-  if (parser->status == 101) return fail(ErrorKind::protocol, "http: switched protocols unasked");
-  if (++interim > kMaxInterim) return fail(ErrorKind::protocol, "http: too many interim replies");
+  if (parser->status == 101) return fail(ErrorKind::protocol, "http: unexpected protocol switch");
+  if (++interim > kMaxInterim) return fail(ErrorKind::protocol, "http: too many 1xx responses");
   begin();
   return {};
 }

@@ -269,7 +269,7 @@ Task<ServerReply> answer(Server& server, ServerRequest request) {
     co_return co_await server.handler(std::move(request));
   } catch (const std::bad_alloc&) {
     // What the answer had is free again: one that is too large for this machine is no reason to stop.
-    co_return text_reply(503, "there is not enough memory for this answer\n");
+    co_return text_reply(503, "not enough memory for this response\n");
   } catch (const std::exception& thrown) {
     bug = thrown.what();
   } catch (...) {
@@ -466,8 +466,12 @@ Task<void> serve_tls(std::unique_ptr<Client> client, std::shared_ptr<ssl::contex
     co_await stream.async_shutdown(asio::as_tuple(asio::use_awaitable));
   } else if (is_plain_http(error)) {
     static constexpr std::string_view kHint =
-        "HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain\r\nX-Content-Type-Options: nosniff\r\n"
-        "Connection: close\r\n\r\nthis port speaks HTTPS\n";
+        "HTTP/1.0 400 Bad Request\r\n"
+        "Content-Type: text/plain\r\n"
+        "X-Content-Type-Options: nosniff\r\n"
+        "Connection: close\r\n"
+        "\r\n"
+        "this port requires HTTPS\n";
     co_await asio::async_write(client->socket, asio::buffer(kHint), asio::as_tuple(asio::use_awaitable));
   }
   co_await drain(*client);

@@ -87,7 +87,7 @@ Result<void> load_files(ssl::context& context, const HttpServer::Tls& tls) {
   context.use_private_key_file(tls.key_file, ssl::context::pem, error);
   if (error) return fail(ErrorKind::config, "key_file " + tls.key_file + ": " + error.message());
   if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
-    return fail(ErrorKind::config, "key_file " + tls.key_file + ": does not belong to cert_file");
+    return fail(ErrorKind::config, "key_file " + tls.key_file + ": does not match cert_file");
   }
   if (tls.client_ca_file.empty()) return {};
   // An authority that another one signed is enough, as in Go.
@@ -105,7 +105,7 @@ Result<ClientAuth> check_client_auth(const HttpServer::Tls& tls) {
   const auto auth = client_auth(tls.client_auth_type);
   if (!auth) return fail(ErrorKind::config, "client_auth_type: unknown type '" + tls.client_auth_type + "'");
   if (auth->mode == ssl::verify_none && !tls.client_ca_file.empty()) {
-    return fail(ErrorKind::config, "client_ca_file: needs a client_auth_type that asks for certificates");
+    return fail(ErrorKind::config, "client_ca_file: requires a client_auth_type that requests certificates");
   }
   if (auth->verifies && tls.client_ca_file.empty()) {
     return fail(ErrorKind::config, "client_auth_type: " + tls.client_auth_type + " needs client_ca_file");

@@ -180,7 +180,7 @@ std::shared_ptr<LookUp<Value>> Resolver::Impl::ask(Names<Value>& names, const st
     return look_up;
   }
   if (hosts.under_way.size() + services.under_way.size() >= kMaxInFlight) {
-    look_up->result.emplace(fail(ErrorKind::internal, "too many names are being resolved"));
+    look_up->result.emplace(fail(ErrorKind::internal, "too many concurrent DNS lookups"));
     return look_up;
   }
   names.under_way.emplace(name, look_up);

@@ -71,7 +71,7 @@ std::optional<std::string_view> attribute(std::string_view text, char name) {
 }
 
 std::unexpected<Error> malformed(std::string_view what) {
-  return fail(ErrorKind::protocol, fmt::format("not SCRAM: {}", what));
+  return fail(ErrorKind::protocol, fmt::format("invalid SCRAM message: {}", what));
 }
 
 struct Challenge {
@@ -87,7 +87,7 @@ Result<Challenge> read_challenge(std::string_view message) {
   if (const auto error = attribute(fields[0], 'e')) {
     return fail(ErrorKind::rejected, fmt::format("SCRAM: {}", sanitize(*error)));
   }
-  if (fields.size() < 3) return malformed("the challenge has too few parts");
+  if (fields.size() < 3) return malformed("the challenge has too few attributes");
   const auto nonce = attribute(fields[0], 'r');
   const auto salt = attribute(fields[1], 's');
   const auto count = attribute(fields[2], 'i');
@@ -99,7 +99,7 @@ Result<Challenge> read_challenge(std::string_view message) {
   if (!iterations) return malformed("the iteration count is not a number");
   if (*iterations < ScramClient::kFewestIterations || *iterations > ScramClient::kMostIterations) {
     return fail(ErrorKind::too_large,
-                fmt::format("SCRAM: {} iterations, where {} to {} are allowed", *iterations,
+                fmt::format("SCRAM: {} iterations is outside the allowed range of {} to {}", *iterations,
                             ScramClient::kFewestIterations, ScramClient::kMostIterations));
   }
   return Challenge{*nonce, std::move(*salt_bytes), static_cast<std::uint32_t>(*iterations)};
@@ -110,7 +110,7 @@ Result<Challenge> read_challenge(std::string_view message) {
 Result<std::string> make_scram_nonce() {
   std::array<unsigned char, 24> bytes{};
   if (RAND_bytes(bytes.data(), static_cast<int>(bytes.size())) != 1) {
-    return fail(ErrorKind::internal, "no random numbers for a nonce");
+    return fail(ErrorKind::internal, "cannot generate a random nonce");
   }
   return base64({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
@@ -126,7 +126,7 @@ Result<std::string> ScramClient::finish(std::string_view server_first) {
   const auto challenge = read_challenge(server_first);
   if (!challenge) return std::unexpected(challenge.error());
   if (!challenge->nonce.starts_with(nonce_) || challenge->nonce.size() == nonce_.size()) {
-    return malformed("the server's nonce does not continue ours");
+    return malformed("the server nonce does not start with the client nonce");
   }
 
   const std::string answer = fmt::format("c={},r={}", base64(kHeader), challenge->nonce);
@@ -144,17 +144,19 @@ Result<std::string> ScramClient::finish(std::string_view server_first) {
 }
 
 Result<void> ScramClient::verify(std::string_view server_final) const {
-  if (server_final.size() > kMessageBytes) return fail(ErrorKind::too_large, "SCRAM: the end is too long");
+  if (server_final.size() > kMessageBytes)
+    return fail(ErrorKind::too_large, "SCRAM: the final message is too long");
   const std::string_view field = split(server_final, ',')[0];
   if (const auto error = attribute(field, 'e')) {
     return fail(ErrorKind::rejected, fmt::format("SCRAM: {}", sanitize(*error)));
   }
   const auto text = attribute(field, 'v');
-  if (!text) return malformed("expected 'v=' at the end");
+  if (!text) return malformed("expected 'v=' in the final message");
   const auto signature = from_base64(*text);
   if (!signature) return malformed("the server's signature is not base64");
   if (server_signature_.empty() || !equal_in_constant_time(*signature, server_signature_)) {
-    return fail(ErrorKind::rejected, "SCRAM: the server does not know the password");
+    return fail(ErrorKind::rejected,
+                "SCRAM: invalid server signature: the server does not know the password");
   }
   return {};
 }

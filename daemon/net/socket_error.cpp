@@ -22,23 +22,23 @@ namespace asio = boost::asio;
 const char* refusal(int reason) {
   switch (reason) {
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
-      return "demands a client certificate";
+      return "requires a client certificate";
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
       return "refused the handshake (no client certificate, or no common cipher)";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
-      return "calls our client certificate bad";
+      return "rejected the client certificate as invalid";
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
-      return "does not support our client certificate";
+      return "does not support the client certificate";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
-      return "calls our client certificate revoked";
+      return "rejected the client certificate as revoked";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-      return "calls our client certificate expired";
+      return "rejected the client certificate as expired";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
-      return "does not accept our client certificate";
+      return "rejected the client certificate";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-      return "does not know who signed our client certificate";
+      return "does not trust the CA of the client certificate";
     case SSL_R_TLSV1_ALERT_ACCESS_DENIED:
-      return "denies access to our client certificate";
+      return "denied access with this client certificate";
     default:
       return nullptr;
   }
@@ -47,10 +47,10 @@ const char* refusal(int reason) {
 std::string refused_certificate(std::string_view words, OwnCertificate own) {
   switch (own) {
     case OwnCertificate::none:
-      return "certificate: the peer wants a client certificate, and none is configured: cert_file and "
+      return "certificate: the peer requires a client certificate, but none is configured: set cert_file and "
              "key_file under 'tls'";
     case OwnCertificate::expired:
-      return "certificate: our own one (cert_file) has expired, and the peer refuses it";
+      return "certificate: the peer rejected the expired client certificate (cert_file)";
     case OwnCertificate::valid:
       break;
   }
@@ -65,10 +65,10 @@ std::string_view cure_of(long verify_result) {
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-      return ": name the authority that signed it in ca_file";
+      return ": set ca_file to the issuing CA";
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return ": it is made for another name, which server_name can say";
+      return ": set server_name to a name in the certificate";
     default:
       return "";
   }
@@ -84,7 +84,7 @@ Error tls_error(const boost::system::error_code& error, long verify_result, OwnC
   }
   if (const char* words = refusal(reason)) return {ErrorKind::rejected, refused_certificate(words, own)};
   if (reason == SSL_R_TLSV1_UNRECOGNIZED_NAME)
-    return {ErrorKind::rejected, "certificate: the peer does not know the server name"};
+    return {ErrorKind::rejected, "certificate: the peer does not recognize the server name"};
   const char* words = ERR_reason_error_string(code);
   return {ErrorKind::protocol,
           fmt::format("tls: {}", lower_case(words != nullptr ? words : error.message()))};
@@ -121,11 +121,11 @@ Error socket_error(const boost::system::error_code& error, long verify_result, O
       return {ErrorKind::unreachable, lower_case(error.message())};
     case EPERM:
     case EACCES:
-      return {ErrorKind::unreachable, "blocked by this machine's own firewall"};
+      return {ErrorKind::unreachable, "blocked by the local firewall"};
     case EMFILE:
     case ENFILE:
       return {ErrorKind::internal,
-              "out of file descriptors: one a member is needed, and 64 besides (LimitNOFILE=, ulimit -n)"};
+              "out of file descriptors: allow one per member plus 64 (LimitNOFILE=, ulimit -n)"};
     default:
       return {ErrorKind::internal, lower_case(error.message())};
   }
@@ -136,8 +136,8 @@ Error system_error(int number) {
 }
 
 Error said_nothing(const Error& error, bool tls) {
-  const auto* const what = tls ? "perhaps it speaks no TLS at this port; without it 'tls' is left out"
-                               : "perhaps it wants TLS ('tls'), or another service listens there";
+  const auto* const what = tls ? "the server may not use TLS on this port; if so, remove 'tls'"
+                               : "the server may require TLS (set 'tls'), or another service uses this port";
   return {error.kind(), fmt::format("{}: {}", error.message(), what)};
 }
 

@@ -52,11 +52,11 @@ Result<SrvReply> read_srv_reply(std::string_view message) {
     reader.skip(length);
     if (reader.broken() || type != kSrv || net_class != kInternet) continue;
     read_service(data, reply.services);
-    if (data.broken() || data.at() != reader.at()) return fail(ErrorKind::protocol, "a broken SRV record");
+    if (data.broken() || data.at() != reader.at()) return fail(ErrorKind::protocol, "malformed SRV record");
     // The highest bit says zero (RFC 2181 8).
     reply.ttl = std::min<Nanoseconds>(reply.ttl, std::chrono::seconds(ttl > 0x7fffffff ? 0 : ttl));
   }
-  if (reader.broken()) return fail(ErrorKind::protocol, "a broken DNS message");
+  if (reader.broken()) return fail(ErrorKind::protocol, "malformed DNS message");
   if (reply.services.empty()) return fail(ErrorKind::unreachable, "no such service");
   std::ranges::sort(reply.services);
   const auto again = std::ranges::unique(reply.services);

@@ -96,14 +96,14 @@ Task<Result<void>> Connection::shake_hands(std::string host, SteadyTime deadline
   tls_.emplace(socket_, context.context);
   auto prepared = context.prepare(tls_->native_handle(), host);
   if (!prepared) co_return prepared;
-  if (!arm(deadline, "shaking hands")) co_return std::unexpected(deadline_error(activity_));
+  if (!arm(deadline, "performing the TLS handshake")) co_return std::unexpected(deadline_error(activity_));
   auto done = co_await tls_->async_handshake(asio::ssl::stream_base::client, kToken);
   const auto& [error] = done;
   deadline_.disarm();
   if (error || deadline_.expired()) {
     const bool foreign =
         SSL_get_state(tls_->native_handle()) == TLS_ST_CW_CLNT_HELLO && is_no_handshake(error);
-    auto why = failed(error, "shaking hands");
+    auto why = failed(error, "performing the TLS handshake");
     co_return std::unexpected(foreign && why.kind() != ErrorKind::canceled ? said_nothing(why, true) : why);
   }
   co_return Result<void>();
@@ -115,7 +115,7 @@ Task<Result<std::vector<Certificate>>> Connection::see_chain(std::shared_ptr<Tls
   const auto shaken = co_await shake_hands(std::move(host), deadline);
   auto chain = chain_of(tls_->native_handle());
   if (chain.empty())
-    co_return std::unexpected(shaken ? Error(ErrorKind::protocol, "it shows no certificate")
+    co_return std::unexpected(shaken ? Error(ErrorKind::protocol, "the server presented no certificate")
                                      : shaken.error());
   // Servers write a line to their log for a connection that ends without a word.
   if (shaken && deadline_.arm(deadline)) {
@@ -243,7 +243,7 @@ Task<Result<std::unique_ptr<Stream>>> connect_within(std::shared_ptr<const Limit
   if (!resolved) co_return std::unexpected(resolved.error());
   const auto& addresses = *resolved;
   const std::size_t count = std::min(addresses.size(), kMaxAddresses);
-  Error last(ErrorKind::unreachable, "the name has no address");
+  Error last(ErrorKind::unreachable, "the host name resolves to no address");
   for (std::size_t i = 0; i < count; ++i) {
     const SteadyTime now = std::chrono::steady_clock::now();
     // A mute address must leave time for those after it.

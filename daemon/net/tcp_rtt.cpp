@@ -23,7 +23,8 @@ Result<TcpRtt> read_info(tcp::socket& socket) {
   if (::getsockopt(socket.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) {
     return std::unexpected(system_error(errno));
   }
-  if (info.tcpi_rtt == 0) return fail(ErrorKind::internal, "the kernel did not time the handshake");
+  if (info.tcpi_rtt == 0)
+    return fail(ErrorKind::internal, "the kernel reported no round-trip time for the handshake");
   return TcpRtt{.rtt = std::chrono::microseconds(info.tcpi_rtt),
                 .retransmits = info.tcpi_total_retrans,
                 .sent = {},

@@ -34,7 +34,7 @@ Result<void> load_authorities(asio::ssl::context& context, const std::string& fi
   }
   if (auto open = readable(file); !open) return open;
   context.load_verify_file(file, error);
-  if (error) return bad_file(file, "holds no certificate in PEM form", error);
+  if (error) return bad_file(file, "contains no PEM certificate", error);
   return {};
 }
 
@@ -47,14 +47,15 @@ Result<void> load_own_certificate(asio::ssl::context& context, const TlsFiles& f
   if (auto open = readable(files.key_file); !open) return open;
   boost::system::error_code error;
   context.use_certificate_chain_file(files.cert_file, error);
-  if (error) return bad_file(files.cert_file, "holds no certificate in PEM form", error);
+  if (error) return bad_file(files.cert_file, "contains no PEM certificate", error);
   // Without a callback OpenSSL asks for the password of an encrypted key at the terminal.
   SSL_CTX_set_default_passwd_cb(context.native_handle(), [](char*, int, int, void*) { return 0; });
   context.use_private_key_file(files.key_file, asio::ssl::context::pem, error);
   if (error)
-    return bad_file(files.key_file, "holds no unencrypted private key that fits the certificate", error);
+    return bad_file(files.key_file, "contains no unencrypted private key that matches the certificate",
+                    error);
   if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
-    return fail(ErrorKind::config, fmt::format("{}: does not fit {}", files.key_file, files.cert_file));
+    return fail(ErrorKind::config, fmt::format("{}: does not match {}", files.key_file, files.cert_file));
   }
   return {};
 }
@@ -92,7 +93,8 @@ Result<void> TlsContext::Impl::prepare(SSL* ssl, const std::string& host) const 
   X509_VERIFY_PARAM* expected = SSL_get0_param(ssl);
   const bool set = not_ip ? X509_VERIFY_PARAM_set1_host(expected, name.data(), name.size()) == 1
                           : X509_VERIFY_PARAM_set1_ip_asc(expected, name.c_str()) == 1;
-  if (!named || !set) return fail(ErrorKind::config, "the server name cannot stand in a certificate");
+  if (!named || !set)
+    return fail(ErrorKind::config, "the server name is not valid for certificate verification");
   return {};
 }
 

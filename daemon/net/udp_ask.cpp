@@ -14,13 +14,13 @@ constexpr std::size_t kFew = 4;
 Error disturbed(Disturbance why) {
   switch (why) {
     case Disturbance::clock_step:
-      return {ErrorKind::internal, "the local clock was set meanwhile"};
+      return {ErrorKind::internal, "the local clock was stepped during the measurement"};
     case Disturbance::stall:
-      return {ErrorKind::internal, "this process stood still meanwhile"};
+      return {ErrorKind::internal, "quorumwatch stalled during the measurement"};
     case Disturbance::impossible:
       break;
   }
-  return {ErrorKind::internal, "the time stamps contradict each other"};
+  return {ErrorKind::internal, "the timestamps are inconsistent"};
 }
 
 const Datagram* find_answer(const Arrivals& arrivals, const UdpQuestion& question) {
@@ -59,7 +59,7 @@ Task<Result<UdpAnswer>> ask_udp(asio::any_io_executor executor, UdpQuestion ques
     others += static_cast<unsigned>(arrivals.datagrams.size());
     for (const auto& undelivered : arrivals.undelivered) co_return std::unexpected(undelivered.error);
   }
-  co_return fail(ErrorKind::protocol, "too many packets that are no answer");
+  co_return fail(ErrorKind::protocol, "too many unrelated packets");
 }
 
 }  // namespace qw::net

@@ -49,10 +49,10 @@ Error refused_kind(DatagramKind kind, bool v6) {
     return {
         ErrorKind::rejected,
         fmt::format(
-            "{} sockets need the group {} in the setting net.ipv4.ping_group_range of this network namespace",
+            "{} sockets require group {} in the sysctl net.ipv4.ping_group_range of this network namespace",
             family, ::getegid())};
   }
-  return {ErrorKind::rejected, fmt::format("raw {} sockets need the capability CAP_NET_RAW", family)};
+  return {ErrorKind::rejected, fmt::format("raw {} sockets require CAP_NET_RAW", family)};
 }
 
 Result<int> make(const DatagramOptions& options) {
@@ -68,7 +68,8 @@ Result<int> make(const DatagramOptions& options) {
     return std::unexpected(refused_kind(options.kind, v6));
   }
   if (errno == EAFNOSUPPORT) {
-    return fail(ErrorKind::unreachable, v6 ? "this machine has no IPv6" : "this machine has no IPv4");
+    return fail(ErrorKind::unreachable,
+                v6 ? "IPv6 is not available on this host" : "IPv4 is not available on this host");
   }
   return std::unexpected(system_error(errno));
 }
@@ -126,11 +127,12 @@ Result<int> open_datagram(const DatagramOptions& options) {
   // A raw socket has no port, and one that is bound to nothing needs no call.
   const bool bind = options.kind == DatagramKind::udp || !local.address().is_unspecified();
   if (bind && ::bind(descriptor.number, local.data(), static_cast<socklen_t>(local.size())) != 0) {
-    if (errno == EADDRNOTAVAIL) return fail(ErrorKind::unreachable, "this machine does not have the address");
+    if (errno == EADDRNOTAVAIL)
+      return fail(ErrorKind::unreachable, "the address is not assigned to this host");
     if (errno == EADDRINUSE) return fail(ErrorKind::internal, "the port is in use");
     if (errno == EACCES) {
       return fail(ErrorKind::rejected,
-                  "ports below net.ipv4.ip_unprivileged_port_start need the capability CAP_NET_BIND_SERVICE");
+                  "ports below net.ipv4.ip_unprivileged_port_start require CAP_NET_BIND_SERVICE");
     }
     return std::unexpected(system_error(errno));
   }

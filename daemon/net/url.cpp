@@ -21,10 +21,10 @@ std::uint16_t port_of(std::string_view scheme) {
 Result<Url> Url::parse(std::string_view text, std::uint16_t default_port) {
   const auto bad = [](std::string why) { return fail(ErrorKind::config, std::move(why)); };
   const auto parsed = boost::urls::parse_uri({text.data(), text.size()});
-  if (!parsed) return bad("expected an address such as http://host:port");
+  if (!parsed) return bad("expected a URL such as http://host:port");
   const auto& url = *parsed;
-  if (url.has_userinfo()) return bad("user names and passwords do not belong into an address");
-  if (url.has_query() || url.has_fragment()) return bad("an address here has no '?' and no '#'");
+  if (url.has_userinfo()) return bad("an address must not contain a username or password");
+  if (url.has_query() || url.has_fragment()) return bad("the URL must not contain '?' or '#'");
   if (url.host().empty()) return bad("the host is missing");
   Url made;
   made.scheme = std::string_view(url.scheme());

@@ -153,11 +153,11 @@ Alertmanager::Outcome Alertmanager::judge(const net::HttpReply& reply, const Bat
     stats_.last_success = clock_.wall();
     stats_.latency = now - began;
     if (!std::exchange(last_reason_, "").empty())
-      log::info("alerts are delivered again", {{"alertmanager", stats_.alertmanager}});
+      log::info("alert delivery has recovered", {{"alertmanager", stats_.alertmanager}});
     return Outcome::taken;
   }
   if (is_about_the_batch(reply.status)) return Outcome::refused;
-  note_failure(fmt::format("answered with status {}: {}", reply.status, sanitize(reply.body)));
+  note_failure(fmt::format("responded with status {}: {}", reply.status, sanitize(reply.body)));
   return Outcome::failed;
 }
 
@@ -193,10 +193,10 @@ void Alertmanager::note_failure(const std::string& reason) {
 void Alertmanager::give_up(const AlertPtr& alert, const net::HttpReply& reply) {
   outbox_.refuse(alert);
   ++stats_.dropped;
-  log::error("an alert is refused", {{"alertmanager", stats_.alertmanager},
-                                     {"alertname", std::string(alert->labels.get("alertname"))},
-                                     {"status", fmt::to_string(reply.status)},
-                                     {"reason", sanitize(reply.body)}});
+  log::error("Alertmanager rejected an alert", {{"alertmanager", stats_.alertmanager},
+                                                {"alertname", std::string(alert->labels.get("alertname"))},
+                                                {"status", fmt::to_string(reply.status)},
+                                                {"reason", sanitize(reply.body)}});
 }
 
 }  // namespace qw::notify

@@ -98,10 +98,10 @@ void Notifier::send() {
         Alert{.labels = {{"alertname", std::string(kWatchdog)},
                          {"instance", options_.instance},
                          {"severity", "none"}},
-              .annotations = {{"summary", "quorumwatch is alive and reaches this Alertmanager"},
+              .annotations = {{"summary", "quorumwatch is running and can reach this Alertmanager"},
                               {"description",
-                               "This alert always fires. Let something outside page you when it stops "
-                               "coming; `alerting: {watchdog: false}` ends it."},
+                               "This alert always fires. Route it to a dead man's switch that pages you when "
+                               "it stops arriving, or disable it with `alerting: {watchdog: false}`."},
                               {"runbook_url", fmt::format("{}/runbooks/{}", options_.url, kWatchdog)}},
               .starts_at = started_,
               .ends_at = std::nullopt,

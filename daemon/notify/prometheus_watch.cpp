@@ -46,11 +46,11 @@ std::string_view text_of(const json::value* value) {
 Result<Names> read_rules_reply(std::string_view body, WallTime their_now) {
   json::error_code error;
   const auto root = json::parse({body.data(), body.size()}, error);
-  if (error) return fail(ErrorKind::protocol, "the answer is not JSON");
+  if (error) return fail(ErrorKind::protocol, "the response is not JSON");
   const auto* data = find(root, "data");
   const auto* groups = data ? find(*data, "groups") : nullptr;
   const auto* list = groups ? groups->if_array() : nullptr;
-  if (!list) return fail(ErrorKind::protocol, "the answer has no data.groups");
+  if (!list) return fail(ErrorKind::protocol, "the response has no data.groups");
   auto names = std::make_shared<std::set<std::string, std::less<>>>();
   for (const auto& group : *list) {
     const auto interval = std::clamp(number_of(find(group, "interval")), 0.0, 86400.0);
@@ -70,11 +70,11 @@ Result<Names> read_rules_reply(std::string_view body, WallTime their_now) {
 Result<bool> read_alertmanagers_reply(std::string_view body) {
   json::error_code error;
   const auto root = json::parse({body.data(), body.size()}, error);
-  if (error) return fail(ErrorKind::protocol, "the answer is not JSON");
+  if (error) return fail(ErrorKind::protocol, "the response is not JSON");
   const auto* data = find(root, "data");
   const auto* active = data ? find(*data, "activeAlertmanagers") : nullptr;
   if (!active || !active->is_array())
-    return fail(ErrorKind::protocol, "the answer has no activeAlertmanagers");
+    return fail(ErrorKind::protocol, "the response has no activeAlertmanagers");
   return !active->get_array().empty();
 }
 
@@ -124,8 +124,8 @@ void PrometheusWatch::tell(const Names& left, const std::string& reason) {
   if (*left == *said_) return;
   said_ = left;
   const auto count = fmt::format("{} of {}", left->size(), ours_ ? ours_->size() : 0);
-  log::warning(left->empty() ? "Prometheus does not raise our alerts: they are sent from here"
-                             : "Prometheus raises our alerts: they are left to it",
+  log::warning(left->empty() ? "Prometheus is not sending quorumwatch alerts, so this daemon sends them"
+                             : "Prometheus is sending quorumwatch alerts, so this daemon does not send them",
                {{"prometheus", endpoint_.url.print()}, {"alerts", count}, {"reason", reason}});
   on_change_(left);
 }
@@ -142,9 +142,9 @@ Task<Result<Names>> PrometheusWatch::ask() {
   const auto rules = co_await get("/api/v1/rules?type=alert");
   if (!rules) co_return std::unexpected(rules.error());
   if (rules->status != 200)
-    co_return fail(ErrorKind::rejected, fmt::format("answered with status {}", rules->status));
+    co_return fail(ErrorKind::rejected, fmt::format("responded with status {}", rules->status));
   const auto date = parse_http_date(rules->date);
-  if (!date) co_return fail(ErrorKind::protocol, "the answer has no date");
+  if (!date) co_return fail(ErrorKind::protocol, "the response has no valid Date header");
   const auto raised = read_rules_reply(rules->body, *date);
   if (!raised) co_return std::unexpected(raised.error());
   auto both = std::make_shared<std::set<std::string, std::less<>>>();
@@ -156,8 +156,9 @@ Task<Result<Names>> PrometheusWatch::ask() {
   if (!served) co_return std::unexpected(served.error());
   // Other programs that evaluate rules have no such page, and do not tell.
   if (served->status == 404) co_return both;
-  const auto active = served->status == 200 ? read_alertmanagers_reply(served->body)
-                                            : fail(ErrorKind::rejected, "it does not tell its Alertmanagers");
+  const auto active = served->status == 200
+                          ? read_alertmanagers_reply(served->body)
+                          : fail(ErrorKind::rejected, "the request for /api/v1/alertmanagers failed");
   if (!active) co_return std::unexpected(active.error());
   if (!*active) both->clear();
   co_return both;

@@ -31,7 +31,7 @@ Result<std::set<Labels>> read_silenced(std::string_view body) {
   json::error_code error;
   const auto root = json::parse({body.data(), body.size()}, error);
   const auto* list = error ? nullptr : root.if_array();
-  if (!list) return fail(ErrorKind::protocol, "the answer is no list of alerts");
+  if (!list) return fail(ErrorKind::protocol, "the response is not a list of alerts");
   std::set<Labels> out;
   for (const auto& alert : *list) {
     const auto* status = find(alert, "status");

@@ -29,7 +29,7 @@ json::object object_of(const TargetId& id, const Standing& standing, const Claim
 }
 
 std::unexpected<Error> bad(std::string_view what) {
-  return fail(ErrorKind::protocol, "not an answer about placement: " + std::string(what));
+  return fail(ErrorKind::protocol, "invalid placement response: " + std::string(what));
 }
 
 const json::value* find(const json::object& object, std::string_view key) {
@@ -55,7 +55,7 @@ std::optional<Nanoseconds> ago(const json::object& object, std::string_view key)
 /// The claim of one target; an empty one where the peer does not ask it.
 Result<std::optional<std::pair<TargetId, Claim>>> read_target(const json::value& value) {
   const auto* object = value.if_object();
-  if (!object) return bad("a target is no object");
+  if (!object) return bad("a target is not an object");
   auto system = text_of(*object, "system");
   auto name = text_of(*object, "target");
   if (!system || !name) return bad("a target has no name");
@@ -65,7 +65,7 @@ Result<std::optional<std::pair<TargetId, Claim>>> read_target(const json::value&
   Claim claim{.rounds = rounds->to_number<std::uint64_t>(error)};
   const auto taken = ago(*object, "taken_seconds_ago");
   const auto last = ago(*object, "last_round_seconds_ago");
-  if (error || !taken || (claim.rounds > 0 && !last)) return bad("a claim without its times");
+  if (error || !taken || (claim.rounds > 0 && !last)) return bad("a claim has no timestamps");
   claim.taken = *taken;
   claim.last_round = last.value_or(Nanoseconds{});
   return std::pair(TargetId{.system = std::move(*system), .name = std::move(*name)}, claim);
@@ -98,17 +98,17 @@ std::string print_claims(std::string_view self, const Standings& standings, cons
 }
 
 Result<Look> read_claims(std::string_view body) {
-  if (body.size() > kMostBytes) return fail(ErrorKind::too_large, "the answer about placement is too large");
+  if (body.size() > kMostBytes) return fail(ErrorKind::too_large, "the placement response is too large");
   json::parse_options options;
   options.max_depth = kMostDepth;
   json::error_code error;
   const auto root = json::parse({body.data(), body.size()}, error, {}, options);
-  if (error || !root.is_object()) return bad("no JSON object");
+  if (error || !root.is_object()) return bad("not a JSON object");
   const auto* data = find(root.get_object(), "data");
   const auto* object = data ? data->if_object() : nullptr;
   const auto* targets = object ? find(*object, "targets") : nullptr;
   const auto* list = targets ? targets->if_array() : nullptr;
-  if (!list) return bad("no data.targets");
+  if (!list) return bad("data.targets is missing");
   Look out{.answered = true};
   out.identity = text_of(*object, "identity").value_or("");
   for (const auto& one : *list) {

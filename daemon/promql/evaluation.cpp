@@ -65,7 +65,7 @@ Result<Table> Evaluation::vector_node(const Expr& expr, const Grid& grid) {
   }
   if (const auto* const node = std::get_if<Aggregate>(&expr.node)) return aggregate(*this, *node, grid);
   const auto* const unary = std::get_if<Unary>(&expr.node);
-  if (!unary) return fail(ErrorKind::internal, "an expression that is no instant vector was taken for one");
+  if (!unary) return fail(ErrorKind::internal, "internal error: expected an instant vector expression");
   auto table = vector(*unary->expr, grid);
   if (!table || !unary->minus) return table;
   for (double& cell : table->cells) {
@@ -92,7 +92,7 @@ Result<Column> Evaluation::scalar(const Expr& expr, const Grid& grid) {
     return column;
   }
   const auto* const binary = std::get_if<Binary>(&expr.node);
-  if (!binary) return fail(ErrorKind::internal, "an expression that is no scalar was taken for one");
+  if (!binary) return fail(ErrorKind::internal, "internal error: expected a scalar expression");
   auto left = scalar(*binary->left, grid);
   if (!left) return left;
   const auto right = scalar(*binary->right, grid);

@@ -164,7 +164,7 @@ Result<Table> call_vector(Evaluation& evaluation, const Expr& expr, const Call& 
     case FunctionId::holt_winters:
       if (!evaluation.legacy()) {
         return fail(ErrorKind::rejected,
-                    "holt_winters is a function of Prometheus 2.x: 3.x has no stable one like it");
+                    "holt_winters is a Prometheus 2.x function with no stable equivalent in 3.x");
       }
       break;
     case FunctionId::label_join:

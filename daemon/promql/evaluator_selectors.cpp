@@ -87,7 +87,7 @@ Result<Ranges> Evaluation::ranges(const Expr& expr, const Grid& grid) {
     return select_ranges(*selector, grid);
   }
   const auto* const subquery = std::get_if<Subquery>(&inner.node);
-  if (!subquery) return fail(ErrorKind::internal, "an expression that is no range vector was taken for one");
+  if (!subquery) return fail(ErrorKind::internal, "internal error: expected a range vector expression");
   return subquery_ranges(*subquery, grid);
 }
 

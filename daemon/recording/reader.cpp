@@ -67,9 +67,9 @@ class Fields {
 
   /// What is wrong with the line; empty: nothing.
   std::string problem() const {
-    if (!bad_.empty()) return fmt::format("the value of '{}' cannot be read", bad_);
+    if (!bad_.empty()) return fmt::format("invalid value for '{}'", bad_);
     if (depth_ > 0 || trim(rest_).empty()) return "";
-    return fmt::format("'{}' is unknown here", sanitize(trim(rest_).substr(0, trim(rest_).find('=')), 40));
+    return fmt::format("unknown field '{}'", sanitize(trim(rest_).substr(0, trim(rest_).find('=')), 40));
   }
 
  private:
@@ -212,30 +212,30 @@ struct Reader::Impl {
     if (word == "quorumwatch-recording") {
       end_round();
       known = rest == std::to_string(kVersion);
-      return known ? "" : "written by a newer quorumwatch, which can read it";
+      return known ? "" : "written by a newer version of quorumwatch; upgrade to read it";
     }
-    if (!known) return "no recording of quorumwatch";
+    if (!known) return "not a quorumwatch recording";
     if (word == "run") return read_run(rest);
     if (word == "end") {
       end_round();
       return "";
     }
-    if (!run) return "it belongs to no run";
+    if (!run) return "the line is outside a run";
     if (word == "round") return read_head(rest);
-    if (!now) return "it belongs to no round";
+    if (!now) return "the line is outside a probe round";
     if (word == "traits") return read_fields(rest, now->round.facts.traits);
     if (word == "look") {
       end_look();
       return read_fields(rest, now->round.looks.emplace_back());
     }
-    if (++facts > kMostFacts) return "too many facts in one round";
+    if (++facts > kMostFacts) return "too many facts in one probe round";
     std::size_t at = 0;
     std::optional<std::string> problem;
     const auto try_list = [&](auto& list) {
       if (kFactWords[at++] == word) problem = read_fact(rest, list);
     };
     std::apply([&](auto... list) { (try_list(now->round.facts.*list), ...); }, kFactLists);
-    return problem.value_or("an unknown kind of line");
+    return problem.value_or("unknown line type");
   }
 
   template <class T>

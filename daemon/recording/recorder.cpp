@@ -93,9 +93,9 @@ Task<void> Recorder::flush() {
   if (job->written.has_value() == !failed_) co_return;
   failed_ = !job->written;
   if (failed_) {
-    log::warning("what members say cannot be recorded", {{"reason", job->written.error().message()}});
+    log::warning("cannot record probe results", {{"reason", job->written.error().message()}});
   } else {
-    log::info("what members say is recorded again");
+    log::info("recording of probe results has resumed");
   }
 }
 

@@ -14,7 +14,7 @@ Task<Result<Facts>> RecordedProbe::ask(probes::Question question, SteadyTime /*d
     clock_.advance(next_ == looks.size() ? round_->finished : looks[i].ended);
     co_return recording::take_look(*round_, i);
   }
-  co_return fail(ErrorKind::internal, "this was not asked when it was recorded");
+  co_return fail(ErrorKind::internal, "the recording does not contain this probe");
 }
 
 }  // namespace qw::replay

@@ -11,13 +11,12 @@ struct DerivedFamilies::Family {
 namespace {
 
 std::string help_of(std::string_view name) {
-  if (name == "ALERTS") return "1 for each alert that is pending or fires in this daemon.";
-  if (name == "ALERTS_FOR_STATE")
-    return "Since when the condition of each alert holds, in seconds of Unix time.";
+  if (name == "ALERTS") return "1 for each alert that is pending or firing in this daemon.";
+  if (name == "ALERTS_FOR_STATE") return "Unix time in seconds at which each alert became active.";
   if (name == "quorumwatch_alert_unknown") {
-    return "1 for each alert that keeps its state because the round of its target failed.";
+    return "1 for each alert that keeps its state because the probe round of its target failed.";
   }
-  return "The result of a recording rule of this daemon.";
+  return "Result of a recording rule evaluated by this daemon.";
 }
 
 }  // namespace

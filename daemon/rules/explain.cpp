@@ -74,7 +74,7 @@ class Tree {
       note_empty(expr, vector->empty());
     } else if (const auto* matrix = std::get_if<promql::Matrix>(&answer->value)) {
       list(*matrix, start, [](const promql::MatrixSeries& series) {
-        return fmt::format("{} points, the last one {}", series.points.size(),
+        return fmt::format("{} samples, latest value {}", series.points.size(),
                            promql::print_value(series.points.back().value));
       });
       note_empty(expr, matrix->empty());
@@ -132,13 +132,13 @@ class Explanation {
     const auto answer = ActiveGroup::query(rule, source_, now_, options_);
     if (!answer) return "the expression cannot be evaluated: " + answer.error().message() + "\n";
     if (!answer->empty())
-      return fmt::format("the expression has {} results, so there are alerts:\n", answer->size());
+      return fmt::format("the expression has {} results, each of which is an alert:\n", answer->size());
     const bool any = std::ranges::any_of(
         states.all(), [](const auto& entry) { return entry.alert->state != AlertState::inactive; });
     std::string out = empty.empty()
-                          ? "the expression has no result: its condition does not hold for what there is\n"
-                          : fmt::format("the expression has no result: there are no series of {}\n", empty);
-    if (any) out += "alerts that are kept all the same:\n";
+                          ? "the expression has no result: no series meets the condition\n"
+                          : fmt::format("the expression has no result: no series matches {}\n", empty);
+    if (any) out += "alerts that remain active:\n";
     return out;
   }
 
@@ -146,24 +146,24 @@ class Explanation {
     std::string out = "  " + promql::print(alert.labels) + "\n    ";
     switch (alert.state) {
       case AlertState::pending:
-        out += fmt::format("pending since {}; fires at {} if it lasts", time(alert.active_at),
+        out += fmt::format("pending since {}; fires at {} if the condition persists", time(alert.active_at),
                            time(alert.active_at + rule.hold));
         break;
       case AlertState::firing:
-        out += fmt::format("firing since {}; its condition holds since {}", time(alert.fired_at.value_or(0)),
+        out += fmt::format("firing since {}; active since {}", time(alert.fired_at.value_or(0)),
                            time(alert.active_at));
         break;
       case AlertState::inactive:
-        out += "ended at " + time(alert.resolved_at.value_or(0));
+        out += "resolved at " + time(alert.resolved_at.value_or(0));
         break;
     }
     out += fmt::format("; last value {}", promql::print_value(alert.value));
     if (alert.unknown_since) {
-      out += fmt::format("\n    unknown since {}: its target does not answer, so it keeps its state",
+      out += fmt::format("\n    unknown since {}: the target is unreachable, so the alert keeps its state",
                          time(*alert.unknown_since));
     }
     if (alert.keep_firing_since) {
-      out += fmt::format("\n    its condition is gone since {}; it is kept by keep_firing_for",
+      out += fmt::format("\n    the condition cleared at {}; keep_firing_for keeps the alert firing",
                          time(*alert.keep_firing_since));
     }
     return out + "\n";

@@ -190,7 +190,7 @@ class Checker {
       if (can) continue;
       const auto span =
           std::string_view(rule.text).substr(selector.span.begin, selector.span.end - selector.span.begin);
-      std::string text = fmt::format("{} matches no metric of this daemon and of no recording rule", span);
+      std::string text = fmt::format("{} matches no quorumwatch metric or recording rule", span);
       const std::vector<std::string_view> known(names_.begin(), names_.end());
       if (const auto near = nearest(selector.name(), known))
         text += fmt::format("; did you mean '{}'?", *near);
@@ -220,10 +220,9 @@ class Checker {
     for (const auto& label : made) {
       if (is_label_name(label)) continue;
       add(group, rule, rule.expr_place,
-          fmt::format(
-              "makes the label {}, whose name Prometheus 2 and Alertmanager before 0.28 refuse; with letters "
-              "without accents, digits and '_' everybody takes it",
-              config::quote(label)));
+          fmt::format("creates the label {}, which Prometheus 2 and Alertmanager before 0.28 reject; use "
+                      "only ASCII letters, digits and '_' in the name",
+                      config::quote(label)));
     }
   }
 
@@ -231,7 +230,7 @@ class Checker {
     const auto longest = longest_range(*rule.expr);
     if (most_kept_ <= 0 || longest <= most_kept_) return;
     add(group, rule, rule.expr_place,
-        fmt::format("looks back {}, longer than the {} that are kept", promql::print_duration(longest),
+        fmt::format("looks back {}, but only {} of history is kept", promql::print_duration(longest),
                     promql::print_duration(most_kept_)));
   }
 

@@ -44,9 +44,9 @@ class Reader {
     out.place = fields.place();
     out.name = fields.text("name").value_or("");
     if (out.name.empty()) {
-      fields.problem("name", "the name of a group must not be empty");
+      fields.problem("name", "the group name must not be empty");
     } else if (const auto [first, is_new] = names_.emplace(out.name, fields.place().line); !is_new) {
-      fields.problem("name", fmt::format("there is another group of this name in line {}", first->second));
+      fields.problem("name", fmt::format("duplicate group name; first used on line {}", first->second));
     }
     out.interval = fields.duration("interval");
     if (out.interval == 0) out.interval = std::nullopt;
@@ -95,11 +95,10 @@ class Reader {
     } else if (rule.name.empty()) {
       fields.problem("", "one of 'record' or 'alert' must be set");
     } else if (!rule.alerting && record.find_first_of("{}") != std::string::npos) {
-      fields.problem("record",
-                     fmt::format("braces in the name of a recording rule: {}; should it be in expr?",
-                                 config::quote(record)));
+      fields.problem("record", fmt::format("braces in the recording rule name {}; should it be in expr?",
+                                           config::quote(record)));
     } else if (!rule.alerting && !promql::is_metric_name(record)) {
-      fields.problem("record", fmt::format("{} is no name of a metric", config::quote(record)));
+      fields.problem("record", fmt::format("{} is not a valid metric name", config::quote(record)));
     }
   }
 
@@ -120,9 +119,9 @@ class Reader {
     }
     const auto type = (*parsed)->type;
     if (type != promql::ValueType::scalar && type != promql::ValueType::vector) {
-      return fields.problem("expr", fmt::format("the result of a rule must be an instant vector or a scalar, "
-                                                "this is a {}",
-                                                promql::name(type)));
+      return fields.problem("expr",
+                            fmt::format("the result of a rule must be an instant vector or a scalar, got {}",
+                                        promql::name(type)));
     }
     rule.expr = std::move(*parsed);
   }
@@ -224,7 +223,7 @@ std::vector<config::Problem> find_duplicate_rules(const std::vector<RuleGroup>& 
            .line = rule->place.line,
            .column = rule->place.column,
            .path = "",
-           .text = fmt::format("duplicate rule {}: the one in {} has the same labels", rule->name, where)});
+           .text = fmt::format("duplicate rule {}: the rule in {} has the same labels", rule->name, where)});
     }
   }
   return out;

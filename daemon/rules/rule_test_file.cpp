@@ -59,7 +59,7 @@ class Reader {
       if (document.root()) {
         root(*document.root());
       } else {
-        reading_.problems.add({}, "", "nothing in the file");
+        reading_.problems.add({}, "", "the file is empty");
       }
     }
     out_.problems = reading_.problems.take();
@@ -85,7 +85,7 @@ class Reader {
       if (element.node->kind == config::Node::Kind::scalar) {
         out.push_back(element.node->text);
       } else {
-        reading_.problems.add(element.node->place, element.path, "expected a text");
+        reading_.problems.add(element.node->place, element.path, "expected a string");
       }
     }
     return out;

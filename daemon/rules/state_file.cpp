@@ -177,12 +177,13 @@ std::string encode_state(const SavedState& state) {
 }
 
 Result<SavedState> decode_state(std::string_view bytes) {
-  if (!bytes.starts_with(kMagic)) return fail(ErrorKind::protocol, "no alert state of this version");
-  if (bytes.size() < kHeader) return fail(ErrorKind::protocol, "cut off");
+  if (!bytes.starts_with(kMagic))
+    return fail(ErrorKind::protocol, "not an alert state file, or an unsupported version");
+  if (bytes.size() < kHeader) return fail(ErrorKind::protocol, "truncated");
   const auto body = bytes.substr(kHeader);
   const auto header = fmt::format("{:08x} {:016x}\n", crc32c(body), body.size());
   if (bytes.substr(kMagic.size(), header.size()) != header) {
-    return fail(ErrorKind::protocol, "cut off or damaged: length and checksum do not fit");
+    return fail(ErrorKind::protocol, "truncated or corrupt: length or checksum mismatch");
   }
   Reader reader(body);
   SavedState out;
@@ -198,7 +199,7 @@ Result<SavedState> decode_state(std::string_view bytes) {
       rule.alerts.push_back(reader.alert());
     }
   }
-  if (reader.bad || !reader.at_end()) return fail(ErrorKind::protocol, "not what was ever written");
+  if (reader.bad || !reader.at_end()) return fail(ErrorKind::protocol, "corrupt: invalid contents");
   return out;
 }
 

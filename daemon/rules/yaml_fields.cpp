@@ -85,7 +85,7 @@ const Node* YamlFields::scalar(std::string_view key, std::string_view wanted) {
 }
 
 std::optional<std::string> YamlFields::text(std::string_view key) {
-  const auto* found = scalar(key, "a text");
+  const auto* found = scalar(key, "a string");
   return found ? std::optional(found->text) : std::nullopt;
 }
 
@@ -104,15 +104,15 @@ std::optional<std::int64_t> YamlFields::integer(std::string_view key) {
   const auto* found = scalar(key, "a number");
   if (!found) return std::nullopt;
   const auto read = parse_int64(found->text);
-  if (!read) reading_.problems.add(found->place, path_of(key), expected("a whole number", *found));
+  if (!read) reading_.problems.add(found->place, path_of(key), expected("an integer", *found));
   return read;
 }
 
 std::optional<bool> YamlFields::boolean(std::string_view key) {
-  const auto* found = scalar(key, "true or false");
+  const auto* found = scalar(key, "a boolean (true or false)");
   if (!found) return std::nullopt;
   if (found->text == "true" || found->text == "false") return found->text == "true";
-  reading_.problems.add(found->place, path_of(key), expected("true or false", *found));
+  reading_.problems.add(found->place, path_of(key), expected("a boolean (true or false)", *found));
   return std::nullopt;
 }
 
@@ -138,7 +138,7 @@ std::vector<YamlFields::Pair> YamlFields::pairs(std::string_view key) {
     const auto path = inner.path_of(entry.key);
     const bool good = entry.value->kind == Node::Kind::scalar || entry.value->kind == Node::Kind::nothing;
     if (!good) {
-      reading_.problems.add(entry.value->place, path, expected("a text", *entry.value));
+      reading_.problems.add(entry.value->place, path, expected("a string", *entry.value));
       continue;
     }
     out.push_back({entry.key, entry.value->text, entry.place, entry.value, path});

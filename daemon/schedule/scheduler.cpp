@@ -100,7 +100,7 @@ std::vector<Error> Scheduler::replace(std::vector<Entry> entries) {
   for (const auto& entry : entries) {
     const auto name = entry.id.system + " " + entry.id.name;
     if (next.contains(entry.id)) {
-      errors.emplace_back(ErrorKind::config, name + ": there are two targets of this name");
+      errors.emplace_back(ErrorKind::config, name + ": duplicate target name");
       continue;
     }
     const auto old = state_->running.find(entry.id);
@@ -212,7 +212,7 @@ Task<RoundPtr> Scheduler::Runner::one_round(SteadyTime began) {
   auto measured = co_await async::with_deadline(attempt(deadline), deadline + kGrace);
   if (measured) co_return std::make_shared<const Round>(std::move(*measured));
   co_return std::make_shared<const Round>(
-      target->abandon("internal error: the round was still running after its deadline and was ended"));
+      target->abandon("internal error: the probe round exceeded its deadline and was canceled"));
 }
 
 Task<Result<Round>> Scheduler::Runner::attempt(SteadyTime deadline) {

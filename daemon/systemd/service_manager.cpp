@@ -94,10 +94,11 @@ void ServiceManager::tick() {
   if (watchdog_.stuck() == logged_) return;
   logged_ = watchdog_.stuck();
   if (logged_.empty()) {
-    log::info("all parts get on again, the watchdog is fed");
+    log::info("all components have recovered; systemd watchdog notifications resumed");
   } else {
-    log::error("a part does not get on: the watchdog is not fed, and will end this process",
-               {{"part", std::string(logged_)}});
+    log::error(
+        "a component is stalled; the systemd watchdog is no longer notified and will kill this process",
+        {{"part", std::string(logged_)}});
   }
 }
 
@@ -133,7 +134,7 @@ bool ServiceManager::send(std::string_view message) {
   }
   if (error == EAGAIN || error == EINTR || error == ENOBUFS) return false;
   if (error != 0 && !std::exchange(failure_logged_, true)) {
-    log::warning("the service manager cannot be told how the daemon is",
+    log::warning("cannot send the status to the service manager",
                  {{"socket", name}, {"reason", std::strerror(error)}});
   }
   return true;

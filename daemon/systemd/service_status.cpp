@@ -25,7 +25,7 @@ std::optional<std::string> ServiceStatus::next(const ServiceFigures& figures, St
     figures_ = figures;
     since_ = format_time(wall);
   }
-  auto line = fmt::format("{} of {} targets answer; alerts: {} firing, {} pending, {} unknown; since {}{}",
+  auto line = fmt::format("{} of {} targets reachable; alerts: {} firing, {} pending, {} unknown; since {}{}",
                           figures.answering, figures.targets, figures.firing, figures.pending,
                           figures.unknown, since_, problem_);
   if (line == told_) return std::nullopt;

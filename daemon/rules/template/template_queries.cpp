@@ -23,7 +23,7 @@ std::unexpected<TemplateCallError> wrong_type(std::string_view wanted, const Tem
 TemplateResult query(Arguments arguments, const TemplateCall& call) {
   const auto text = want_string(arguments[0]);
   if (!text) return std::unexpected(text.error());
-  if (!call.context.query) return call_failure("queries are not possible here");
+  if (!call.context.query) return call_failure("queries are not supported here");
   auto samples = call.context.query(*text);
   if (!samples) return call_failure(samples.error().message());
   return std::make_shared<const QuerySamples>(std::move(*samples));

@@ -66,8 +66,8 @@ TEST(ParseDuration, SaysWhatItExpected) {
       {"5us", "expected a duration such as 250ms, 5s or 1m30s, got '5us'"},
       {"5S", "expected a duration such as 250ms, 5s or 1m30s, got '5S'"},
       {"5s\n", "expected a duration such as 250ms, 5s or 1m30s, got '5s '"},
-      {"30s1m", "expected each unit once and from large to small, got '30s1m'"},
-      {"1s1s", "expected each unit once and from large to small, got '1s1s'"},
+      {"30s1m", "expected each unit at most once, from largest to smallest, got '30s1m'"},
+      {"1s1s", "expected each unit at most once, from largest to smallest, got '1s1s'"},
       {"101y", "expected at most 100y, got '101y'"},
       {"100y1ms", "expected at most 100y, got '100y1ms'"},
       {"99999999999999999999s", "expected at most 100y, got '99999999999999999999s'"},
@@ -136,7 +136,7 @@ TEST(SpokenDuration, IsShortAndRounded) {
   };
   for (const auto& c : cases) EXPECT_EQ(spoken_duration(c.seconds), c.text) << c.seconds;
   EXPECT_EQ(spoken_duration(std::numeric_limits<double>::quiet_NaN()), "an unknown time");
-  EXPECT_EQ(spoken_duration(std::numeric_limits<double>::infinity()), "for ever");
+  EXPECT_EQ(spoken_duration(std::numeric_limits<double>::infinity()), "forever");
 }
 
 }  // namespace

@@ -53,8 +53,8 @@ TEST(Discover, AnEmptyHostIsWatchedItself) {
   const auto found = targets(printed);
   EXPECT_TRUE(found.contains("host/db-1"));
   EXPECT_EQ(found.size(), 3U) << printed;
-  EXPECT_THAT(printed, AllOf(HasSubstr("Nothing was connected to"), HasSubstr("No server was found"),
-                             HasSubstr("# - system: nodes")));
+  EXPECT_THAT(printed, AllOf(HasSubstr("these targets are untested"),
+                             HasSubstr("No supported server was found"), HasSubstr("# - system: nodes")));
 }
 
 TEST(Discover, AnEtcdWithMembersElsewhere) {
@@ -76,8 +76,8 @@ TEST(Discover, AnEtcdWithMembersElsewhere) {
   EXPECT_FALSE(found.contains("etcd/control-plane election_timeout"))
       << "the probe reads it from the command line";
   EXPECT_THAT(printed, AllOf(HasSubstr("one, pid 7 (etcd.service)"),
-                             HasSubstr("member two, which its peers reach at 10.0.0.2:2380"),
-                             HasSubstr("It asks for a certificate")));
+                             HasSubstr("member two, peer address 10.0.0.2:2380"),
+                             HasSubstr("requires a client certificate")));
   EXPECT_THAT(printed, Not(HasSubstr("10.0.0.2:2379"))) << "no port is guessed";
 }
 
@@ -175,8 +175,9 @@ TEST(Discover, RedisWithSentinelsOfWhichOneRunsElsewhere) {
   EXPECT_EQ(found["redis/sessions sentinels"], (Values{"10.0.2.1:26379", "10.0.2.3:26379"}));
   EXPECT_EQ(found["redis/sessions sentinel_master"], Values{"sessions"});
   EXPECT_FALSE(found.contains("redis/sessions password_file"));
-  EXPECT_THAT(printed, AllOf(HasSubstr("# password_file: redis.password"), Not(HasSubstr("hunter2")),
-                             HasSubstr("not seen here, named in /data/1 [sentinel]/sentinel.conf")));
+  EXPECT_THAT(printed,
+              AllOf(HasSubstr("# password_file: redis.password"), Not(HasSubstr("hunter2")),
+                    HasSubstr("not found on this host; listed in /data/1 [sentinel]/sentinel.conf")));
 }
 
 TEST(Discover, AFileOfAnotherRedisIsNotBelieved) {
@@ -188,7 +189,7 @@ TEST(Discover, AFileOfAnotherRedisIsNotBelieved) {
   const auto printed = tree.printed();
   auto found = targets(printed);
   EXPECT_EQ(found["redis/redis members"], Values{"10.0.2.1:6379"});
-  EXPECT_THAT(printed, HasSubstr("its configuration file was not found"));
+  EXPECT_THAT(printed, HasSubstr("the configuration file was not found"));
 }
 
 TEST(Discover, ASentinelOfTwoGroupsIsInBoth) {
@@ -225,7 +226,7 @@ TEST(Discover, RedisByTlsAlone) {
   const auto printed = tree.printed();
   auto found = targets(printed);
   EXPECT_EQ(found["redis/redis tls"], Values{"ca_file=/data/1/ca.crt"});
-  EXPECT_THAT(printed, Not(HasSubstr("asks for a certificate")));
+  EXPECT_THAT(printed, Not(HasSubstr("requires a client certificate")));
 }
 
 TEST(Discover, PostgresWithItsStandby) {
@@ -283,7 +284,7 @@ TEST(Discover, APrimarysStandbysElsewhereAreNamedByTheirAddress) {
   const auto printed = tree.printed();
   auto found = targets(printed);
   EXPECT_EQ(found["postgres/postgres members"], Values{"10.0.0.1:5432"});
-  EXPECT_THAT(printed, AllOf(HasSubstr("pid 1 sends its log to 10.0.0.2: add that standby with its port."),
+  EXPECT_THAT(printed, AllOf(HasSubstr("pid 1 streams WAL to 10.0.0.2. Add that standby with its port."),
                              Not(HasSubstr("10.0.0.3")), Not(HasSubstr("10.0.0.4"))));
 }
 
@@ -321,8 +322,8 @@ TEST(Discover, KafkaWithLogIn) {
       printed,
       AllOf(HasSubstr(
                 "# sasl: {mechanism: SCRAM-SHA-512, username: quorumwatch, password_file: kafka.password}"),
-            HasSubstr("/etc/kafka/trust.jks, which is no PEM file"), HasSubstr("Cluster id abc."),
-            HasSubstr("there are also INNER"), Not(HasSubstr("hunter2"))));
+            HasSubstr("/etc/kafka/trust.jks, which is not a PEM file"), HasSubstr("Cluster ID abc."),
+            HasSubstr("Other listeners: INNER"), Not(HasSubstr("hunter2"))));
 }
 
 TEST(Discover, ControllersThatSpeakOtherwiseThanBrokersAreLeftToTheUser) {
@@ -340,7 +341,7 @@ TEST(Discover, ControllersThatSpeakOtherwiseThanBrokersAreLeftToTheUser) {
   EXPECT_EQ(found["kafka/kafka bootstrap"], Values{"10.0.0.1:9092"});
   EXPECT_FALSE(found.contains("kafka/kafka controllers"));
   EXPECT_THAT(printed, AllOf(HasSubstr("# controllers:"),
-                             HasSubstr("The controllers speak PLAINTEXT and the brokers SSL")));
+                             HasSubstr("The controllers use PLAINTEXT and the brokers use SSL")));
 }
 
 TEST(Discover, ZookeeperWithMembersElsewhere) {
@@ -355,7 +356,7 @@ TEST(Discover, ZookeeperWithMembersElsewhere) {
   const auto printed = tree.printed();
   auto found = targets(printed);
   EXPECT_EQ(found["zookeeper/zookeeper members"], (Values{"10.0.0.1:2181", "10.0.0.2:2182"})) << printed;
-  EXPECT_THAT(printed, AllOf(HasSubstr("Not on this host: server.3 at zk-3. Add the address"),
+  EXPECT_THAT(printed, AllOf(HasSubstr("Not on this host: server.3 at zk-3. Add its client address"),
                              Not(HasSubstr("server.1 at")), Not(HasSubstr("hunter2"))));
 }
 
@@ -419,7 +420,7 @@ TEST(Discover, ChronyOfThisHostAndOfAnother) {
   auto found = targets(printed);
   EXPECT_EQ(found["clocks/clocks members"], (Values{"chrony://127.0.0.1:323", "ntp://10.0.6.2:123"}))
       << printed;
-  EXPECT_THAT(printed, HasSubstr("It sets its clock by 10.0.0.9, 2.debian.pool.ntp.org"));
+  EXPECT_THAT(printed, HasSubstr("Time sources: 10.0.0.9, 2.debian.pool.ntp.org"));
 }
 
 TEST(Discover, WhatNobodyOutsideCanAskIsAComment) {
@@ -429,8 +430,7 @@ TEST(Discover, WhatNobodyOutsideCanAskIsAComment) {
   tree.add(server);
   const auto printed = tree.printed();
   EXPECT_EQ(targets(printed).count("redis/redis"), 0U);
-  EXPECT_THAT(printed, AllOf(HasSubstr("only on the loopback of its network namespace"),
-                             HasSubstr("# - system: redis")));
+  EXPECT_THAT(printed, AllOf(HasSubstr("listens only on loopback"), HasSubstr("# - system: redis")));
 }
 
 TEST(Discover, WithoutPermissionItSaysSo) {
@@ -448,10 +448,10 @@ TEST(Discover, WithoutPermissionItSaysSo) {
   const auto printed = tree.printed();
   auto found = targets(printed);
   EXPECT_EQ(found["etcd/etcd members"], Values{"10.0.0.1:2379"});
-  EXPECT_THAT(
-      printed,
-      AllOf(HasSubstr("NOT SEEN: 2 processes of other users"), HasSubstr("its environment may not be read"),
-            HasSubstr("/pg/postgresql.conf could not be read"), HasSubstr("(by whom is not known)")));
+  EXPECT_THAT(printed,
+              AllOf(HasSubstr("INCOMPLETE: cannot read the sockets and directories of 2 processes"),
+                    HasSubstr("cannot read the process environment"),
+                    HasSubstr("/pg/postgresql.conf could not be read"), HasSubstr("(unknown process)")));
 }
 
 TEST(Discover, ARedisWhoseSocketsAreHiddenSaysWhereItListens) {
@@ -466,7 +466,7 @@ TEST(Discover, ARedisWhoseSocketsAreHiddenSaysWhereItListens) {
   EXPECT_EQ(found["redis/redis members"], Values{"10.0.2.1:6379"}) << printed;
   EXPECT_EQ(found["redis/redis-2 members"], Values{"10.0.2.2:6379"})
       << "nothing says that they are one group";
-  EXPECT_THAT(printed, HasSubstr("its configuration file was not found"));
+  EXPECT_THAT(printed, HasSubstr("the configuration file was not found"));
 }
 
 TEST(Discover, WhatIsNotKnownIsListed) {
@@ -538,7 +538,7 @@ TEST(Discover, NodesOfOneRedisClusterAreOneTarget) {
             .sockets = {every_address(7001)}});
   const auto printed = tree.printed();
   EXPECT_EQ(targets(printed)["redis/redis members"], (Values{"10.0.0.1:7000", "10.0.0.1:7001"})) << printed;
-  EXPECT_THAT(printed, HasSubstr("its other nodes are found"));
+  EXPECT_THAT(printed, HasSubstr("the other nodes are discovered"));
 }
 
 TEST(Discover, AnApiServerIsLeftToItsUser) {

@@ -77,9 +77,11 @@ TEST_F(FileListTest, AWrongFileKeepsItsLastGoodList) {
   for (int i = 0; i < 2; ++i) {
     const auto seen = files.look();
     EXPECT_THAT(seen.addresses, ElementsAre("a:7", "b:7"));
-    EXPECT_THAT(seen.problems,
-                ElementsAre(path("m.yml") +
-                            ":1:16: [0].targets[1]: 'b c': an address has no blanks or control characters"));
+    EXPECT_THAT(
+        seen.problems,
+        ElementsAre(
+            path("m.yml") +
+            ":1:16: [0].targets[1]: 'b c': an address must not contain spaces or control characters"));
   }
   put_targets("m.yml", "c");
   const auto seen = files.look();
@@ -117,7 +119,7 @@ TEST_F(FileListTest, WhereAllAreGoneTheLastListStays) {
     for (int i = 0; i < 3; ++i) {
       const auto seen = files.look();
       EXPECT_THAT(seen.addresses, ElementsAre("a:7")) << pattern;
-      EXPECT_THAT(seen.problems, ElementsAre(path(pattern) + ": the file is gone"));
+      EXPECT_THAT(seen.problems, ElementsAre(path(pattern) + ": the file no longer exists"));
     }
   }
 }
@@ -126,7 +128,7 @@ TEST_F(FileListTest, TellsAFileThatIsNotThereFromAPatternWithoutMatch) {
   auto files = list({"m.yml", "m-*.yml", "folder/*.json"});
   const auto seen = files.look();
   EXPECT_THAT(seen.problems, IsEmpty());
-  EXPECT_THAT(seen.absent, ElementsAre(path("m.yml") + ": there is no such file yet"));
+  EXPECT_THAT(seen.absent, ElementsAre(path("m.yml") + ": the file does not exist yet"));
   EXPECT_EQ(seen.unmatched.size(), 2U);
 }
 
@@ -149,7 +151,7 @@ TEST_F(FileListTest, ManyFilesTogetherHaveACapToo) {
   auto files = list({"m-*.yml"});
   const auto seen = files.look();
   EXPECT_EQ(seen.addresses.size(), 4096U);
-  EXPECT_THAT(seen.problems, ElementsAre("the files together have more than 4096 addresses"));
+  EXPECT_THAT(seen.problems, ElementsAre("the files contain more than 4096 addresses in total"));
 }
 
 TEST_F(FileListTest, MatchesAtMostSoManyFiles) {

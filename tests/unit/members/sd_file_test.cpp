@@ -40,7 +40,7 @@ TEST(SdFile, ReadsWhatPrometheusReads) {
               ElementsAre("localhost:9090", "example.org:443", "my.domain"));
   EXPECT_THAT(read("[{\"targets\":[\"a:1\"],\"labels\":{}}]", "sd.json"), ElementsAre("a:1"));
   EXPECT_THAT(read("[]", "sd.json"), IsEmpty());
-  EXPECT_THAT(read("", "sd.yml"), ElementsAre("sd.yml: nothing in the file; nobody at all is []"));
+  EXPECT_THAT(read("", "sd.yml"), ElementsAre("sd.yml: the file is empty; write [] for no members"));
   EXPECT_THAT(read("- targets:\n"), IsEmpty());
   EXPECT_THAT(read("- labels: {rack: 7}\n  targets: [a]\n"), ElementsAre("a"));
 }
@@ -57,7 +57,7 @@ TEST(SdFile, ReadsAllOfJson) {
 
 TEST(SdFile, RefusesWithPlaces) {
   EXPECT_THAT(read("- target: [a]\n"),
-              ElementsAre("sd.yml:1:3: [0]: unknown key 'target'; known here: targets, labels"));
+              ElementsAre("sd.yml:1:3: [0]: unknown key 'target'; valid keys: targets, labels"));
   EXPECT_THAT(read("targets: [a]\n"),
               ElementsAre("sd.yml:1:1: expected a list of mappings, each with 'targets' and 'labels'"));
   EXPECT_THAT(read("- targets: a\n"), ElementsAre("sd.yml:1:12: [0].targets: expected a list of addresses"));
@@ -67,13 +67,13 @@ TEST(SdFile, RefusesWithPlaces) {
   EXPECT_THAT(read("- targets: [a]\n  targets: [b]\n"),
               ElementsAre("sd.yml:2:3: [0]: duplicate key 'targets'"));
   EXPECT_THAT(read("- targets: [a]\n  labels: [b]\n"),
-              ElementsAre("sd.yml:2:11: [0].labels: expected a mapping of texts"));
+              ElementsAre("sd.yml:2:11: [0].labels: expected a mapping of strings"));
   EXPECT_THAT(read("- \n"), ElementsAre(HasSubstr("[0]: expected a mapping with 'targets' and 'labels'")));
   EXPECT_THAT(read("[{\"targets\": [7]}]", "sd.json"),
               ElementsAre("sd.json:1:15: [0].targets[0]: expected an address"));
   EXPECT_THAT(read("[{\"targets\": [\"a\"], \"labels\": {\"x\": 1}}]", "sd.json"),
-              ElementsAre(HasSubstr("[0].labels.x: expected a text")));
-  EXPECT_THAT(read("", "sd.json"), ElementsAre("sd.json: nothing in the file; nobody at all is []"));
+              ElementsAre(HasSubstr("[0].labels.x: expected a string")));
+  EXPECT_THAT(read("", "sd.json"), ElementsAre("sd.json: the file is empty; write [] for no members"));
 }
 
 TEST(SdFile, RefusesHalfAFile) {

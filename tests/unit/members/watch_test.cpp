@@ -168,7 +168,7 @@ TEST_F(WatchTest, ANameThatNeverGaveAnythingIsNobody) {
   dns_->set_mood(DnsServer::Mood::mute);
   take("{dns: [pond.example], addresses: [a]}");
   EXPECT_THAT(now_, ElementsAre("a:7"));
-  EXPECT_THAT(news(), ElementsAre(HasSubstr("failed: pond.example: the name servers do not")));
+  EXPECT_THAT(news(), ElementsAre(HasSubstr("failed: pond.example: the name servers are not")));
 }
 
 TEST_F(WatchTest, AListThatTheSystemRefusesChangesNothing) {

@@ -158,9 +158,10 @@ TEST_F(HttpClientTest, DoesNotTryAgainOnAFreshConnection) {
   auto& script = serve(test::answer_and_close, "");
   const auto got = get();
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error(), Error(ErrorKind::refused,
-                               "closed by peer: perhaps it wants TLS ('tls'), or another "
-                               "service listens there"));
+  EXPECT_EQ(
+      got.error(),
+      Error(ErrorKind::refused,
+            "closed by peer: the server may require TLS (set 'tls'), or another service uses this port"));
   EXPECT_EQ(script.connections, 1);
 }
 
@@ -206,16 +207,16 @@ TEST_F(HttpClientTest, ReportsEachWayInWhichAPeerFails) {
     const char* words;
   };
   const Case cases[] = {
-      {"half a header", test::answer_and_close, "HTTP/1.1 200 OK\r\nConte", ErrorKind::protocol, "cut off"},
+      {"half a header", test::answer_and_close, "HTTP/1.1 200 OK\r\nConte", ErrorKind::protocol, "truncated"},
       {"half a body", test::answer_and_close, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nok",
-       ErrorKind::protocol, "cut off"},
+       ErrorKind::protocol, "truncated"},
       {"reset in the body", test::answer_and_reset, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nok",
        ErrorKind::refused, "reset"},
       {"reset at once", test::answer_and_reset, "", ErrorKind::refused, "reset"},
       {"garbage", test::answer, "-ERR unknown command 'GET'\r\n", ErrorKind::protocol,
        "http: not an http reply"},
       {"one wrong byte", test::answer, "x", ErrorKind::protocol, "http: not an http reply"},
-      {"a tls alert", test::answer, "\x15\x03\x01", ErrorKind::protocol, "http: the peer speaks tls"},
+      {"a tls alert", test::answer, "\x15\x03\x01", ErrorKind::protocol, "http: the peer uses TLS"},
       {"compressed", test::answer, "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 2\r\n\r\nok",
        ErrorKind::protocol, "compressed"},
   };

@@ -204,7 +204,7 @@ TEST(HttpReplyReader, SkipsEightInterimRepliesAndNoMore) {
   EXPECT_TRUE(read(eight + last, 5).result);
   const auto nine = read(eight + go + last, 5);
   ASSERT_FALSE(nine.result);
-  EXPECT_EQ(nine.result.error().message(), "http: too many interim replies");
+  EXPECT_EQ(nine.result.error().message(), "http: too many 1xx responses");
 }
 
 TEST(HttpReplyReader, IsNotReusableWithBytesLeftOver) {

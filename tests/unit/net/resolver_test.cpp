@@ -84,7 +84,7 @@ TEST_F(ResolverTest, TellsNoSuchHostFromNoAnswer) {
   EXPECT_EQ(resolve(std::string(64, 'a') + ".example").error().kind(), ErrorKind::unreachable);
   EXPECT_EQ(resolve(std::string(5000, 'a')).error().kind(), ErrorKind::unreachable);
   dns().set_mood(Mood::mute);
-  EXPECT_EQ(resolve("x.example").error(), Error(ErrorKind::timeout, "the name servers do not answer"));
+  EXPECT_EQ(resolve("x.example").error(), Error(ErrorKind::timeout, "the name servers are not responding"));
   dns().set_mood(Mood::servfail);
   EXPECT_NE(resolve("y.example").error().kind(), ErrorKind::unreachable);
   dns().set_mood(Mood::garbage);

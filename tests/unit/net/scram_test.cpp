@@ -55,7 +55,8 @@ TEST(Scram, RefusesAServerThatDoesNotKnowThePassword) {
   const auto verified = scram.verify(forged);
   ASSERT_FALSE(verified);
   EXPECT_EQ(verified.error().kind(), ErrorKind::rejected);
-  EXPECT_EQ(verified.error().message(), "SCRAM: the server does not know the password");
+  EXPECT_EQ(verified.error().message(),
+            "SCRAM: invalid server signature: the server does not know the password");
 }
 
 TEST(Scram, RefusesAnEndBeforeTheChallenge) {

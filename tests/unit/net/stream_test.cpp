@@ -127,10 +127,10 @@ TEST_F(StreamTest, SaysThatThePeerResetTheConnection) {
   auto stream = connected(server.address());
   ASSERT_TRUE(loop().run(write_all(*stream, "\r\n\r\n", in(milliseconds(1000)))));
   std::string got;
-  EXPECT_EQ(
-      loop().run(read_all(*stream, got, in(milliseconds(1000)))),
-      Error(ErrorKind::refused,
-            "connection reset by peer: perhaps it wants TLS ('tls'), or another service listens there"));
+  EXPECT_EQ(loop().run(read_all(*stream, got, in(milliseconds(1000)))),
+            Error(ErrorKind::refused,
+                  "connection reset by peer: the server may require TLS (set 'tls'), or another service uses "
+                  "this port"));
 }
 
 TEST_F(StreamTest, ADeadlineThatHasPassedIsAnErrorEvenWhenBytesWait) {
@@ -183,9 +183,9 @@ TEST_F(StreamTest, CallsALackOfDescriptorsItsOwnTrouble) {
   const auto got = connect(to, milliseconds(1000));
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &before), 0);
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error(), Error(ErrorKind::internal,
-                               "out of file descriptors: one a member is needed, and 64 besides "
-                               "(LimitNOFILE=, ulimit -n)"));
+  EXPECT_EQ(got.error(),
+            Error(ErrorKind::internal,
+                  "out of file descriptors: allow one per member plus 64 (LimitNOFILE=, ulimit -n)"));
 }
 
 TEST_F(StreamTest, CallsAnAddressWithoutRouteUnreachable) {

@@ -201,9 +201,9 @@ TEST_F(StreamTlsTest, RefusesAnAuthorityThatItDoesNotKnow) {
   listen(stranger.issue("server", Authority::Wish()));
   const auto got = ask(trusting(), "127.0.0.1");
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error(), Error(ErrorKind::rejected,
-                               "certificate: unable to get local issuer certificate: name the "
-                               "authority that signed it in ca_file"));
+  EXPECT_EQ(got.error(),
+            Error(ErrorKind::rejected,
+                  "certificate: unable to get local issuer certificate: set ca_file to the issuing CA"));
   // Nor does the system know it.
   listen(stranger.issue("server", Authority::Wish()));
   TlsFiles system;
@@ -269,7 +269,7 @@ TEST_F(StreamTlsTest, SaysThatItsOwnCertificateHasExpired) {
     ASSERT_FALSE(got);
     EXPECT_EQ(got.error(),
               Error(ErrorKind::rejected,
-                    "certificate: our own one (cert_file) has expired, and the peer refuses it"));
+                    "certificate: the peer rejected the expired client certificate (cert_file)"));
   }
 }
 
@@ -286,7 +286,7 @@ TEST_F(StreamTlsTest, SaysThatThePeerDoesNotAcceptItsCertificate) {
     const auto got = ask(files, "127.0.0.1");
     ASSERT_FALSE(got);
     EXPECT_EQ(got.error(), Error(ErrorKind::rejected,
-                                 "certificate: the peer does not know who signed our client certificate"));
+                                 "certificate: the peer does not trust the CA of the client certificate"));
   }
 }
 
@@ -307,15 +307,15 @@ TEST_F(StreamTlsTest, GivesUpTheHandshakeAtTheDeadlineAndAtAPlainAnswer) {
   const auto late = loop().run(ping(net, mute.address(), *tls, start + milliseconds(100)));
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error(), Error(ErrorKind::timeout,
-                                "deadline exceeded while shaking hands: perhaps it speaks no "
-                                "TLS at this port; without it 'tls' is left out"));
+                                "deadline exceeded while performing the TLS handshake: the server may not "
+                                "use TLS on this port; if so, remove 'tls'"));
   test::Server plain(loop(), test::greet);
   plain.script().reply = "SSH-2.0-OpenSSH_9.2\r\n";
   const auto foreign = loop().run(ping(net, plain.address(), *tls, in(milliseconds(3000))));
   ASSERT_FALSE(foreign);
-  EXPECT_EQ(foreign.error(), Error(ErrorKind::protocol,
-                                   "tls: wrong version number: perhaps it speaks no TLS at this "
-                                   "port; without it 'tls' is left out"));
+  EXPECT_EQ(foreign.error(),
+            Error(ErrorKind::protocol,
+                  "tls: wrong version number: the server may not use TLS on this port; if so, remove 'tls'"));
   test::Server closing(loop(), test::greet);
   closing.script().reply = "\x16\x03\x03";  // the beginning of a record, and nothing more
   const auto cut = loop().run(ping(net, closing.address(), *tls, in(milliseconds(100))));
@@ -339,12 +339,13 @@ TEST_F(StreamTlsTest, NamesTheFileThatItCanNotUse) {
   const std::string cert = client.cert, key = client.key;
   const Case cases[] = {
       {missing.c_str(), "", "", "missing.pem: cannot be read"},
-      {junk.c_str(), "", "", "junk.pem: holds no certificate"},
+      {junk.c_str(), "", "", "junk.pem: contains no PEM certificate"},
       {ca.c_str(), missing.c_str(), key.c_str(), "missing.pem: cannot be read"},
-      {ca.c_str(), junk.c_str(), key.c_str(), "junk.pem: holds no certificate"},
+      {ca.c_str(), junk.c_str(), key.c_str(), "junk.pem: contains no PEM certificate"},
       {ca.c_str(), cert.c_str(), missing.c_str(), "missing.pem: cannot be read"},
-      {ca.c_str(), cert.c_str(), junk.c_str(), "junk.pem: holds no unencrypted private key"},
-      {ca.c_str(), cert.c_str(), other.key.c_str(), "other.key: holds no unencrypted private key that fits"},
+      {ca.c_str(), cert.c_str(), junk.c_str(), "junk.pem: contains no unencrypted private key"},
+      {ca.c_str(), cert.c_str(), other.key.c_str(),
+       "other.key: contains no unencrypted private key that matches"},
       {ca.c_str(), cert.c_str(), "", "both cert_file and key_file"},
       {ca.c_str(), "", key.c_str(), "both cert_file and key_file"},
   };

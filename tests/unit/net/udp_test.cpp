@@ -234,7 +234,7 @@ TEST_F(UdpTest, AnAddressThatIsNotOursIsNamedAsSuch) {
   const auto opened = DatagramSocket::open(loop().executor(), options);
   ASSERT_FALSE(opened);
   EXPECT_EQ(opened.error().kind(), ErrorKind::unreachable);
-  EXPECT_EQ(opened.error().message(), "this machine does not have the address");
+  EXPECT_EQ(opened.error().message(), "the address is not assigned to this host");
 }
 
 }  // namespace

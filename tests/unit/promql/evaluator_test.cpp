@@ -154,7 +154,7 @@ TEST(PromqlEvaluator, BothEndsOfARangeDependOnTheVersion) {
   EXPECT_EQ(instant("a offset -5m", source), "");
   EXPECT_EQ(instant("a offset -5m", source, closed), "a{i=\"0\", parity=\"even\"} 100; ");
   EXPECT_THAT(instant("holt_winters(a[5m], 0.5, 0.5)", source),
-              HasSubstr("holt_winters is a function of Prometheus 2.x"));
+              HasSubstr("holt_winters is a Prometheus 2.x function"));
   EXPECT_EQ(instant("holt_winters(a[5m], 0.5, 0.5)", source, closed), "{i=\"0\", parity=\"even\"} 100; ");
 }
 

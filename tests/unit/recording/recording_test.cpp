@@ -124,9 +124,9 @@ TEST(Recording, WhereverTheFileWasCutOnlyWholeRoundsAreRead) {
 
 TEST(Recording, SaysWhatCannotBeRead) {
   const auto good = write_one(filled_round());
-  EXPECT_THAT(read_text("time=now level=info\n").outcome.problem, HasSubstr("no recording of quorumwatch"));
+  EXPECT_THAT(read_text("time=now level=info\n").outcome.problem, HasSubstr("not a quorumwatch recording"));
   EXPECT_THAT(read_text("quorumwatch-recording 99\n" + good.substr(good.find('\n') + 1)).outcome.problem,
-              HasSubstr("written by a newer quorumwatch"));
+              HasSubstr("written by a newer version of quorumwatch"));
   const auto odd = read_text(good.substr(0, good.size() - 4) +
                              "claim member=a colour=red\nclaim member=a asked=never\nzebra\n");
   EXPECT_EQ(odd.outcome.skipped, 3U);

@@ -30,10 +30,9 @@ std::vector<std::string> findings(const std::string& expr, const std::string& su
 TEST(RuleCheck, FindsSelectorsThatMatchNothing) {
   EXPECT_THAT(findings("quorumwatch_leaders > rate(quorumwatch_rtt_seconds_bucket[5m]) or job:own or ALERTS"),
               IsEmpty());
-  EXPECT_THAT(
-      findings("quorumwatch_leader > 1"),
-      ElementsAre("r.yml:7:11: A: quorumwatch_leader matches no metric of this daemon and of no recording "
-                  "rule; did you mean 'quorumwatch_leaders'?"));
+  EXPECT_THAT(findings("quorumwatch_leader > 1"),
+              ElementsAre("r.yml:7:11: A: quorumwatch_leader matches no quorumwatch metric or recording "
+                          "rule; did you mean 'quorumwatch_leaders'?"));
   EXPECT_THAT(findings("'{__name__=~\"quorumwatch_.*\"} > 1'"), IsEmpty());
   EXPECT_THAT(findings("'{__name__=~\"node_.*\"} > 1'").size(), 1U);
 }
@@ -61,19 +60,18 @@ TEST(RuleCheck, FindsLabelsThatTheAggregationRemoved) {
 TEST(RuleCheck, FindsLabelsWhoseNamesOthersRefuse) {
   EXPECT_THAT(findings("count_values(\"size\", quorumwatch_leaders)"), IsEmpty());
   const std::string refused =
-      " whose name Prometheus 2 and Alertmanager before 0.28 refuse; with letters without accents, digits "
-      "and '_' "
-      "everybody takes it";
+      " which Prometheus 2 and Alertmanager before 0.28 reject; use only ASCII letters, digits and '_' in "
+      "the name";
   EXPECT_THAT(findings("count_values(\"gr\u00f6\u00dfe\", quorumwatch_leaders)"),
-              ElementsAre("r.yml:7:11: A: makes the label 'gr\u00f6\u00dfe'," + refused));
+              ElementsAre("r.yml:7:11: A: creates the label 'gr\u00f6\u00dfe'," + refused));
   EXPECT_THAT(findings("label_replace(quorumwatch_leaders, \"k8s.pod\", \"x\", \"\", \"\")"),
-              ElementsAre("r.yml:7:11: A: makes the label 'k8s.pod'," + refused));
+              ElementsAre("r.yml:7:11: A: creates the label 'k8s.pod'," + refused));
 }
 
 TEST(RuleCheck, FindsRangesLongerThanWhatIsKept) {
   EXPECT_THAT(findings("increase(quorumwatch_leaders[1h]) > 1"), IsEmpty());
   EXPECT_THAT(findings("increase(quorumwatch_leaders[50m] offset 20m) > 1"),
-              ElementsAre("r.yml:7:11: A: looks back 1h10m, longer than the 1h that are kept"));
+              ElementsAre("r.yml:7:11: A: looks back 1h10m, but only 1h of history is kept"));
 }
 
 }  // namespace

@@ -226,7 +226,7 @@ TEST(RuleEngine, ExplainsWhyAnAlertFiresOrNot) {
   const auto explain = [&](std::string_view alert) {
     return explain_alert(bench.engine, alert, bench.source, {}, kStart, {});
   };
-  EXPECT_TRUE(explain("A").contains("the expression has no result: there are no series of nothing"));
+  EXPECT_TRUE(explain("A").contains("the expression has no result: no series matches nothing"));
   EXPECT_TRUE(explain("A").contains("      = m{x=\"1\"} 2\n")) << explain("A");
   EXPECT_TRUE(explain("B").contains("firing since 1970-01-01 00:16:40 +0000 UTC")) << explain("B");
   EXPECT_EQ(explain("C"), "");

@@ -82,9 +82,8 @@ TEST(RuleFile, TellsEveryProblemAtItsPlace) {
           "r.yml:6:13: groups[0].rules[0].record: only one of 'record' and 'alert' must be set",
           testing::StartsWith("r.yml:7:16: groups[0].rules[0].expr: could not parse expression: 1:6: parse "
                               "error: "),
-          "r.yml:8:13: groups[0].rules[1].record: braces in the name of a recording rule: 'x{y}'; should it "
-          "be "
-          "in expr?",
+          "r.yml:8:13: groups[0].rules[1].record: braces in the recording rule name 'x{y}'; should it be in "
+          "expr?",
           "r.yml:10:10: groups[0].rules[1].for: invalid field 'for' in a recording rule",
           "r.yml:11:18: groups[0].rules[1].annotations: invalid field 'annotations' in a recording rule",
           "r.yml:12:5: groups[0].rules[2]: one of 'record' or 'alert' must be set",
@@ -93,9 +92,9 @@ TEST(RuleFile, TellsEveryProblemAtItsPlace) {
           "r.yml:16:31: groups[0].rules[3].labels.ok: template: undefined variable \"$label\"",
           "r.yml:16:47: groups[0].rules[3].labels.__name__: invalid label name: '__name__'",
           "r.yml:18:20: groups[0].rules[3].annotations.summary: template: function \"nofunc\" not defined",
-          "r.yml:19:9: groups[1].name: there is another group of this name in line 2",
+          "r.yml:19:9: groups[1].name: duplicate group name; first used on line 2",
           "r.yml:22:11: groups[1].rules[0].expr: the result of a rule must be an instant vector or a scalar, "
-          "this is a range vector"));
+          "got range vector"));
 }
 
 TEST(RuleFile, FindsThePlaceInABlock) {

@@ -217,7 +217,7 @@ TEST_F(SchedulerTest, TwoTargetsOfOneNameAreRefused) {
   const auto errors = scheduler->replace({entry("a", Behaviour::answers, seconds(1), seconds(1)),
                                           entry("a", Behaviour::answers, seconds(1), seconds(1), 2)});
   ASSERT_EQ(errors.size(), 1U);
-  EXPECT_THAT(errors[0].message(), HasSubstr("two targets"));
+  EXPECT_THAT(errors[0].message(), HasSubstr("duplicate target name"));
   EXPECT_EQ(scheduler->size(), 0U);
 }
 

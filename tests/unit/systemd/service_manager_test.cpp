@@ -82,8 +82,9 @@ TEST(ServiceManager, SaysReadyBeforeAnyTargetAnswersAndThenHowManyDo) {
                                 "  - {system: redis, name: mute, members: [\"127.0.0.1:" +
                                     std::to_string(mute.port()) + "\"]}\n")));
   const auto ready = manager.next();
-  EXPECT_THAT(ready, HasSubstr("READY=1\nSTATUS=0 of 2 targets answer; alerts: 0 firing")) << daemon.output();
-  EXPECT_THAT(manager.until("1 of 2 targets answer"), testing::StartsWith("STATUS=")) << manager.before();
+  EXPECT_THAT(ready, HasSubstr("READY=1\nSTATUS=0 of 2 targets reachable; alerts: 0 firing"))
+      << daemon.output();
+  EXPECT_THAT(manager.until("1 of 2 targets reachable"), testing::StartsWith("STATUS=")) << manager.before();
   daemon.signal(SIGTERM);
   EXPECT_EQ(manager.until("STOPPING=1"), "STOPPING=1\nSTATUS=stopping") << manager.before();
   EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
@@ -125,8 +126,8 @@ TEST(ServiceManager, StopsFeedingWhenTheStateCanNotBeWrittenToItsEnd) {
   Child daemon(arguments);
   EXPECT_NE(manager.until("WATCHDOG=1"), "") << daemon.output();
   EXPECT_NE(manager.until("WATCHDOG=1"), "") << daemon.output();
-  EXPECT_TRUE(daemon.wait_for("a part does not get on")) << daemon.output();
-  EXPECT_THAT(daemon.output(), HasSubstr("state of alerts"));
+  EXPECT_TRUE(daemon.wait_for("a component is stalled")) << daemon.output();
+  EXPECT_THAT(daemon.output(), HasSubstr("alert state"));
   // What was sent before lies in the socket; after it there is no more food.
   while (!manager.next(milliseconds(10)).empty()) {
   }

@@ -18,8 +18,9 @@ TEST(ServiceStatus, SaysHowManyAnswerWhatFiresAndSinceWhen) {
   ServiceStatus status;
   const auto line =
       status.next({.targets = 4, .answering = 3, .firing = 1, .pending = 2, .unknown = 5}, kNow, kWall);
-  EXPECT_EQ(line,
-            "3 of 4 targets answer; alerts: 1 firing, 2 pending, 5 unknown; since 2025-11-24T16:00:00.000Z");
+  EXPECT_EQ(
+      line,
+      "3 of 4 targets reachable; alerts: 1 firing, 2 pending, 5 unknown; since 2025-11-24T16:00:00.000Z");
 }
 
 TEST(ServiceStatus, IsToldWhenItChangesAndNotMoreOftenThanOnceASecond) {
@@ -29,7 +30,7 @@ TEST(ServiceStatus, IsToldWhenItChangesAndNotMoreOftenThanOnceASecond) {
       status.next({.targets = 1, .answering = 1}, kNow + milliseconds(999), kWall + milliseconds(999)));
   const auto line = status.next({.targets = 1, .answering = 1}, kNow + seconds(1), kWall + seconds(1));
   ASSERT_TRUE(line);
-  EXPECT_THAT(*line, HasSubstr("1 of 1 targets answer"));
+  EXPECT_THAT(*line, HasSubstr("1 of 1 targets reachable"));
   EXPECT_THAT(*line, HasSubstr("16:00:01"));
   EXPECT_FALSE(status.next({.targets = 1, .answering = 1}, kNow + seconds(9), kWall + seconds(9)))
       << "nothing changed, so since when did not either";

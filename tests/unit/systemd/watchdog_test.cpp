@@ -51,7 +51,7 @@ TEST(Watchdog, IsNotFedWhileASaveTakesLongerThanTwoPeriods) {
   Watchdog watchdog(kPeriod);
   EXPECT_EQ(meals(watchdog, 0, 120, {.loop = {}, .rules = {}, .state = kStart}),
             (std::vector<int>{0, 15, 30, 45, 60}));
-  EXPECT_EQ(watchdog.stuck(), "state of alerts");
+  EXPECT_EQ(watchdog.stuck(), "alert state");
 }
 
 TEST(Watchdog, IsNotThereWithoutAPeriod) {
