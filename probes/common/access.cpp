@@ -23,7 +23,7 @@ Access read_keys(config::Fields& fields, const MemberKey& key, std::string_view 
   };
   out.tls.enabled |= begins("https://");
   fields.check("members", !begins("http://") || !out.tls.enabled,
-               "some say http://, others https:// or 'tls': all members speak the same");
+               "http:// is mixed with https:// or 'tls': all members must use the same scheme");
   return out;
 }
 
@@ -42,7 +42,7 @@ Login read_login(config::Fields& fields, std::string_view user, bool required) {
   Login out;
   required ? fields.required("username", &out.username, user)
            : fields.optional("username", &out.username, user);
-  fields.optional("password_file", &out.password, "Its password.");
+  fields.optional("password_file", &out.password, "The user's password.");
   fields.check("password_file", required || out.password.source.empty() || !out.username.empty(),
                "needs 'username'");
   return out;

@@ -21,8 +21,8 @@ class Balancers {
     if (++known.looks < kFreshLooks || known.changes != 0) client.close();
     if (std::popcount(known.changes) < 2) return {};
     return fail(ErrorKind::config,
-                "several servers answer there in turns: it is a load balancer or a router; name each server "
-                "by its own address");
+                "several servers respond at this address, so it is a load balancer or router: list each "
+                "server's own address");
   }
 
  private:

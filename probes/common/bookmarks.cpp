@@ -69,7 +69,8 @@ Task<void> Bookmarks::save(Facts& into) {
   if (*written) {
     saved_ = values_;
   } else {
-    into.warnings.push_back(hint("its bookmarks are lost at a restart: " + written->error().message()));
+    into.warnings.push_back(
+        hint("cannot save bookmarks, so they will be lost on restart: " + written->error().message()));
   }
 }
 

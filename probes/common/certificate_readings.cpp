@@ -12,26 +12,26 @@ namespace {
 
 constexpr MetricFamily kCertificateExpiry{
     "quorumwatch_certificate_expiry_seconds", MetricType::gauge,
-    "Time until a certificate ends, by the clock that is proved to be furthest ahead, ours or a member's: "
-    "the member's own (leaf), the first of its authorities to end, or a file, whose path stands for the "
-    "member.",
+    "Time until the certificate expires, by the local or member clock that is confirmed to be furthest "
+    "ahead; part is leaf (the member's certificate), authority (its first CA to expire) or file (member is "
+    "the path).",
     "member part"};
 constexpr MetricFamily kCertificateLifetime{"quorumwatch_certificate_lifetime_seconds", MetricType::gauge,
-                                            "From the beginning of the certificate to its end.",
-                                            "member part"};
+                                            "Length of the certificate's validity period.", "member part"};
 constexpr MetricFamily kCertificateRenewal{
     "quorumwatch_certificate_renewal_seconds", MetricType::gauge,
-    "How long before its end the certificate should have been renewed at the latest: its own habit, at most "
-    "a third of its life or 30 days, less a margin.",
+    "Remaining validity below which renewal is overdue: the observed renewal lead time, capped at a third of "
+    "the lifetime and at 30 days, minus a margin.",
     "member part"};
 constexpr MetricFamily kCertificateRefused{
     metric::kCertificateRefusedSeconds, MetricType::gauge,
-    "By how much this member's clock is proved to lie outside the life of a certificate of the target that "
-    "is good by ours (expired, not_yet_valid); absent where no target reads that clock.",
+    "Minimum distance of the member's clock from the validity period of a target certificate that is valid "
+    "by the local clock; reason is expired or not_yet_valid. Absent if no target reads the member's clock.",
     "member reason"};
 constexpr MetricFamily kCertificateStale{
     metric::kCertificateFileNewer, MetricType::gauge,
-    "Whether one of `files` has a newer certificate of the same subject than the member serves.", "member"};
+    "1 if a file in `files` has a newer certificate for the same subject than the one the member serves.",
+    "member"};
 constexpr const MetricFamily* kCertificateFamilies[] = {&kCertificateExpiry, &kCertificateLifetime,
                                                         &kCertificateRenewal, &kCertificateRefused,
                                                         &kCertificateStale};
@@ -59,10 +59,10 @@ void add_refusals(const std::vector<PlacedCertificate>& all, const ClockOffset& 
       const auto outside = beyond(certificate, now + offset);
       if (beyond(certificate, now) > Nanoseconds{} || outside <= worst) continue;
       worst = outside;
-      detail =
-          fmt::format("its clock is {} {}, and {} of {} is good for {} by ours",
-                      spoken_duration(seconds(offset)), offset > Nanoseconds{} ? "ahead" : "behind",
-                      certificate.subject, member, spoken_duration(seconds(certificate.not_after - now)));
+      detail = fmt::format(
+          "the member's clock is {} {}, and certificate {} of {} is valid for another {} by the local clock",
+          spoken_duration(seconds(offset)), offset > Nanoseconds{} ? "ahead" : "behind", certificate.subject,
+          member, spoken_duration(seconds(certificate.not_after - now)));
     }
     out.of("reason", reason).add(kCertificateRefused, seconds(worst), std::move(detail));
   };
@@ -135,7 +135,7 @@ void add_certificate_readings(const std::vector<PlacedCertificate>& all, const C
     const double life = seconds(not_after - not_before), left = seconds(not_after - now),
                  renewal = seconds(expected_renewal(one));
     const auto when =
-        left < 0 ? "ended " + spoken_duration(left) + " ago" : "ends in " + spoken_duration(left);
+        left < 0 ? "expired " + spoken_duration(left) + " ago" : "expires in " + spoken_duration(left);
     out.add(kCertificateExpiry, left - seconds(ahead), fmt::format("the certificate {} {}", subject, when));
     out.add(kCertificateLifetime, life);
     out.add(kCertificateRenewal, renewal - std::min(life / 10, renewal / 3));

@@ -17,7 +17,7 @@ Result<std::vector<net::Certificate>> certificate_in(const std::string& path) {
   constexpr std::uintmax_t kMostPemBytes = 1U << 20U;
   std::error_code problem;
   if (std::filesystem::file_size(path, problem) > kMostPemBytes)
-    return fail(ErrorKind::config, problem ? problem.message() : "it has more than 1 MiB");
+    return fail(ErrorKind::config, problem ? problem.message() : "the file is larger than 1 MiB");
   std::string text;
   const auto read = storage::read_file(path, [&text](std::string_view block) { text += block; });
   if (!read) return std::unexpected(read.error());

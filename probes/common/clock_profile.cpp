@@ -12,7 +12,7 @@ void clock_profile_field(config::Fields& fields, std::string& profile) {
   std::vector<std::string_view> names;
   for (const auto& one : signals::clock_profiles()) names.push_back(one.name);
   fields.optional("clock_profile", config::Choice{&profile, std::move(names)},
-                  fmt::format("Whom a wrong clock hurts; a warning and a critical limit each: {}.",
+                  fmt::format("Selects the warning and critical thresholds for clock offset: {}.",
                               signals::describe_clock_profiles()));
 }
 

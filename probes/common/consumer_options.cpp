@@ -6,8 +6,8 @@ NameFilter read_name_filter(config::Fields& fields, std::string_view key, std::s
   std::vector<std::string> include, exclude;
   fields.object(key, doc, [&](config::Fields& inner) {
     inner.optional("include", &include,
-                   "Patterns (RE2) of which one must match the whole name. Empty: every name.");
-    inner.optional("exclude", &exclude, "Patterns (RE2) of which none may match the whole name.");
+                   "RE2 patterns, one of which must match the whole name. If empty, all names are included.");
+    inner.optional("exclude", &exclude, "RE2 patterns. A name that fully matches any of them is excluded.");
     if (const auto made = NameFilter::make(include, {}); !made)
       inner.check("include", false, made.error().message());
     if (const auto made = NameFilter::make({}, exclude); !made)
@@ -18,20 +18,22 @@ NameFilter read_name_filter(config::Fields& fields, std::string_view key, std::s
 
 QueueOptions read_queue_options(config::Fields& fields, std::vector<std::string> parked) {
   QueueOptions out;
-  fields.optional("parked", &parked,
-                  "Patterns (RE2) of the whole names of queues or groups that have no consumers on purpose.");
+  fields.optional(
+      "parked", &parked,
+      "RE2 patterns that match the whole names of queues or groups that intentionally have no consumers.");
   const auto worked = NameFilter::make({}, parked);
   if (!worked) fields.check("parked", false, worked.error().message());
   out.worked = worked.value_or(NameFilter());
   fields.optional("consumer_window", &out.detail.window,
-                  "Time over which consumers are judged. Make it longer than one job takes: who finishes "
-                  "nothing for so long while messages wait hangs, or is gone.");
+                  "Window over which consumers are evaluated. Set it longer than the longest job: a consumer "
+                  "with a backlog that finishes nothing for this long counts as stalled or gone.");
   fields.check("consumer_window",
                out.detail.window > Nanoseconds{} && out.detail.window <= std::chrono::days(7),
-               "must be longer than 0, and 7d at most");
+               "must be greater than 0 and at most 7d");
   std::uint64_t limit = out.detail.series_limit;
   fields.optional("series_limit", &limit,
-                  "Series of all queues together; those in trouble go first, and the rest is counted.");
+                  "Maximum number of series for all queues. Unhealthy queues are exported first, and the "
+                  "rest are only counted.");
   fields.check("series_limit", limit <= 10'000'000, "must be at most 10000000");
   out.detail.series_limit = static_cast<std::uint32_t>(limit);
   return out;

@@ -10,28 +10,30 @@ namespace qw::probes {
 namespace {
 
 constexpr MetricFamily kEventsRead{"quorumwatch_events_read_total", MetricType::counter,
-                                   "Events that were read for the check.", "topic"};
-constexpr MetricFamily kEventsOutOfOrder{
-    metric::kEventsOutOfOrderTotal, MetricType::counter,
-    "Events whose number is below one that came before in their stream; a swapped pair counts once.",
-    "topic"};
-constexpr MetricFamily kEventsMissing{metric::kEventsMissingTotal, MetricType::counter,
-                                      "Events that were not there missing_after a later one of their stream.",
-                                      "topic"};
-constexpr MetricFamily kEventsDuplicated{
-    metric::kEventsDuplicatedTotal, MetricType::counter,
-    "Events that came again within the window, with the same id and the same bytes.", "topic"};
+                                   "Events read by the event check.", "topic"};
+constexpr MetricFamily kEventsOutOfOrder{metric::kEventsOutOfOrderTotal, MetricType::counter,
+                                         "Events with a lower sequence number than an earlier event in the "
+                                         "same stream. A swapped pair counts once.",
+                                         "topic"};
+constexpr MetricFamily kEventsMissing{
+    metric::kEventsMissingTotal, MetricType::counter,
+    "Events that had not arrived within missing_after of a later event in the same stream.", "topic"};
+constexpr MetricFamily kEventsDuplicated{metric::kEventsDuplicatedTotal, MetricType::counter,
+                                         "Events repeated within the window with the same ID and content.",
+                                         "topic"};
 constexpr MetricFamily kEventsCollisions{
     metric::kEventsIdCollisionsTotal, MetricType::counter,
-    "Events with the id of an earlier one and other bytes: a consumer that removes duplicates drops them.",
+    "Events with the ID of an earlier event but different content. A deduplicating consumer drops them.",
     "topic"};
 constexpr MetricFamily kEventsUnreadable{"quorumwatch_events_unreadable_total", MetricType::counter,
-                                         "Events that are no JSON, or lack what a pointer names.", "topic"};
+                                         "Events that are not valid JSON or lack a configured field.",
+                                         "topic"};
 constexpr MetricFamily kEventsBehind{"quorumwatch_events_behind_seconds", MetricType::gauge,
-                                     "How long ago the check last reached the end of the topic.", "topic"};
-constexpr MetricFamily kEventsSkips{"quorumwatch_events_skips_total", MetricType::counter,
-                                    "How often the check passed over events that it could not read in time.",
-                                    "topic"};
+                                     "Time since the event check last reached the end of the topic.",
+                                     "topic"};
+constexpr MetricFamily kEventsSkips{
+    "quorumwatch_events_skips_total", MetricType::counter,
+    "Number of times the event check skipped events that it could not read in time.", "topic"};
 constexpr const MetricFamily* kEventFamilies[] = {&kEventsRead,       &kEventsOutOfOrder, &kEventsMissing,
                                                   &kEventsDuplicated, &kEventsCollisions, &kEventsUnreadable,
                                                   &kEventsBehind,     &kEventsSkips};
@@ -105,8 +107,8 @@ void EventCheck::add_readings(Facts& into) const {
   out.add(kEventsRead, counts_.read);
   add(kEventsOutOfOrder, counts_.out_of_order, "out of order", "at");
   add(kEventsMissing, counts_.missing, "missing", "before");
-  add(kEventsDuplicated, counts_.duplicated, "twice", "at");
-  add(kEventsCollisions, counts_.collisions, "with another's id", "at");
+  add(kEventsDuplicated, counts_.duplicated, "duplicated", "at");
+  add(kEventsCollisions, counts_.collisions, "with a reused ID", "at");
   out.add(kEventsUnreadable, counts_.unreadable.total);
   out.add(kEventsBehind, seconds(now_ - caught_up_));
   out.add(kEventsSkips, skips_);
@@ -114,34 +116,33 @@ void EventCheck::add_readings(Facts& into) const {
 
 void EventCheck::add_warnings(const Result<bool>& outcome, Facts& into) const {
   const auto warn = [&](GapReason reason, std::string_view problem, bool ongoing = true) {
-    auto text = fmt::format("events of {}: {}", options_.topic, problem);
+    auto text = fmt::format("events in {}: {}", options_.topic, problem);
     into.warnings.push_back(ongoing ? gap(GapPart::events, reason, std::move(text)) : hint(std::move(text)));
   };
   const auto lately = [this](SteadyTime at) { return now_ - at < options_.window; };
   // A single bad event or skip is shown for the whole window, but must not raise an alert.
   const auto is_ongoing = [this](SteadyTime at) { return now_ - at < std::chrono::minutes(1); };
   if (!outcome) {
-    warn(gap_reason(outcome.error()), "they are not checked: " + outcome.error().message());
+    warn(gap_reason(outcome.error()), "the check failed: " + outcome.error().message());
   } else if (!*outcome && now_ > caught_up_) {
     warn(may_read() ? GapReason::timeout : GapReason::limit,
-         fmt::format("more have come than were read: raise '{}'",
+         fmt::format("events arrive faster than they are read: raise '{}'",
                      may_read() ? "timeout" : "max_bytes_per_second"));
   }
   if (skips_ > 0 && lately(skipped_at_))
-    warn(GapReason::limit, "some were not checked: " + skipped_why_, is_ongoing(skipped_at_));
+    warn(GapReason::limit, "some events were not checked: " + skipped_why_, is_ongoing(skipped_at_));
   const auto& unreadable = counts_.unreadable;
   const bool none_readable = unreadable.total == counts_.read;
   if (unreadable.total > 0 && (none_readable || lately(unreadable.last)))
-    warn(
-        GapReason::unreadable,
-        fmt::format(
-            "some are no JSON or lack what a pointer names, first at {}: check 'stream', 'sequence' and 'id'",
-            print_(unreadable.first)),
-        none_readable || is_ongoing(unreadable.last));
+    warn(GapReason::unreadable,
+         fmt::format("some events are not valid JSON or lack a configured field, first at {}: check "
+                     "'stream', 'sequence' and 'id'",
+                     print_(unreadable.first)),
+         none_readable || is_ongoing(unreadable.last));
   if (counts_.overflowed && lately(*counts_.overflowed))
     warn(GapReason::limit,
-         "a window has more ids, streams or gaps than are remembered, so that the counts may be too low: "
-         "shorten 'window'",
+         "the window has too many IDs, streams or gaps to track, so the counts may be too low: shorten "
+         "'window'",
          is_ongoing(*counts_.overflowed));
 }
 

@@ -11,26 +11,29 @@ std::vector<EventOptions> read_event_options(config::Fields& fields, std::string
     const auto pointer = [&inner](std::string_view key, std::string& value, std::string_view what) {
       inner.optional(key, &value, what);
       inner.check(key, value.empty() || value.starts_with('/'),
-                  "expected a JSON pointer, which begins with a slash: /videoId");
+                  "expected a JSON pointer that starts with '/', as in /videoId");
     };
     inner.required("topic", &one.topic,
-                   "The topic, or the key of a Redis stream. Each takes up to 40 MB of memory.");
+                   "The topic, or the key of a Redis stream. Each uses up to 40 MB of memory.");
     pointer("stream", one.pointers.stream,
-            "JSON pointer to what the sequence counts within. Empty: the whole topic.");
+            "JSON pointer to the field that groups events into streams, each with its own sequence. If "
+            "empty, the topic is one stream.");
     pointer("sequence", one.pointers.sequence,
-            "JSON pointer to a number that rises by one with each event of a stream.");
-    pointer("id", one.pointers.id,
-            "JSON pointer to what consumers remove duplicates by. Empty: stream and sequence.");
-    inner.optional("max_bytes_per_second", &one.max_bytes_per_second,
-                   "How much is read at most. What waits for a whole window is skipped, and that is said.");
-    inner.optional("window", &one.window, "How long an id and a quiet stream are remembered.");
+            "JSON pointer to a number that increases by 1 with each event in a stream.");
+    pointer(
+        "id", one.pointers.id,
+        "JSON pointer to the ID that consumers deduplicate by. If empty, stream and sequence form the ID.");
+    inner.optional(
+        "max_bytes_per_second", &one.max_bytes_per_second,
+        "Maximum read rate. Events that stay unread for a full window are skipped with a warning.");
+    inner.optional("window", &one.window, "How long IDs and idle streams are remembered.");
     inner.optional("missing_after", &one.missing_after,
-                   "An event that is not there so long after a later one is missing.");
+                   "An event counts as missing if it has not arrived this long after a later event.");
     inner.check("topic", !one.pointers.sequence.empty() || !one.pointers.id.empty(),
-                "needs 'sequence', 'id' or both beside it");
-    inner.check("topic", std::ranges::count(all, one.topic, &EventOptions::topic) == 0, "is there twice");
-    inner.check("max_bytes_per_second", one.max_bytes_per_second > 0, "must be more than 0");
-    inner.check("window", one.window > Nanoseconds{}, "must be longer than 0");
+                "also needs 'sequence', 'id' or both");
+    inner.check("topic", std::ranges::count(all, one.topic, &EventOptions::topic) == 0, "is listed twice");
+    inner.check("max_bytes_per_second", one.max_bytes_per_second > 0, "must be greater than 0");
+    inner.check("window", one.window > Nanoseconds{}, "must be greater than 0");
     all.push_back(std::move(one));
   });
   return all;

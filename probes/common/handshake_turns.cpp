@@ -83,7 +83,8 @@ HandshakeTurns::~HandshakeTurns() = default;
 
 Task<Result<void>> HandshakeTurns::run(std::function<void()> work) {
   if (count_->abandoned >= kMostAbandoned) {
-    co_return fail(ErrorKind::rejected, "too many servers ask for more hashing than a login may take");
+    co_return fail(ErrorKind::rejected,
+                   "too many servers require more password hashing than fits in the login timeout");
   }
   const auto executor = co_await asio::this_coro::executor;
   asio::steady_timer ended(executor, asio::steady_timer::time_point::max());

@@ -42,10 +42,10 @@ Task<Result<std::string>> read_answer(const ProbeContext& context, int descripto
   std::string out;
   while (is_whole == nullptr || !is_whole(out)) {
     const auto ready = co_await wait_for_descriptor(
-        context.net, descriptor, asio::posix::stream_descriptor::wait_read, deadline, "reading the answer");
+        context.net, descriptor, asio::posix::stream_descriptor::wait_read, deadline, "reading the response");
     if (!ready) co_return std::unexpected(ready.error());
     const auto at = out.size();
-    if (at > kMostAnswer) co_return fail(ErrorKind::too_large, "the answer has more than 16 MiB");
+    if (at > kMostAnswer) co_return fail(ErrorKind::too_large, "the response is larger than 16 MiB");
     out.resize(at + kBlock);
     const auto got = ::read(descriptor, out.data() + at, kBlock);
     if (got < 0 && errno != EAGAIN) co_return std::unexpected(net::system_error(errno));
@@ -86,7 +86,7 @@ Error local_error(const std::string& path, int number) {
 Task<Result<std::string>> ask_socket(const ProbeContext& context, std::string path, std::string question,
                                      IsWhole is_whole, SteadyTime deadline) {
   if (path.empty() || path.size() >= sizeof(sockaddr_un::sun_path))
-    co_return fail(ErrorKind::config, "the path of a socket has 1 to 107 bytes");
+    co_return fail(ErrorKind::config, "a socket path must be 1 to 107 bytes long");
   const asio::local::stream_protocol::endpoint to(path.starts_with('@') ? '\0' + path.substr(1) : path);
   Talker talker;
   talker.descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

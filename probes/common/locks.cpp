@@ -12,26 +12,27 @@
 
 namespace qw::probes {
 
-const MetricFamily kLockCanaryAttempts{
-    "quorumwatch_lock_canary_attempts_total", MetricType::counter,
-    "How often the canary has tried to take and give back a lock of its own.", ""};
+const MetricFamily kLockCanaryAttempts{"quorumwatch_lock_canary_attempts_total", MetricType::counter,
+                                       "Attempts by the lock canary to acquire and release its own lock.",
+                                       ""};
 const MetricFamily kLockCanaryFailures{
     "quorumwatch_lock_canary_failures_total", MetricType::counter,
-    "Attempts of the canary that failed or did not end within the round; a missing right is none.", ""};
+    "Lock canary attempts that failed or did not finish within the probe round, excluding permission errors.",
+    ""};
 const MetricFamily kLockCanarySeconds{"quorumwatch_lock_canary_seconds", MetricType::gauge,
-                                      "How long the last attempt of the canary took; absent when it failed.",
-                                      ""};
+                                      "Duration of the last lock canary attempt. Absent if it failed.", ""};
 const MetricFamily kLockCanaryUp{metric::kLockCanaryUp, MetricType::gauge,
-                                 "Whether the last attempt of the canary went well.", ""};
+                                 "1 if the last lock canary attempt succeeded.", ""};
 
 void check_lock_names(config::Fields& fields, std::string_view key, const std::vector<std::string>& names) {
   constexpr std::size_t kMostLocks = 1000, kLongestName = 512;
-  fields.check(key, names.size() <= kMostLocks, "has more than 1000 names: make several targets of them");
+  fields.check(key, names.size() <= kMostLocks,
+               "has more than 1000 names: split them across several targets");
   std::set<std::string_view> seen;
   for (const auto& name : names) {
     fields.check(key, !name.empty() && shown_name(name, kLongestName) == name,
-                 "each name is one line of 1 to 512 bytes");
-    fields.check(key, seen.insert(name).second, fmt::format("{} is there twice", quote_typed(name)));
+                 "each name must be a single line of 1 to 512 bytes");
+    fields.check(key, seen.insert(name).second, fmt::format("{} is listed twice", quote_typed(name)));
   }
 }
 
@@ -40,21 +41,22 @@ LockOptions read_lock_options(config::Fields& fields, std::string_view locks) {
   fields.optional("locks", &out.names, locks);
   check_lock_names(fields, "locks", out.names);
   Nanoseconds interval = std::chrono::seconds(30);
-  const bool canary = fields.object(
-      "lock_canary",
-      "Take and give back a lock of our own, within the time-out of a round. It writes, so it is off unless "
-      "this is there.",
-      [&](config::Fields& inner) {
-        inner.optional("interval", &interval, "Time between two attempts; there is one a round at most.");
-        inner.optional("prefix", &out.canary_prefix, "What the names of its locks begin with.");
-        inner.check("prefix", !out.canary_prefix.empty(), "must not be empty");
-      });
+  const bool canary =
+      fields.object("lock_canary",
+                    "Acquire and release a test lock within the probe timeout. The canary writes to the "
+                    "store, so it is disabled unless this key is set.",
+                    [&](config::Fields& inner) {
+                      inner.optional("interval", &interval,
+                                     "Time between attempts. At most one attempt is made per probe round.");
+                      inner.optional("prefix", &out.canary_prefix, "Prefix of the canary's lock names.");
+                      inner.check("prefix", !out.canary_prefix.empty(), "must not be empty");
+                    });
   if (canary) out.canary_interval = interval;
   return out;
 }
 
 Task<Result<void>> LockStore::take_and_release(std::string /*name*/, SteadyTime /*deadline*/) {
-  co_return fail(ErrorKind::rejected, "this system is only read");
+  co_return fail(ErrorKind::rejected, "the lock canary is not supported for this system");
 }
 
 Task<void> Locks::ask(LockStore& store, const Clock& clock, Facts& into, SteadyTime deadline) {

@@ -5,14 +5,15 @@
 /// What members say of themselves and of each other where no leader speaks for all.
 namespace qw::probes {
 
-inline constexpr MetricFamily kMemberServing{metric::kMemberServing, MetricType::gauge,
-                                             "Whether the member, which answers us, serves its clients.",
-                                             "member"};
-inline constexpr MetricFamily kMembersDown{
-    metric::kMembersDown, MetricType::gauge,
-    "Nodes that belong to the cluster and that this member takes for dead.", "member"};
+inline constexpr MetricFamily kMemberServing{
+    metric::kMemberServing, MetricType::gauge,
+    "1 if the member is serving clients, 0 if it is reachable but not serving.", "member"};
+inline constexpr MetricFamily kMembersDown{metric::kMembersDown, MetricType::gauge,
+                                           "Number of cluster nodes that this member considers down.",
+                                           "member"};
 inline constexpr MetricFamily kMembersUnseen{
     metric::kMembersUnseen, MetricType::gauge,
-    "Nodes that live, and that this member takes for dead: it is cut off from them.", "member"};
+    "Number of running nodes that this member considers down, which indicates a network partition.",
+    "member"};
 
 }  // namespace qw::probes

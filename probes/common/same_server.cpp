@@ -76,10 +76,10 @@ void SameServer::join(Facts& facts) const {
     const bool speaks_for_it = silent.contains(first) && answered_for.insert(first).second;
     names.emplace(member.name, speaks_for_it ? first : "");
     if (found_) continue;
-    facts.warnings.push_back(
-        hint(fmt::format("{} is the same server: name each server once, by its own address and no proxy's",
-                         member.name),
-             first));
+    facts.warnings.push_back(hint(
+        fmt::format("{} is the same server: list each server once, by its own address rather than a proxy's",
+                    member.name),
+        first));
   }
   if (names.empty()) return;
   std::erase_if(facts.unanswered, [&](const Unanswered& one) { return answered_for.contains(one.member); });

@@ -36,7 +36,8 @@ Task<Result<TextClient::Told>> TextClient::exchange(net::Stream& stream, std::st
     if (!count && count.error().message() != net::kClosedByPeer) co_return std::unexpected(count.error());
     if (!count) break;
     told.text.append(block.data(), *count);
-    if (told.text.size() > kMostBytes) co_return fail(ErrorKind::too_large, "the answer has no end");
+    if (told.text.size() > kMostBytes)
+      co_return fail(ErrorKind::too_large, "the response exceeds the size limit");
   }
   told.asked.received = clock_.steady();
   const auto length = [](const Asked& asked) { return asked.received - asked.sent; };

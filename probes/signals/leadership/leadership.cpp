@@ -16,54 +16,56 @@ namespace {
 using enum MetricType;
 
 constexpr MetricFamily kClaim{metric::kLeaderClaim, gauge,
-                              "Whether the member says that it leads; absent when it does not say.",
+                              "1 if the member reports that it is the leader. Absent if its role is unknown.",
                               "member scope"};
 constexpr MetricFamily kStalled{
     metric::kLeaderStalledSeconds, gauge,
-    "How long the progress of a member that says it leads has stood still; absent where it tells none.",
+    "Time since the leader's progress value last changed. Absent if the leader reports no progress value.",
     "member scope"};
-constexpr MetricFamily kViews{
-    metric::kLeaderViews, gauge,
-    "How many different leaders the members name in the newest epoch; 1 is agreement, 0 is nobody.", "scope"};
+constexpr MetricFamily kViews{metric::kLeaderViews, gauge,
+                              "Number of distinct leaders that members report for the newest epoch; 1 means "
+                              "agreement, 0 means no leader.",
+                              "scope"};
 constexpr MetricFamily kRegressions{metric::kLeaderEpochRegressionsTotal, counter,
-                                    "How often a member's epoch went backwards, which takes a restored "
-                                    "backup, a wiped disk or another cluster.",
+                                    "Number of times a member's epoch decreased, which indicates a restored "
+                                    "backup, a wiped disk or a different cluster.",
                                     "scope"};
 constexpr MetricFamily kQuorumMembers{metric::kQuorumMembers, gauge,
-                                      "Members with a vote, by the leader's own configuration.", "scope"};
+                                      "Number of voting members, according to the leader's configuration.",
+                                      "scope"};
 constexpr MetricFamily kNeeded{
     metric::kQuorumNeededMembers, gauge,
-    "Voters that must act together, where they are set to more than a majority; else absent.", "scope"};
-constexpr MetricFamily kTolerated{
-    metric::kQuorumFailuresTolerated, gauge,
-    "How many more voters may fail before the quorum is lost, by what they hear from each other; negative: "
-    "it "
-    "is lost. Absent where it cannot be known, as when voters are not configured.",
+    "Number of voters required for a quorum. Absent unless it is configured to be more than a majority.",
     "scope"};
-constexpr MetricFamily kTwoMembers{"quorumwatch_quorum_two_members", gauge,
-                                   "Whether there are two voters, of which none may fail: worse than one.",
-                                   "scope"};
-constexpr MetricFamily kSplitBrain{metric::kSplitBrain, gauge,
-                                   "Whether two members are proven to lead at once (fenced: the older "
-                                   "cannot commit; unfenced: both take writes), or "
-                                   "members of different clusters lead or may elect (identity).",
-                                   "kind scope"};
-constexpr MetricFamily kLeftBehind{metric::kMembersOfAnotherCluster, gauge,
-                                   "Members of another cluster than the leader's that can neither lead nor "
-                                   "elect, such as a standby that was "
-                                   "kept from before an upgrade.",
-                                   "scope"};
-constexpr MetricFamily kOverlap{metric::kSplitBrainOverlapSeconds, gauge,
-                                "How long the current or last overlap of two leaders lasted, at least and at "
-                                "most; absent 15 minutes after it.",
-                                "bound scope"};
-constexpr MetricFamily kOverlaps{
-    "quorumwatch_split_brain_overlaps_total", counter,
-    "Proven overlaps of two leaders since the process started, by the worst that was known of each.",
+constexpr MetricFamily kTolerated{metric::kQuorumFailuresTolerated, gauge,
+                                  "Number of further voter failures that the quorum tolerates, based on the "
+                                  "voters' view of each other; negative if quorum is lost. Absent if "
+                                  "unknown, for example if voters are missing from the configuration.",
+                                  "scope"};
+constexpr MetricFamily kTwoMembers{
+    "quorumwatch_quorum_two_members", gauge,
+    "1 if the cluster has exactly two voters, so that the failure of either one loses quorum.", "scope"};
+constexpr MetricFamily kSplitBrain{
+    metric::kSplitBrain, gauge,
+    "1 during a confirmed split brain; kind is fenced (two leaders, the older cannot commit), unfenced (both "
+    "accept writes) or identity (members of different clusters are leaders or can elect one).",
     "kind scope"};
+constexpr MetricFamily kLeftBehind{
+    metric::kMembersOfAnotherCluster, gauge,
+    "Number of members that belong to a different cluster than the leader and can neither become leader nor "
+    "vote, such as a standby left over from before an upgrade.",
+    "scope"};
+constexpr MetricFamily kOverlap{metric::kSplitBrainOverlapSeconds, gauge,
+                                "Lower and upper bound on the duration of the current or last overlap of two "
+                                "leaders. Absent from 15 minutes after the overlap ends.",
+                                "bound scope"};
+constexpr MetricFamily kOverlaps{"quorumwatch_split_brain_overlaps_total", counter,
+                                 "Confirmed overlaps of two leaders since the process started, by the most "
+                                 "severe kind observed during each.",
+                                 "kind scope"};
 constexpr MetricFamily kDiverged{
     metric::kSplitBrainDivergedBytes, gauge,
-    "What the older of two leaders has written and the newer has not, in the current or last overlap.",
+    "Bytes written on the older leader that the newer leader lacks, in the current or last overlap.",
     "scope"};
 
 constexpr const MetricFamily* kFamilies[] = {

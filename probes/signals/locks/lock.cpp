@@ -10,29 +10,29 @@ namespace {
 using enum MetricType;
 
 constexpr MetricFamily kLockHeld{metric::kLockHeld, gauge,
-                                 "Whether anybody holds the lock; absent when it cannot be read.", "scope"};
-constexpr MetricFamily kLockHolder{metric::kLockHolder, gauge, "Who holds the lock, always 1.",
-                                   "holder scope"};
+                                 "1 if the lock is held. Absent if the lock cannot be read.", "scope"};
+constexpr MetricFamily kLockHolder{
+    metric::kLockHolder, gauge, "The lock's current holder, in the holder label. Always 1.", "holder scope"};
 constexpr MetricFamily kLockInUse{metric::kLockInUse, gauge,
-                                  "Whether a holder is expected; 0 for a Lease that had been expired for an "
-                                  "hour when it was first seen, until it changes.",
+                                  "1 if the lock is expected to have a holder; 0 for a Lease that had been "
+                                  "expired for over an hour when first read, until it changes.",
                                   "scope"};
 constexpr MetricFamily kLockDelayed{metric::kLockDelayed, gauge,
-                                    "Whether the holder's session has ended and the lock's delay has not; "
-                                    "absent where the store knows no delay.",
+                                    "1 if the holder's session has ended and the lock delay is still "
+                                    "running. Absent if the store has no lock delay.",
                                     "scope"};
-constexpr MetricFamily kLockTtl{"quorumwatch_lock_ttl_seconds", gauge,
-                                "How long the current or last hold lasts without a renewal; on Redis the "
-                                "most that was seen to be left of it.",
-                                "scope"};
+constexpr MetricFamily kLockTtl{
+    "quorumwatch_lock_ttl_seconds", gauge,
+    "TTL of the lock for its current or last holder. For Redis, the highest remaining TTL observed.",
+    "scope"};
 constexpr MetricFamily kLockUnrenewed{
     "quorumwatch_lock_unrenewed_seconds", gauge,
-    "How long the holder has been seen not to renew the lock; absent where the store does not tell.",
+    "Observed time since the holder last renewed the lock. Absent if the store does not expose renewals.",
     "scope"};
 constexpr MetricFamily kLockRisk{
     metric::kLockRisk, gauge,
-    "Whether a setting makes two leaders likely (short_ttl: less than three round trips and the clock's "
-    "error; no_delay: the end of a session frees the lock at once).",
+    "1 if a setting makes two leaders likely; reason is short_ttl (the TTL is below three round trips plus "
+    "the clock error) or no_delay (the lock is freed as soon as a session ends).",
     "reason scope"};
 constexpr const MetricFamily* kLockFamilies[] = {&kLockHeld, &kLockHolder,    &kLockInUse, &kLockDelayed,
                                                  &kLockTtl,  &kLockUnrenewed, &kLockRisk};

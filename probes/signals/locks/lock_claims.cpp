@@ -9,12 +9,13 @@ namespace {
 
 constexpr MetricFamily kWithoutLock{
     metric::kLeaderWithoutLock, MetricType::gauge,
-    "Whether the member leads and is not the holder of its lock, beside another leader or for longer than "
-    "the lock's time-to-live; absent when the holder is not known.",
+    "1 if the member is the leader without holding its lock, either alongside another leader or for longer "
+    "than the lock's TTL. Absent if the holder is unknown.",
     "member scope"};
 constexpr MetricFamily kTrueHolder{
     metric::kLeaderLockHolder, MetricType::gauge,
-    "Who holds the lock of an application, by its member's name where it is one; always 1.", "holder scope"};
+    "The holder of the application's lock, as a member name if it matches a member. Always 1.",
+    "holder scope"};
 constexpr const MetricFamily* kClaimFamilies[] = {&kWithoutLock, &kTrueHolder};
 
 // For a lock that tells none: the default of client-go and of Consul's clients.

@@ -17,9 +17,10 @@ namespace {
 
 using Part = ApplicationOptions::Part;
 
-constexpr MetricFamily kActive{
-    "quorumwatch_application_active", MetricType::gauge,
-    "Whether an instance works, where all are expected to: by `leader`, or else since it answers.", "member"};
+constexpr MetricFamily kActive{"quorumwatch_application_active", MetricType::gauge,
+                               "1 if the instance is active, with `expect: all_active`. Taken from `leader` "
+                               "if that is set; otherwise any response counts.",
+                               "member"};
 /// Of so many answers it is remembered who gave them.
 constexpr std::size_t kInstancesKept = 8;
 
@@ -79,9 +80,9 @@ class Application final : public MemberProbe<HttpMember, Said> {
     member.cancel_backoff();
     Answer<Said> answer{member.name(), {reply->sent, reply->received}, {std::move(*parts)}};
     if (is_balanced(answer))
-      co_return fail(
-          ErrorKind::config,
-          "several instances answer there in turn, as behind a Service or load balancer: name each instance");
+      co_return fail(ErrorKind::config,
+                     "several instances respond at this address, so it is a Service or load balancer: list "
+                     "each instance's own address");
     co_return answer;
   }
 
@@ -119,7 +120,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
     const auto& wanted = options_.selectors[Part::leader];
     if (!wanted.empty() && !answers.empty() && std::ranges::all_of(answers, says_nothing))
       facts.warnings.push_back(gap(GapPart::leadership, GapReason::missing,
-                                   fmt::format("no answer has a value for {}{}: look at 'path' and 'leader'",
+                                   fmt::format("no response has a value for {}{}: check 'path' and 'leader'",
                                                wanted.pointer, wanted.metric)));
     return facts;
   }
@@ -231,15 +232,15 @@ constexpr KnownProgram kApplicationPrograms[] = {
 extern const ProbeKind kApplication;
 const ProbeKind kApplication{
     .system = "application",
-    .summary = "Any service whose instances say over HTTP whether they lead",
+    .summary = "Any service whose instances report over HTTP whether they are the leader",
     .measures =
-        "Which instances lead, whether two do at the same instant, whether a leader makes progress, and "
-        "whether it holds its lock.",
-    .asks = "GET of one path of every instance, which answers in JSON or with Prometheus metrics.",
+        "Which instances are leaders, whether there are two leaders at the same time, whether the leader "
+        "makes progress, and whether it holds its lock.",
+    .asks = "GET of one path on every instance. The response is JSON or Prometheus metrics.",
     .cannot_see =
-        "Clocks. Why a leader changed, and leaders that come and go between two looks: the target that reads "
-        "its "
-        "lock counts those. The lock is compared by a running daemon, and not by `once`.",
+        "Clocks. The cause of a leader change. Leaders that come and go between two probes (the target that "
+        "reads the lock counts them). Only a running daemon compares the leader with the lock holder; `once` "
+        "does not.",
     .metrics = kFamilies,
     .read = read,
     .programs = kApplicationPrograms,

@@ -47,17 +47,17 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
   const auto* const grant = find_grant(keeper, lock_.scope);
   // In our first round the other target may not have had its own.
   if (std::exchange(looked_, true) && !grant) {
-    facts.warnings.push_back(
-        gap(GapPart::locks, GapReason::missing,
-            fmt::format("its lock is not known: {}/{} must be asked by this daemon and read {}",
-                        lock_.target.system, lock_.target.name, lock_.scope)));
+    facts.warnings.push_back(gap(GapPart::locks, GapReason::missing,
+                                 fmt::format("the lock's state is unknown: this daemon must also probe "
+                                             "{}/{}, and that target must be able to read {}",
+                                             lock_.target.system, lock_.target.name, lock_.scope)));
   }
   const auto holders = members_named(grant ? grant->holder : "");
   names_compare_ |= !holders.empty();
   if (grant && !grant->holder.empty() && !names_compare_) {
     facts.warnings.push_back(gap(GapPart::locks, GapReason::missing,
-                                 fmt::format("the holder of its lock, {}, has the name of no member: point "
-                                             "'instance' to the name that it holds the lock by",
+                                 fmt::format("the lock holder {} matches no member: point 'instance' to the "
+                                             "name under which an instance acquires the lock",
                                              grant->holder)));
   }
   for (const auto& claim : facts.claims) {

@@ -9,19 +9,19 @@ using Part = ApplicationOptions::Part;
 
 void read_condition(config::Fields& fields, wire::Selector& selector, std::vector<std::string>& values) {
   fields.optional("pointer", &selector.pointer,
-                  "A JSON pointer into the answer; a step `*` makes a scope of each key.");
+                  "JSON pointer into the response. A `*` segment creates one scope per key.");
   fields.optional("metric", &selector.metric,
-                  "In place of a pointer, where the answer is a page of metrics.");
+                  "Metric name, used instead of `pointer` if the response is in the Prometheus text format.");
   fields.optional("labels", &selector.labels,
-                  "What the metric's series must have; the value \"*\" makes a scope of each.");
-  fields.optional("values", &values, "The values that mean yes.");
+                  "Labels that the series must have. The value \"*\" creates one scope per label value.");
+  fields.optional("values", &values, "Values for which the condition is true.");
   fields.check("pointer", selector.pointer.empty() != selector.metric.empty(),
                "needs either 'pointer' or 'metric'");
   fields.check("pointer", selector.pointer.empty() || selector.pointer.starts_with('/'),
-               "a pointer begins with '/', as in /leader/isLeader");
+               "must start with '/', as in /leader/isLeader");
   fields.check("labels", selector.labels.empty() || !selector.metric.empty(), "needs 'metric'");
   fields.check(selector.metric.empty() ? "pointer" : "labels", selector.stars() <= 1,
-               "may have one '*' at most");
+               "may contain at most one '*'");
   fields.check("values", !values.empty(), "needs at least one value");
 }
 
@@ -35,71 +35,73 @@ void read_value(config::Fields& fields, std::string_view key, Part part, std::st
   if (text.empty()) return;
   fields.check(key, !claim.empty(), "needs 'leader'");
   if (claim.metric.empty()) {
-    fields.check(key, text.starts_with('/'), "a pointer begins with '/'");
+    fields.check(key, text.starts_with('/'), "must start with '/'");
     selector.pointer = text;
   } else {
     fields.check(key, part == Part::epoch || part == Part::progress,
-                 "needs an answer in JSON, and 'leader' names a metric");
-    fields.check(key, !text.starts_with('/'), "expected the name of a metric, since 'leader' names one");
+                 "needs a JSON response, but 'leader' names a metric");
+    fields.check(key, !text.starts_with('/'), "expected a metric name, because 'leader' names a metric");
     selector.metric = text;
     selector.labels = claim.labels;
     std::erase_if(selector.labels, [](const auto& label) { return label.second != "*"; });
   }
   fields.check(key, selector.stars() <= (part == Part::instance ? 0 : claim.stars()),
-               "has a '*' that stands for no scope of 'leader'");
+               "has a '*' that corresponds to no scope in 'leader'");
 }
 
 void read_selectors(config::Fields& fields, ApplicationOptions& options) {
   auto& claim = options.selectors[Part::leader];
   fields.object("leader",
-                "Where an instance says whether it leads. Without a value there its claim is unknown.",
+                "Condition under which an instance is the leader. If the value is missing, the instance's "
+                "role is unknown.",
                 [&](config::Fields& inner) { read_condition(inner, claim, options.leader_values); });
   const auto further = [&](std::string_view key, Part part, std::vector<std::string>& values,
                            std::string_view doc) {
     auto& selector = options.selectors[part];
     fields.object(key, doc, [&](config::Fields& inner) { read_condition(inner, selector, values); });
-    fields.check(
-        key,
-        selector.empty() ||
-            (selector.metric.empty() == claim.metric.empty() && selector.stars() <= claim.stars()),
-        "must be of the same kind as 'leader': both pointers or both metrics, and no '*' of its own");
+    fields.check(key,
+                 selector.empty() ||
+                     (selector.metric.empty() == claim.metric.empty() && selector.stars() <= claim.stars()),
+                 "must match 'leader': both pointers or both metrics, and a '*' only if 'leader' has one");
   };
   further("only_if", Part::only_if, options.only_if_values,
-          "Where it says whether that can be believed; else its claim is unknown.");
+          "Condition under which `leader` is reliable. Otherwise the instance's role is unknown.");
   further("follower", Part::follower, options.follower_values,
-          "Where it says that it hears from a leader now. That stands in for a leader whose own claim is "
-          "unknown.");
+          "Condition under which an instance is connected to a leader. It proves that a leader exists while "
+          "the leader's own role is unknown.");
   read_value(fields, "epoch", Part::epoch,
-             "Pointer or metric: a whole number that rises with each new leader.", options);
+             "Pointer or metric: an integer that increases with each new leader.", options);
   read_value(fields, "progress", Part::progress,
              "Pointer or metric: a value that a working leader changes at least every 5 minutes.", options);
   read_value(fields, "instance", Part::instance,
-             "Pointer: who it says it is. It is compared with the holder of `lock`, and tells a load "
-             "balancer from an instance.",
+             "Pointer to the instance's name. The name is compared with the holder of `lock` and is used to "
+             "detect load balancers.",
              options);
   read_value(fields, "scope", Part::scope,
-             "Pointer: the name of what it leads, where instances belong to several groups.", options);
+             "Pointer to the name of the instance's group, if there are several groups with one leader each.",
+             options);
 }
 
 void read_login(config::Fields& fields, ApplicationOptions& options) {
   config::SecretFile token, password;
   std::string username;
   fields.optional("token_file", &token, "A bearer token.");
-  fields.optional("username", &username, "A user for basic authentication.");
-  fields.optional("password_file", &password, "That user's password.");
+  fields.optional("username", &username, "Username for basic authentication.");
+  fields.optional("password_file", &password, "Password for basic authentication.");
   fields.check("password_file", username.empty() == password.source.empty(),
-               "username and password_file go together");
-  fields.check("token_file", username.empty() || token.source.empty(), "contradicts 'username': choose one");
+               "'username' and 'password_file' must be set together");
+  fields.check("token_file", username.empty() || token.source.empty(), "cannot be combined with 'username'");
   options.token = username.empty() ? HttpMember::Token::bearer(token.value)
                                    : HttpMember::Token::basic(username, password.value);
 }
 
 void read_lock(config::Fields& fields, ApplicationOptions& options) {
-  fields.object("lock", "The lock by which it elects, which another target of this daemon reads.",
+  fields.object("lock", "The lock used for leader election. Another target of this daemon must read it.",
                 [&](config::Fields& inner) {
                   std::string target, name;
-                  inner.required("target", &target, "That target, as system/name.");
-                  inner.required("scope", &name, "The lock as it stands under `locks` or `leases` there.");
+                  inner.required("target", &target, "The target that reads the lock, as system/name.");
+                  inner.required("scope", &name,
+                                 "The lock's name, as listed in that target's `locks` or `leases`.");
                   const auto parts = split(target, '/');
                   inner.check("target", parts.size() == 2, "expected system/name, as in consul/discovery");
                   if (parts.size() == 2)
@@ -112,39 +114,42 @@ void read_lock(config::Fields& fields, ApplicationOptions& options) {
 ApplicationOptions read_application_options(config::Fields& fields) {
   ApplicationOptions options;
   options.access = read_http_access(
-      fields, 80, "Every instance's own URL without a path, and not that of a Service or load balancer.");
+      fields, 80, "URL of every instance, without a path. Do not use a Service or load balancer.");
   fields.optional("path", &options.path,
-                  "What is asked of each with GET. The body counts, whatever the status is.");
+                  "Path to GET on each instance. The body is evaluated regardless of the HTTP status.");
   fields.check("path", options.path.starts_with('/') && !options.path.contains(' '),
-               "begins with '/' and has no blanks");
+               "must start with '/' and contain no spaces");
   read_login(fields, options);
   read_selectors(fields, options);
   std::string expect;
-  fields.optional("expect", config::Choice{&expect, {"one_leader", "one_per_scope", "all_active"}},
-                  "`all_active` where all instances work on purpose (a pair of Prometheus, Airflow's "
-                  "schedulers): nobody leads then. By default one leads, in each scope if there are any.");
+  fields.optional(
+      "expect", config::Choice{&expect, {"one_leader", "one_per_scope", "all_active"}},
+      "Use `all_active` if all instances are active by design and there is no leader (a Prometheus pair, "
+      "Airflow schedulers). The default is one leader, per scope if there are scopes.");
   options.all_active = expect == "all_active";
   const bool scoped = options.selectors[Part::leader].stars() > 0 || !options.selectors[Part::scope].empty();
   fields.check("leader", options.all_active || !options.selectors[Part::leader].empty(),
-               "is needed, unless 'expect' is all_active");
+               "is required unless 'expect' is all_active");
   fields.check("expect", expect != "one_per_scope" || scoped, "needs a '*' in 'leader', or 'scope'");
   fields.check("expect", expect != "one_leader" || !scoped,
-               "a '*' in 'leader', or 'scope', makes several leaders: say one_per_scope");
+               "must be one_per_scope, because 'scope' or a '*' in 'leader' allows several leaders");
   fields.check("progress", !options.all_active || options.selectors[Part::progress].empty(),
-               "is that of a leader, and 'expect' is all_active");
-  fields.optional("failover_time", &options.failover_time,
-                  "How long it may be without a leader by design: twice the time-to-live of its lock.");
+               "applies only to a leader, but 'expect' is all_active");
+  fields.optional(
+      "failover_time", &options.failover_time,
+      "How long a normal failover may leave the application without a leader. Use twice the lock's TTL.");
   fields.optional("settling", &options.settling,
-                  "How long two may say that they lead in a clean hand-over, as where the answer is cached.");
+                  "How long two instances may both report being the leader during a clean handover, for "
+                  "example because responses are cached.");
   fields.optional(
       "fenced", &options.fenced,
-      "A deposed leader can do no harm, since it writes through raft or with a token that is checked.");
+      "Set if a stale leader cannot write, because writes go through Raft or carry a fencing token.");
   fields.optional(
       "silent_standbys", &options.silent_standbys,
-      "Only the leader listens, so that a refused connection means that the instance does not lead.");
+      "Set if only the leader listens. A refused connection then means that the instance is a standby.");
   read_lock(fields, options);
   fields.check("lock", !options.lock || (!scoped && !options.all_active),
-               "one lock elects one leader: it goes with one_leader alone");
+               "needs 'expect: one_leader', because one lock elects one leader");
   return options;
 }
 

@@ -53,7 +53,8 @@ class Leases final : public LockStore {
     if (reply->status == 403)
       co_return fail(ErrorKind::rejected, "the account lacks a Role with 'get' on this Lease");
     if (reply->status == 404)
-      co_return fail(ErrorKind::config, "there is no such Lease: `kubectl get leases -A` lists them");
+      co_return fail(ErrorKind::config,
+                     "the Lease does not exist: check the name with `kubectl get leases -A`");
     if (reply->status != 200) co_return std::unexpected(keeper_.refusal_in(*reply));
     const auto lease = wire::parse_kubernetes_lease(reply->body);
     if (!lease) co_return std::unexpected(lease.error());
@@ -103,9 +104,9 @@ void check_leases(config::Fields& fields, const std::vector<std::string>& leases
   fields.check("leases", !leases.empty(), "needs at least one namespace/name");
   for (const auto& lease : leases) {
     const auto parts = split(lease, '/');
-    fields.check(
-        "leases", !lease.starts_with("kube-node-lease/"),
-        "the Leases of kube-node-lease are heartbeats of nodes and elect nobody: name those of controllers");
+    fields.check("leases", !lease.starts_with("kube-node-lease/"),
+                 "Leases in kube-node-lease are node heartbeats, not leader elections: list the Leases of "
+                 "controllers");
     fields.check("leases", parts.size() == 2 && std::ranges::all_of(parts, is_name),
                  fmt::format("{}: expected namespace/name", quote_typed(lease)));
   }
@@ -116,7 +117,7 @@ void check_leases(config::Fields& fields, const std::vector<std::string>& leases
 void use_own_api(config::Fields& fields, Access& access, config::SecretFile& token) {
   const char* const host = std::getenv("KUBERNETES_SERVICE_HOST");
   const char* const port = std::getenv("KUBERNETES_SERVICE_PORT");
-  fields.check("members", host != nullptr, "is needed outside a Pod: name the API servers");
+  fields.check("members", host != nullptr, "is required outside a Pod: list the API servers");
   if (host == nullptr) return;
   access.members = {
       {.host = host, .port = static_cast<std::uint16_t>(parse_uint64(port ? port : "").value_or(443))}};
@@ -129,13 +130,14 @@ void use_own_api(config::Fields& fields, Access& access, config::SecretFile& tok
 ProbeMaker read(config::Fields& fields) {
   auto access =
       read_http_access(fields, kPort,
-                       "The API servers, with `https://` or `tls`; the port is 6443 if not given. In a Pod "
-                       "it may be left out: then its own API is asked with its service account.",
+                       "The API servers, with `https://` or `tls`. The default port is 6443. If omitted in a "
+                       "Pod, the in-cluster API server is queried with the Pod's service account.",
                        false);
   config::SecretFile token;
-  fields.optional("token_file", &token, "The token of an account that may `get` the Leases.");
+  fields.optional("token_file", &token, "Token of an account with `get` permission on the Leases.");
   LockOptions leases;
-  fields.required("leases", &leases.names, "Leases of leader elections, as namespace/name; each is a scope.");
+  fields.required("leases", &leases.names,
+                  "Leader election Leases, as namespace/name. Each Lease is a scope.");
   check_leases(fields, leases.names);
   if (access.members.empty() && !access.found) use_own_api(fields, access, token);
   const auto make = [access, token, leases](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
@@ -158,14 +160,16 @@ constexpr KnownProgram kKubernetesPrograms[] = {
 extern const ProbeKind kKubernetes;
 const ProbeKind kKubernetes{
     .system = "kubernetes",
-    .summary = "Leases of Kubernetes, by which controllers elect their leader",
+    .summary = "Kubernetes Leases that controllers use for leader election",
     .measures =
-        "Who holds each Lease, how often it changes hands and whether that was planned, and how long it goes "
-        "without a renewal.",
-    .asks = "GET /version of every API server, and each Lease of one of them (RBAC: get on these Leases).",
+        "The holder of each Lease, how often the holder changes and whether the change was planned, and the "
+        "time since the last renewal.",
+    .asks =
+        "GET /version on every API server, and GET of each Lease on one API server (RBAC: get on these "
+        "Leases).",
     .cannot_see =
-        "Whether a former holder works on: that takes a target of the system `application`. Locks in "
-        "ConfigMaps. Why a Lease changed hands, where the interval is more than a third of its duration.",
+        "Whether a former holder is still working (use an `application` target). Locks in ConfigMaps. The "
+        "cause of a holder change, if the interval is more than a third of the Lease duration.",
     .metrics = {},
     .read = read,
     .programs = kKubernetesPrograms,

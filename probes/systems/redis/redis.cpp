@@ -143,7 +143,8 @@ Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
     } else {
       facts.warnings.push_back(
           gap(GapPart::queues, GapReason::unavailable,
-              "the stream " + stream.key() + " is not seen: no single master answers for it"));
+              "the stream " + stream.key() +
+                  " is not monitored: its key has no reachable master, or more than one"));
     }
   }
   auto left = std::ssize(events_);
@@ -319,22 +320,22 @@ extern const ProbeKind kRedis;
 const ProbeKind kRedis{
     .system = "redis",
     .summary =
-        "Redis 6 and 7, Valkey and what speaks their protocol: replication with or without Sentinels, and "
-        "Redis Cluster.",
+        "Redis 6 and 7, Valkey and compatible servers: replication with or without Sentinels, and Redis "
+        "Cluster.",
     .measures =
-        "Which node leads, how far the replicas are behind, how far two leaders have diverged, whom each "
-        "Sentinel takes for the master, and whether the Sentinels could fail over. Of a Redis Cluster the "
-        "same for each shard, and slots that nobody serves. Who holds each of `locks`. How far the groups of "
-        "`streams` are behind, and whether `events` arrive once and in order.",
+        "Which node is the master, replication lag, how far two masters have diverged, which master each "
+        "Sentinel reports, and whether the Sentinels could fail over. In a Redis Cluster, the same per "
+        "shard, and unserved slots. The holder of each lock in `locks`. Consumer group lag in `streams`, and "
+        "whether `events` arrive once and in order.",
     .asks =
-        "PING, TIME, ROLE and INFO of each data node (ACL: +ping +time +role +info); PING, INFO and SENTINEL "
-        "MASTERS and CKQUORUM of each Sentinel (ACL: +ping +info +sentinel|masters +sentinel|ckquorum), "
-        "MASTER instead of MASTERS where sentinel_master names one (+sentinel|master). CLUSTER INFO and "
-        "NODES in a Redis Cluster (+cluster|info +cluster|nodes); TYPE, PTTL and GET or HKEYS of each lock; "
-        "XINFO, XPENDING and XRANGE of each stream.",
+        "PING, TIME, ROLE and INFO on each data node (ACL: +ping +time +role +info). PING, INFO, SENTINEL "
+        "MASTERS and CKQUORUM on each Sentinel (ACL: +ping +info +sentinel|masters +sentinel|ckquorum); "
+        "MASTER replaces MASTERS if sentinel_master is set (+sentinel|master). CLUSTER INFO and NODES in a "
+        "Redis Cluster (+cluster|info +cluster|nodes). TYPE, PTTL and GET or HKEYS for each lock. XINFO, "
+        "XPENDING and XRANGE for each stream.",
     .cannot_see =
-        "A leader among KeyDB's active replicas, which all take writes; what clients were told, and writes "
-        "that were lost before it looked; holders of a lock that come and go between two looks.",
+        "A leader among KeyDB active replicas, which all accept writes. Replies sent to clients, and writes "
+        "that were lost before a probe. Lock holders that come and go between two probes.",
     .metrics = redis_families(),
     .read = &read,
     .runbook_variables = add_redis_variables,

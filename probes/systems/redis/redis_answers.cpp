@@ -61,7 +61,7 @@ namespace {
 Result<wire::RedisInfo> info_in(const RedisExchange& exchange) {
   const RespValue& replication = exchange.value(kInfoReplication);
   if (replication.is(RespValue::Kind::error)) return fail(ErrorKind::rejected, words_of("INFO", replication));
-  if (!replication.is_text()) return fail(ErrorKind::protocol, "INFO: expected a text");
+  if (!replication.is_text()) return fail(ErrorKind::protocol, "INFO: expected a string");
   wire::RedisInfo info;
   for (const NodeReply part : {kInfoReplication, kInfoServer, kInfoPersistence}) {
     if (exchange.value(part).is_text()) wire::read_redis_info(exchange.value(part).text, info);
@@ -84,7 +84,7 @@ RedisSaid read_node(const std::string& member, const RedisExchange& exchange) {
   // Mostly only ROLE tells it.
   const auto is_sentinel = [](const auto& told) { return told && told->role == RedisRole::sentinel; };
   if (is_sentinel(info) || is_sentinel(role))
-    return unanswered(member, asked, ErrorKind::config, "it is a Sentinel and belongs under 'sentinels'");
+    return unanswered(member, asked, ErrorKind::config, "this server is a Sentinel: move it to 'sentinels'");
   if (!info && !(refused && role)) return Unanswered{member, asked, info.error()};
 
   RedisNodeSaid said;
@@ -136,8 +136,8 @@ Result<std::optional<wire::SentinelMaster>> master_in(const RespValue& reply, st
   std::string names;
   for (const auto& master : *masters) names += (names.empty() ? "" : ", ") + master.name;
   return fail(ErrorKind::config,
-              fmt::format("it monitors {} masters ({}), so 'sentinel_master' must name one", masters->size(),
-                          sanitize(names)));
+              fmt::format("this Sentinel monitors {} masters ({}): set 'sentinel_master' to one of them",
+                          masters->size(), sanitize(names)));
 }
 
 }  // namespace
@@ -181,7 +181,7 @@ std::optional<Warning> find_missing_rights(const std::string& member, std::strin
   }
   if (missing.empty()) return std::nullopt;
   return gap(GapPart::leadership, GapReason::permission,
-             fmt::format("the user lacks rights that it is asked with in each round: ACL SETUSER {} {}",
+             fmt::format("the user lacks permissions that every probe needs: run ACL SETUSER {} {}",
                          user.empty() ? "default" : user, fmt::join(missing, " ")),
              member);
 }

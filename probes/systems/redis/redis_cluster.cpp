@@ -10,8 +10,8 @@
 namespace qw::probes {
 
 const MetricFamily kSlotsUnserved{metric::kSlotsUnserved, MetricType::gauge,
-                                  "Slots of a Redis Cluster that have no master, or one that is not heard "
-                                  "from, as half of the nodes that answer see it.",
+                                  "Redis Cluster hash slots whose master is missing or unreachable, "
+                                  "according to at least half of the responding nodes.",
                                   ""};
 
 namespace {
@@ -162,7 +162,7 @@ std::string RedisCluster::shard_with(std::string_view key) const {
 void RedisCluster::amend(Facts& facts, bool second_look) const {
   if (!refusal_.empty() && (whole_ || shards_ == Shards::all))
     facts.warnings.push_back(
-        gap(GapPart::scopes, GapReason::permission, "the shards are hidden: " + refusal_));
+        gap(GapPart::scopes, GapReason::permission, "shards cannot be monitored: " + refusal_));
   if (!whole_) return;
   facts.traits.shared_epochs = true;
   std::vector<std::uint64_t> served;
@@ -173,7 +173,8 @@ void RedisCluster::amend(Facts& facts, bool second_look) const {
     const auto& word = known->second;
     if (!directory_.contains(word.self.id)) {
       facts.warnings.push_back(
-          hint("it is no node of the cluster that the others form: add it there, or take it out of 'members'",
+          hint("this node is not part of the cluster that the other members form: add it to the cluster, or "
+               "remove it from 'members'",
                claim.member));
       continue;
     }

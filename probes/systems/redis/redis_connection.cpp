@@ -130,18 +130,18 @@ Task<Result<void>> RedisConnection::read_answers(std::size_t replies, RedisExcha
     const WallTime wall = clock_.wall();
     bytes += *got;
     if (bytes > most_bytes_)
-      co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", most_bytes_));
+      co_return fail(ErrorKind::too_large, fmt::format("reply is larger than {} bytes", most_bytes_));
     reader.feed(std::string_view(chunk.data(), *got));
     while (into.answers.size() < replies) {
       auto value = reader.next();
       if (!value && into.answers.empty() && (chunk[0] == 'H' || chunk[0] == '<'))
-        co_return std::unexpected(value.error().within("a web server seems to listen at this port"));
+        co_return std::unexpected(value.error().within("this port appears to be an HTTP server"));
       if (!value) co_return std::unexpected(value.error());
       if (!*value) break;
       into.answers.emplace_back(std::move(**value), now, wall);
     }
     if (into.answers.size() < replies) continue;
-    if (!reader.empty()) co_return fail(ErrorKind::protocol, "more answers than questions");
+    if (!reader.empty()) co_return fail(ErrorKind::protocol, "received more replies than commands were sent");
     co_return Result<void>();
   }
 }

@@ -10,7 +10,7 @@ RedisEvents::RedisEvents(const ProbeContext& context, const EventOptions& option
 
 Task<void> RedisEvents::read(RedisConnection* master, Facts& into, SteadyTime deadline) {
   co_await check_.begin();
-  Result<bool> outcome = fail(ErrorKind::unreachable, "no single master answers for the key");
+  Result<bool> outcome = fail(ErrorKind::unreachable, "the key has no reachable master, or more than one");
   if (master != nullptr) outcome = co_await read_on(*master, deadline);
   co_await check_.end(std::move(outcome), into);
 }
@@ -29,13 +29,13 @@ Task<Result<bool>> RedisEvents::read_on(RedisConnection& master, SteadyTime dead
   auto& place = check_.places()["after"];
   auto after = std::min(stream->last, wire::parse_entry_id(place).value_or(stream->last));
   if (after < stream->last && check_.is_left_behind()) {
-    check_.skip("all up to entry " + wire::print_entry_id(stream->last) +
-                " were passed over after a whole window behind");
+    check_.skip("all entries up to " + wire::print_entry_id(stream->last) +
+                " were skipped because the check was a full window behind");
     after = stream->last;
   }
   const bool trimmed = after != wire::EntryId() && (!stream->first || after < *stream->first);
   if (after < stream->last && check_.may_read() && (trimmed || stream->deleted > after))
-    check_.skip("entries are trimmed or deleted before the check comes to them");
+    check_.skip("entries are trimmed or deleted before the check reads them");
   place = wire::print_entry_id(after);
 
   RedisEntries entries(master, key(), after, stream->last);

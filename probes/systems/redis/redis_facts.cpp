@@ -11,20 +11,19 @@ namespace qw::probes {
 
 using wire::RedisRole;
 
-const MetricFamily kSentinelTilt{
-    metric::kSentinelTilt, MetricType::gauge,
-    "Whether the Sentinel is in tilt mode, in which it watches but does not act.", "member"};
+const MetricFamily kSentinelTilt{metric::kSentinelTilt, MetricType::gauge,
+                                 "1 if the Sentinel is in TILT mode, in which it monitors but does not act.",
+                                 "member"};
 const MetricFamily kSentinelQuorum{
     "quorumwatch_sentinel_quorum", MetricType::gauge,
-    "Sentinels that must agree that the master is down, as this Sentinel is configured.", "member"};
-const MetricFamily kSentinelQuorumReachable{
-    metric::kSentinelQuorumReachable, MetricType::gauge,
-    "Whether this Sentinel reaches enough others that watch the master "
-    "to agree on a failure and to authorize a fail-over.",
-    "member"};
+    "Number of Sentinels that must agree that the master is down, as configured on this Sentinel.", "member"};
+const MetricFamily kSentinelQuorumReachable{metric::kSentinelQuorumReachable, MetricType::gauge,
+                                            "1 if this Sentinel can reach enough of the master's Sentinels "
+                                            "to agree on a failure and authorize a failover.",
+                                            "member"};
 const MetricFamily kSentinelMasterDown{"quorumwatch_sentinel_master_down", MetricType::gauge,
-                                       "Whether the master is down as this Sentinel sees it: subjective (by "
-                                       "itself) or objective (a quorum agrees).",
+                                       "1 if this Sentinel considers the master down; kind is subjective "
+                                       "(SDOWN, its own view) or objective (ODOWN, a quorum agrees).",
                                        "member kind"};
 
 namespace {

@@ -13,7 +13,8 @@ namespace {
 /// An error in any reply is the error of all.
 Task<Result<RedisExchange>> ask_master(RedisLocks::Master master, RedisPipeline pipeline,
                                        SteadyTime deadline) {
-  if (!master.connection) co_return fail(ErrorKind::unreachable, "no single master answers for it");
+  if (!master.connection)
+    co_return fail(ErrorKind::unreachable, "the key has no reachable master, or more than one");
   auto exchange = co_await master.connection->exchange(pipeline, deadline);
   if (!exchange) co_return exchange;
   for (const auto& answer : exchange->answers) {
@@ -57,7 +58,7 @@ Task<Result<void>> RedisLocks::take_and_release(std::string name, SteadyTime dea
   const auto told = co_await ask_master(master_of_(name), std::move(pipeline), deadline);
   if (!told) co_return std::unexpected(told.error());
   if (told->value(1).integer != 1)
-    co_return fail(ErrorKind::protocol, "the lock was gone before it was given back");
+    co_return fail(ErrorKind::protocol, "the lock disappeared before it was released");
   co_return Result<void>();
 }
 

@@ -12,36 +12,36 @@ constexpr std::uint16_t kSentinelPort = 26379;
 void declare(config::Fields& fields, RedisOptions& options) {
   options.finds_members =
       fields.addresses("members", &options.members, address_rule(kRedisPort),
-                       "Address of every data node, host[:port]; the port defaults to 6379. Of a Redis "
-                       "Cluster some nodes, from which the others are found.");
+                       "Address of every data node, as host[:port]. The default port is 6379. For a Redis "
+                       "Cluster, list some nodes; the others are discovered.");
   fields.optional("shards", config::Choice{&options.shards, {"automatic", "all", "given"}},
-                  "Of a Redis Cluster. `all`: every node is found and asked, and each shard is a scope. "
-                  "`given`: only `members` are asked, which are one shard. `automatic`: all, unless "
-                  "`members` are several nodes of one shard, or its only one.");
+                  "Redis Cluster only. `all`: discover and probe every node; each shard is a scope. `given`: "
+                  "probe only `members`, which form one shard. `automatic`: `all`, unless `members` are "
+                  "several nodes of one shard or a shard's only node.");
   options.finds_sentinels =
       fields.addresses("sentinels", &options.sentinels, address_rule(kSentinelPort, false),
-                       "Address of every Sentinel, host[:port]; the port defaults to 26379. Empty: "
+                       "Address of every Sentinel, as host[:port]. The default port is 26379. Omit for "
                        "replication without Sentinels.");
   options.has_sentinels = options.finds_sentinels || !options.sentinels.empty();
   fields.optional(
       "sentinel_master", &options.sentinel_master,
-      "The name under which the Sentinels monitor the master; needed only where they monitor several.");
+      "Name under which the Sentinels monitor the master. Required only if they monitor several masters.");
   fields.optional("username", &options.username,
-                  "The ACL user on the data nodes; the default user when it is left out.");
+                  "The ACL user on the data nodes. If omitted, the default user is used.");
   fields.optional("password_file", &options.password, "The password on the data nodes.");
   fields.optional("sentinel_username", &options.sentinel_username, "The ACL user on the Sentinels.");
   fields.optional("sentinel_password_file", &options.sentinel_password, "The password on the Sentinels.");
   config::tls_fields(fields, options.tls);
-  options.locks = read_lock_options(
-      fields,
-      "Keys that a leader holds all the time; each is a scope, and its value is shown as the holder.");
+  options.locks = read_lock_options(fields,
+                                    "Lock keys that a leader holds continuously. Each key is a scope, and "
+                                    "its value is shown as the holder.");
   fields.optional("streams", &options.streams,
-                  "Keys of streams, in database 0, whose consumer groups are watched.");
+                  "Stream keys in database 0 whose consumer groups are monitored.");
   options.queues = read_queue_options(fields);
-  options.events =
-      read_event_options(fields,
-                         "Streams whose entries are checked to arrive once and in order. The first step of a "
-                         "pointer is a field of the entry, further steps go into its JSON.");
+  options.events = read_event_options(
+      fields,
+      "Streams to check for missing, duplicate and out-of-order entries. The first segment of a pointer "
+      "names a field of the entry; further segments point into that field's JSON.");
   clock_profile_field(fields, options.clock_profile);
 }
 

@@ -38,7 +38,7 @@ Task<void> RedisStream::ask(std::string member, RedisConnection& master, Facts& 
   if (!asked)
     into.warnings.push_back(
         gap(GapPart::queues, gap_reason(asked.error()),
-            fmt::format("the stream {} is not seen whole: {}", key_, asked.error().message())));
+            fmt::format("the stream {} is not fully monitored: {}", key_, asked.error().message())));
 }
 
 Task<Result<void>> RedisStream::ask_groups(std::string member, RedisConnection& master, Facts& into,
@@ -56,7 +56,7 @@ Task<Result<void>> RedisStream::ask_groups(std::string member, RedisConnection& 
   Result<void> outcome;
   if (groups->size() > kMostGroups) {
     groups->resize(kMostGroups);
-    outcome = fail(ErrorKind::too_large, "it has more than 200 groups");
+    outcome = fail(ErrorKind::too_large, "the stream has more than 200 consumer groups");
   }
   std::map<std::string, Seen> all;
   for (const auto& group : *groups) {

@@ -23,7 +23,8 @@ std::string no_watch(const wire::SentinelMaster* by_others) {
   const std::string cure = by_others ? fmt::format("{} {} {} {}", by_others->name, by_others->ip,
                                                    by_others->port, by_others->quorum.value_or(2))
                                      : "NAME ADDRESS PORT QUORUM";
-  return "it does not watch the master and votes for no fail-over: SENTINEL MONITOR " + sanitize(cure);
+  return "this Sentinel does not monitor the master and cannot vote in a failover: run SENTINEL MONITOR " +
+         sanitize(cure);
 }
 
 }  // namespace
@@ -36,11 +37,10 @@ void add_warnings(std::span<const RedisSaid> said, const RedisNames& names, std:
     if (!known) into.warnings.push_back(std::move(warning));
   };
   if (several_shards) {
-    into.warnings.push_back(gap(
-        GapPart::leadership, GapReason::permission,
-        "several masters share no history, as the shards of a Redis Cluster do, so that nobody is said to "
-        "lead: allow +cluster|info +cluster|nodes, or name each shard (its master and replicas) as a target "
-        "of its own"));
+    into.warnings.push_back(gap(GapPart::leadership, GapReason::permission,
+                                "no leader is reported because several masters share no replication history, "
+                                "like the shards of a Redis Cluster: grant +cluster|info +cluster|nodes, or "
+                                "configure one target per shard (a master and its replicas)"));
   }
   const auto* master = find_master(said);
   for (const RedisSaid& one : said) {
@@ -49,8 +49,9 @@ void add_warnings(std::span<const RedisSaid> said, const RedisNames& names, std:
     if (!sentinel->master) {
       add(sentinel->member, no_watch(master));
     } else if (!sentinel_master.empty() && sentinel->master->name != sentinel_master) {
-      add(sentinel->member, fmt::format("it watches the master as '{}': say so under 'sentinel_master'",
-                                        sanitize(sentinel->master->name, 40)));
+      add(sentinel->member,
+          fmt::format("this Sentinel monitors the master as '{}': set 'sentinel_master' to that name",
+                      sanitize(sentinel->master->name, 40)));
     }
   }
 }

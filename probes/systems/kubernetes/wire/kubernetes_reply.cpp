@@ -22,7 +22,7 @@ Result<KubernetesLease> parse_kubernetes_lease(std::string_view body) {
 
 Result<std::string> parse_kubernetes_version(std::string_view body) {
   auto root = JsonReader::of(body);
-  if (!root.has("gitVersion")) root.complain("gitVersion", "the version of an API server of Kubernetes");
+  if (!root.has("gitVersion")) root.complain("gitVersion", "the version of a Kubernetes API server");
   return root.finish(root.name("gitVersion"));
 }
 

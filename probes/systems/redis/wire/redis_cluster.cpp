@@ -98,7 +98,7 @@ Result<std::vector<RedisClusterNode>> parse_cluster_nodes(std::string_view text)
     node.epoch = *epoch;
     for (std::size_t i = kFirstSlots; i < words.size(); ++i) {
       if (!add_slots(words[i], node))
-        return fail(ErrorKind::protocol, "CLUSTER NODES: expected slots in rising order");
+        return fail(ErrorKind::protocol, "CLUSTER NODES: expected slots in ascending order");
     }
   }
   if (std::ranges::count_if(out, &RedisClusterNode::myself) != 1)

@@ -245,7 +245,7 @@ void read_redis_info(std::string_view text, RedisInfo& into) {
 
 Result<SentinelMaster> read_sentinel_master(const RespValue& reply) {
   if (!reply.is(Kind::array) || reply.items.size() % 2 != 0)
-    return malformed("SENTINEL", "expected names with values");
+    return malformed("SENTINEL", "expected name-value pairs");
   SentinelMaster master;
   for (std::size_t i = 0; i < reply.items.size(); i += 2)
     take_field(reply.items[i].text, reply.items[i + 1].text, master);

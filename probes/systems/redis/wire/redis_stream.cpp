@@ -31,9 +31,9 @@ std::unexpected<Error> no_reply_to(std::string_view command, const RespValue& re
   auto kind = ErrorKind::protocol;
   if (reply.is(RespValue::Kind::error) && reply.text.starts_with("NOPERM")) kind = ErrorKind::rejected;
   if (reply.is(RespValue::Kind::error) && reply.text.contains("no such key")) kind = ErrorKind::config;
-  return fail(kind, fmt::format("{}: {}", command,
-                                reply.is(RespValue::Kind::error) ? sanitize(reply.text)
-                                                                 : "the reply is not as expected"));
+  return fail(
+      kind, fmt::format("{}: {}", command,
+                        reply.is(RespValue::Kind::error) ? sanitize(reply.text) : "unexpected reply format"));
 }
 
 }  // namespace

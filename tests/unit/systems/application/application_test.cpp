@@ -41,9 +41,9 @@ TEST(Application, TwoThatLeadAreProvenAndTheHolderIsNamed) {
 TEST(Application, ALockThatIsNotReadOrHasOtherNamesAccusesNobody) {
   TextCluster jobs(kApplication, {job(1, true)}, kByName + ", lock: {target: consul/c, scope: l}");
   jobs.look_again();
-  EXPECT_THAT(jobs.warnings(), HasSubstr("consul/c must be asked by this daemon"));
+  EXPECT_THAT(jobs.warnings(), HasSubstr("this daemon must also probe consul/c"));
   look_beside_holder(jobs, "0fdf508a");
-  EXPECT_THAT(jobs.warnings(), HasSubstr("has the name of no member"));
+  EXPECT_THAT(jobs.warnings(), HasSubstr("matches no member"));
   EXPECT_FALSE(jobs.value("quorumwatch_leader_without_lock"));
 }
 
@@ -87,7 +87,8 @@ TEST(Application, ALoadBalancerIsNamedAndOneInstanceIsNeverTwoLeaders) {
     jobs.member(1) = words;
     jobs.look_again();
   }
-  EXPECT_THAT(jobs.round().facts.unanswered.at(0).error.message(), HasSubstr("name each instance"));
+  EXPECT_THAT(jobs.round().facts.unanswered.at(0).error.message(),
+              HasSubstr("list each instance's own address"));
 }
 
 TEST(Application, AStarInALabelMakesScopes) {
@@ -121,16 +122,16 @@ TEST(Application, WhereAllAreActiveNobodyLeads) {
 TEST(Application, APointerThatFindsNothingIsUnknownAndSaidSo) {
   const TextCluster one(kApplication, {job(1, true)}, "leader: {pointer: /leader}");
   EXPECT_FALSE(one.value("quorumwatch_leader_absent_seconds"));
-  EXPECT_THAT(one.warnings(), HasSubstr("no answer has a value for /leader"));
+  EXPECT_THAT(one.warnings(), HasSubstr("no response has a value for /leader"));
 }
 
 TEST(Application, RefusesKeysThatContradictEachOther) {
   EXPECT_THAT(problem_with(kApplication, ""), HasSubstr("unless 'expect' is all_active"));
-  EXPECT_THAT(problem_with(kApplication, "leader: {pointer: a.b}"), HasSubstr("begins with '/'"));
+  EXPECT_THAT(problem_with(kApplication, "leader: {pointer: a.b}"), HasSubstr("must start with '/'"));
   EXPECT_THAT(problem_with(kApplication, "leader: {pointer: /*/role}, expect: one_leader"),
-              HasSubstr("say one_per_scope"));
+              HasSubstr("must be one_per_scope"));
   EXPECT_THAT(problem_with(kApplication, "leader: {metric: up}, epoch: /term"),
-              HasSubstr("name of a metric"));
+              HasSubstr("expected a metric name"));
   EXPECT_THAT(problem_with(kApplication, kByName + ", lock: {target: c, scope: l}"),
               HasSubstr("system/name"));
 }

@@ -51,7 +51,7 @@ TEST(Kubernetes, AsksAnotherServerWhereOneCannotRead) {
 
 TEST(Kubernetes, SaysWhatIsWrongWithALease) {
   EXPECT_THAT(TextCluster(kKubernetes, {api_server(http("", "404 No"))}, "leases: jobs/one").warnings(),
-              HasSubstr("no such Lease"));
+              HasSubstr("the Lease does not exist"));
   EXPECT_THAT(problem_with(kKubernetes, "leases: kube-node-lease/node-1"), HasSubstr("heartbeats"));
   EXPECT_THAT(problem_with(kKubernetes, "leases: ../secrets"), HasSubstr("expected namespace/name"));
   EXPECT_THAT(problem_with(kKubernetes, "leases: [a/b, a/b]"), HasSubstr("twice"));

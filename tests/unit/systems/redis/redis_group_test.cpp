@@ -149,7 +149,7 @@ TEST(RedisGroup, HasNoLeaderOfTheShardsOfACluster) {
   }
   EXPECT_EQ(facts.positions.size(), 3u) << "lag and links are right for each shard";
   EXPECT_EQ(facts.warnings.size(), 1u);
-  EXPECT_TRUE(warnings(facts).contains("name each shard")) << warnings(facts);
+  EXPECT_TRUE(warnings(facts).contains("one target per shard")) << warnings(facts);
   EXPECT_EQ(leaders(redis.read({master(kA, "a", cluster), silent(kB), silent(kC)})), 0u)
       << "who is silent is a shard all the same";
 }
@@ -252,10 +252,10 @@ TEST(RedisGroup, TakesNoVoteFromASentinelThatForgotTheMaster) {
   EXPECT_EQ(claim_of(one, kS3)->claim, Claim::unknown);
   EXPECT_EQ(reachable(one, kS1), 1);
   EXPECT_EQ(reachable(one, kS3), 0);
-  EXPECT_EQ(warnings(one),
-            kS3 +
-                ": it does not watch the master and votes for no fail-over: SENTINEL MONITOR main "
-                "10.0.0.1 6379 2\n");
+  EXPECT_EQ(warnings(one), kS3 +
+                               ": this Sentinel does not monitor the master and cannot vote in a failover: "
+                               "run SENTINEL MONITOR main "
+                               "10.0.0.1 6379 2\n");
   const Facts dead = redis.read({master(kA, "a"), sentinel(kS1, {.heard = 2}), silent(kS2), forgetful(kS3)});
   EXPECT_EQ(reachable(dead, kS1), 0) << "CKQUORUM counts on a vote that nobody gives";
   const Facts all = redis.read({master(kA, "a"), forgetful(kS1), forgetful(kS2), forgetful(kS3)});
@@ -287,7 +287,7 @@ TEST(RedisGroup, FindsTheMasterUnderItsNewName) {
   auto renamed = sentinel(kS1, {.master = "orders"});
   EXPECT_EQ(redis.find_renamed(std::get<RedisSentinelSaid>(renamed)), "orders");
   EXPECT_EQ(warnings(redis.read({master(kA, "a"), renamed})),
-            kS1 + ": it watches the master as 'orders': say so under 'sentinel_master'\n");
+            kS1 + ": this Sentinel monitors the master as 'orders': set 'sentinel_master' to that name\n");
   auto other = sentinel(kS1, {.master = "orders", .host = "10.7.7.7"});
   EXPECT_FALSE(redis.find_renamed(std::get<RedisSentinelSaid>(other)));
 }

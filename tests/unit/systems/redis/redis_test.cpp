@@ -387,9 +387,9 @@ TEST_F(RedisProbe, GivesTheWordsOfARefusal) {
        "INFO: NOPERM this user has no permissions"},
       {"-BUSY Redis is busy running a script\r\n", ErrorKind::rejected,
        "INFO: BUSY Redis is busy running a script"},
-      {":5\r\n", ErrorKind::protocol, "INFO: expected a text"},
+      {":5\r\n", ErrorKind::protocol, "INFO: expected a string"},
       {"$0\r\n\r\n", ErrorKind::protocol, "INFO: no role"},
-      {"$13\r\nrole:sentinel\r\n", ErrorKind::config, "it is a Sentinel and belongs under 'sentinels'"},
+      {"$13\r\nrole:sentinel\r\n", ErrorKind::config, "this server is a Sentinel: move it to 'sentinels'"},
       {"HTTP/1.1 400\r\n", ErrorKind::protocol, "not RESP: no reply starts with byte 0x48 at offset 0"},
       {"$1000000000\r\n", ErrorKind::too_large,
        "string of 1000000000 bytes where 1048576 are allowed in a reply at offset 0"},
@@ -412,7 +412,7 @@ TEST_F(RedisProbe, RefusesMoreAnswersThanQuestions) {
   auto& server = serve(script);
   const Facts facts = ask(*make({{"members", {server.address()}}}));
   ASSERT_EQ(facts.unanswered.size(), 1u);
-  EXPECT_EQ(facts.unanswered[0].error.message(), "more answers than questions");
+  EXPECT_EQ(facts.unanswered[0].error.message(), "received more replies than commands were sent");
 }
 
 TEST_F(RedisProbe, LogsInOncePerConnection) {
@@ -568,9 +568,9 @@ TEST_F(RedisProbe, ListsTheMastersOfASentinelThatMonitorsSeveral) {
   auto& watcher = serve(script);
   const Facts facts = ask(*make({{"members", {master.address()}}, {"sentinels", {watcher.address()}}}));
   ASSERT_TRUE(unanswered_by(facts, watcher.address()));
-  EXPECT_EQ(
-      unanswered_by(facts, watcher.address())->error,
-      Error(ErrorKind::config, "it monitors 2 masters (main, other), so 'sentinel_master' must name one"));
+  EXPECT_EQ(unanswered_by(facts, watcher.address())->error,
+            Error(ErrorKind::config,
+                  "this Sentinel monitors 2 masters (main, other): set 'sentinel_master' to one of them"));
 }
 
 TEST_F(RedisProbe, ReadsTroubleThatASentinelSees) {
@@ -673,8 +673,8 @@ TEST(RedisOptions, AreCheckedWhenTheyAreRead) {
     std::string_view problem;
   } cases[] = {
       {{}, "members: must name at least one data node"},
-      {{{"members", {"a:1", "a:1"}}}, "members: a:1 is there twice"},
-      {{{"members", {"a"}}, {"sentinels", {"a:6379"}}}, "sentinels: a:6379 is there twice"},
+      {{{"members", {"a:1", "a:1"}}}, "members: a:1 is listed twice"},
+      {{{"members", {"a"}}, {"sentinels", {"a:6379"}}}, "sentinels: a:6379 is listed twice"},
       {{{"members", {"a"}}, {"sentinel_master", {"m"}}}, "sentinel_master: needs 'sentinels'"},
       {{{"members", {"a"}}, {"username", {"u"}}}, "username: needs 'password_file'"},
       {{{"members", {"a"}}, {"sentinels", {"a"}}, {"sentinel_username", {"u"}}},
