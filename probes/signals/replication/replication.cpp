@@ -12,28 +12,26 @@ namespace {
 
 using enum MetricType;
 
-constexpr MetricFamily kSeconds{metric::kReplicationLagSeconds, gauge,
-                                "How long ago the leader went beyond what the replica has, by our own "
-                                "history of the leader's positions and less the delay that it is kept "
-                                "behind by on purpose; grows while the "
-                                "replica is cut off or the leader cannot be asked.",
-                                "member scope"};
-constexpr MetricFamily kLowerBound{
-    metric::kReplicationLagIsLowerBound, gauge,
-    "Whether the lag in seconds is only known to be at least as long, because it began before our history, "
-    "or while the leader could not be asked.",
+constexpr MetricFamily kSeconds{
+    metric::kReplicationLagSeconds, gauge,
+    "Time since the leader passed the replica's position, from quorumwatch's history of leader positions, "
+    "minus any configured delay. Grows while the replica is disconnected or the leader is unreachable.",
     "member scope"};
+constexpr MetricFamily kLowerBound{metric::kReplicationLagIsLowerBound, gauge,
+                                   "1 if the lag in seconds is only a lower bound, because it began before "
+                                   "the recorded history or while the leader was unreachable.",
+                                   "member scope"};
 constexpr MetricFamily kBytes{
     metric::kReplicationLagBytes, gauge,
-    "What the leader has written and the replica has not; absent while the leader cannot be asked.",
+    "Bytes that the leader has written and the replica has not. Absent while the leader is unreachable.",
     "member scope"};
 constexpr MetricFamily kEntries{
     metric::kReplicationLagEntries, gauge,
-    "Log entries that the leader has and the replica has not; absent while the leader cannot be asked.",
+    "Log entries that the leader has and the replica does not. Absent while the leader is unreachable.",
     "member scope"};
-constexpr MetricFamily kLinkUp{metric::kReplicationLinkUp, gauge,
-                               "Whether the replica's link to its leader is up; absent when nobody says.",
-                               "member scope"};
+constexpr MetricFamily kLinkUp{
+    metric::kReplicationLinkUp, gauge,
+    "1 if the replica is connected to its leader. Absent if neither reports the link state.", "member scope"};
 constexpr const MetricFamily* kFamilies[] = {&kSeconds, &kLowerBound, &kBytes, &kEntries, &kLinkUp};
 
 // More than the time on the way and between two looks explain.

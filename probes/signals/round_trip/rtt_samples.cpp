@@ -12,84 +12,88 @@ namespace {
 using enum MetricType;
 
 constexpr MetricFamily kSeconds{metric::kRttSeconds, gauge,
-                                "Round trip to the member, the median of the round.", "member method"};
+                                "Median round-trip time to the member in the last probe round.",
+                                "member method"};
 constexpr MetricFamily kError{metric::kRttErrorSeconds, gauge,
-                              "How much of the round trip may be ours or the member's rather than the "
-                              "network's; absent where it is not known.",
+                              "Maximum part of the round-trip time that was spent in quorumwatch or the "
+                              "member instead of the network. Absent if unknown.",
                               "member method"};
 constexpr MetricFamily kTail{"quorumwatch_rtt_p99_seconds", gauge,
-                             "Round trip that 99 of 100 within the last five minutes did not exceed; up to 6 "
-                             "% too high, never too low.",
+                             "99th percentile round-trip time over the last 5 minutes. Overestimates by at "
+                             "most 6% and never underestimates.",
                              "member method"};
 constexpr MetricFamily kDistribution{"quorumwatch_rtt_distribution_seconds", histogram,
-                                     "All round trips to the member since the process began.",
+                                     "Round-trip times to the member since the process started.",
                                      "member method le"};
-constexpr MetricFamily kJitter{metric::kRttJitterSeconds, gauge,
-                               "Mean difference of one round trip from the one before on the same path, "
-                               "smoothed as in RFC 3550.",
-                               "member method"};
+constexpr MetricFamily kJitter{
+    metric::kRttJitterSeconds, gauge,
+    "Mean difference between consecutive round-trip times on the same path, smoothed as in RFC 3550.",
+    "member method"};
 constexpr MetricFamily kHeld{metric::kRttPeerHeldSeconds, gauge,
-                             "How long the member itself held a packet before it answered, the median of the "
-                             "round; no part of the round trip.",
+                             "Median time that the member took to reply to a packet in the last probe round. "
+                             "Not included in the round-trip time.",
                              "member method"};
-constexpr MetricFamily kSendLag{"quorumwatch_rtt_send_lag_seconds", gauge,
-                                "How much later than planned we sent a packet, the worst of the round.",
-                                "member method"};
+constexpr MetricFamily kSendLag{
+    "quorumwatch_rtt_send_lag_seconds", gauge,
+    "Longest delay between the scheduled and the actual send time of a packet in the last probe round.",
+    "member method"};
 constexpr MetricFamily kSlow{
     metric::kRttSlow, gauge,
-    "Whether a part of the way takes half as long again, and 0.5 ms more, than at its "
-    "best within the last hour: the wire, the peer that holds packets, or we "
-    "ourselves (self) that send them late.",
+    "1 if a part of the delay is at least 50% and 0.5 ms above its best value in the last hour. The parts "
+    "are wire (the network), peer (the member's reply time) and self (quorumwatch's send delay).",
     "member method part"};
-constexpr MetricFamily kDegraded{metric::kRttMethodDegraded, gauge,
-                                 "Whether a better method was wanted than can be had.", "member method"};
-constexpr MetricFamily kPaths{metric::kRttPaths, gauge,
-                              "Paths to the member that are told apart: its addresses, and source ports.",
-                              "member method"};
+constexpr MetricFamily kDegraded{
+    metric::kRttMethodDegraded, gauge,
+    "1 if the preferred measurement method is unavailable and a fallback is used.", "member method"};
+constexpr MetricFamily kPaths{
+    metric::kRttPaths, gauge,
+    "Number of separately measured paths (addresses and source ports) to the member.", "member method"};
 constexpr MetricFamily kPathSpread{"quorumwatch_rtt_path_spread_seconds", gauge,
-                                   "Difference of the medians of the slowest and the fastest path; absent "
-                                   "where there is one.",
+                                   "Difference between the median round-trip times of the slowest and the "
+                                   "fastest path. Absent with a single path.",
                                    "member method"};
-constexpr MetricFamily kPathLoss{metric::kRttWorstPathLossRatio, gauge,
-                                 "Loss of the path that loses most within the last two minutes; absent where "
-                                 "there is one path.",
-                                 "member method"};
+constexpr MetricFamily kPathLoss{
+    metric::kRttWorstPathLossRatio, gauge,
+    "Packet loss ratio of the worst path over the last 2 minutes. Absent with a single path.",
+    "member method"};
 constexpr MetricFamily kSent{"quorumwatch_rtt_sent_total", counter, "Packets sent to the member.",
                              "member method"};
 constexpr MetricFamily kReceived{"quorumwatch_rtt_received_total", counter,
-                                 "Packets that were answered in time, each counted once.", "member method"};
+                                 "Packets answered before the timeout, excluding duplicates.",
+                                 "member method"};
 constexpr MetricFamily kLate{"quorumwatch_rtt_late_total", counter,
-                             "Answers that came after their packet had been counted as lost.",
+                             "Replies that arrived after their packet had been counted as lost.",
                              "member method"};
-constexpr MetricFamily kDuplicate{"quorumwatch_rtt_duplicate_total", counter,
-                                  "Answers to packets that had been answered already.", "member method"};
-constexpr MetricFamily kReordered{"quorumwatch_rtt_reordered_total", counter,
-                                  "Answers that overtook one another.", "member method"};
-constexpr MetricFamily kDisturbed{"quorumwatch_rtt_disturbed_total", counter,
-                                  "Answers that were thrown away, as a clock step or a stall of our own made "
-                                  "their times useless.",
+constexpr MetricFamily kDuplicate{"quorumwatch_rtt_duplicate_total", counter, "Duplicate replies received.",
                                   "member method"};
-constexpr MetricFamily kLost{"quorumwatch_rtt_lost_total", counter,
-                             "Packets that were not answered in time, by the direction in which they were "
-                             "lost.",
-                             "member method direction"};
+constexpr MetricFamily kReordered{"quorumwatch_rtt_reordered_total", counter,
+                                  "Replies received out of order.", "member method"};
+constexpr MetricFamily kDisturbed{
+    "quorumwatch_rtt_disturbed_total", counter,
+    "Replies discarded because a clock step or a stall in quorumwatch invalidated their timestamps.",
+    "member method"};
+constexpr MetricFamily kLost{
+    "quorumwatch_rtt_lost_total", counter,
+    "Packets not answered before the timeout, by the direction in which they were lost.",
+    "member method direction"};
 constexpr MetricFamily kLossRatio{metric::kRttLossRatio, gauge,
-                                  "Packets of the last minute that were never answered.", "member method"};
-constexpr MetricFamily kLossSamples{metric::kRttLossSamples, gauge, "Packets that the loss ratios rest on.",
-                                    "member method"};
-constexpr MetricFamily kLossDirection{
-    metric::kRttLossDirectionRatio, gauge,
-    "The loss ratio, taken apart by the direction in which packets were lost.", "member method direction"};
+                                  "Fraction of the packets in the last minute that were never answered.",
+                                  "member method"};
+constexpr MetricFamily kLossSamples{metric::kRttLossSamples, gauge,
+                                    "Number of packets on which the loss ratios are based.", "member method"};
+constexpr MetricFamily kLossDirection{metric::kRttLossDirectionRatio, gauge,
+                                      "Packet loss ratio by the direction in which the packets were lost.",
+                                      "member method direction"};
 constexpr MetricFamily kConfirmed{metric::kRttLossConfirmed, gauge,
-                                  "1 when it is certain that about one packet in a hundred or more is lost "
-                                  "(any), and in which direction where that can be told.",
+                                  "1 if packet loss of about 1% or more is statistically confirmed, overall "
+                                  "(any) and per direction if the method shows it.",
                                   "member method direction"};
 constexpr MetricFamily kConfirmedSamples{
     "quorumwatch_rtt_loss_confirmed_samples", gauge,
-    "Packets that the verdict of quorumwatch_rtt_loss_confirmed rests on.", "member method direction"};
+    "Number of packets on which quorumwatch_rtt_loss_confirmed is based.", "member method direction"};
 constexpr MetricFamily kLeftOut{"quorumwatch_rtt_left_out_total", counter,
-                                "Round trips and trains of packets that were not taken in, as there are more "
-                                "than 1024 members and methods.",
+                                "Round trips and packet bursts dropped because the target has more than "
+                                "1,024 pairs of member and method.",
                                 ""};
 constexpr const MetricFamily* kFamilies[] = {
     &kSeconds, &kError,     &kTail,        &kDistribution,  &kJitter,     &kHeld,

@@ -9,22 +9,16 @@ using enum MetricType;
 
 constexpr MetricFamily kElectionTimeout{
     "quorumwatch_election_timeout_seconds", gauge,
-    "How long the members wait for a leader before they elect another, as "
-    "the target says or the configuration.",
-    ""};
-constexpr MetricFamily kElectionMargin{
-    "quorumwatch_election_timeout_margin_ratio", gauge,
-    "Election time-out over ten times the round trip to the member "
-    "(quorumwatch_rtt_p99_seconds of this method): below 1 elections are to "
-    "be expected without any failure.",
-    "member method"};
-constexpr MetricFamily kHeartbeat{"quorumwatch_heartbeat_interval_seconds", gauge,
-                                  "How often the leader says that it is there, as the target says or the "
-                                  "configuration.",
-                                  ""};
+    "Election timeout, as reported by the target or set in the configuration.", ""};
+constexpr MetricFamily kElectionMargin{"quorumwatch_election_timeout_margin_ratio", gauge,
+                                       "Election timeout divided by 10 times quorumwatch_rtt_p99_seconds. "
+                                       "Below 1, expect elections without any failure.",
+                                       "member method"};
+constexpr MetricFamily kHeartbeat{
+    "quorumwatch_heartbeat_interval_seconds", gauge,
+    "The leader's heartbeat interval, as reported by the target or set in the configuration.", ""};
 constexpr MetricFamily kHeartbeatMargin{"quorumwatch_heartbeat_margin_ratio", gauge,
-                                        "Heartbeat interval over the round trip to the member "
-                                        "(quorumwatch_rtt_p99_seconds of this method).",
+                                        "Heartbeat interval divided by quorumwatch_rtt_p99_seconds.",
                                         "member method"};
 constexpr const MetricFamily* kFamilies[] = {&kElectionTimeout, &kElectionMargin, &kHeartbeat,
                                              &kHeartbeatMargin};

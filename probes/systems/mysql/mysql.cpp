@@ -51,8 +51,9 @@ class MysqlLook {
     co_await ask_values(kMysqlVariables);
     answer_.asked = last_.asked;
     if (said().values["server_id"].empty())
-      co_return std::unexpected(broken_.value_or(
-          last_.rows ? Error(ErrorKind::protocol, "it tells no server_id") : last_.rows.error()));
+      co_return std::unexpected(
+          broken_.value_or(last_.rows ? Error(ErrorKind::protocol, "the server does not report a server_id")
+                                      : last_.rows.error()));
     // In MariaDB it waits for the same lock as SHOW REPLICA STATUS. Only Galera cannot be judged without it.
     if (said().is_galera() || !skips(kMysqlStatus, GapPart::replication)) co_await ask_values(kMysqlStatus);
     co_await ask_channels();
@@ -60,7 +61,7 @@ class MysqlLook {
       said().group = co_await rows(kMysqlGroupMembers);
       if (!said().group)
         warn(GapPart::membership, GapReason::permission,
-             "its group is not seen: GRANT SELECT ON performance_schema.replication_group_members");
+             "cannot read the group members: GRANT SELECT ON performance_schema.replication_group_members");
     }
     if (said().is_aurora() && !skips(kAuroraLag, GapPart::replication)) {
       const auto lag = co_await rows(kAuroraLag);
@@ -73,7 +74,7 @@ class MysqlLook {
     answer_.asked.received = last_.asked.received;
     if (is_proxy())
       warn(
-          "a proxy or router answers there, which hides a second writer: name each server by its own "
+          "this address is a proxy or router, which can hide a second primary: list each server by its own "
           "address");
     co_return std::move(answer_);
   }
@@ -122,7 +123,7 @@ class MysqlLook {
     if (refused_with("(1064)")) told = co_await rows("SHOW SLAVE STATUS");  // before MySQL 8.0.22
     if (refused_with("(1227)") && !said().is_galera())
       warn(GapPart::replication, GapReason::permission,
-           std::string("whom it follows is not seen: GRANT ") +
+           std::string("cannot read the replica status: GRANT ") +
                (said().is_mariadb() ? "REPLICA MONITOR" : "REPLICATION CLIENT") + " ON *.*");
     if (!told) co_return;
     auto& channels = said().channels.emplace();
@@ -228,8 +229,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
 ProbeMaker read_mysql(config::Fields& fields) {
   MysqlOptions options;
   options.access = read_access(
-      fields, 3306,
-      "Address of every server, each its own and no router's or proxy's; the port is 3306 if not given.");
+      fields, 3306, "Address of each server. Do not list routers or proxies. The default port is 3306.");
   options.login =
       read_login(fields, "A user with REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).", true);
   fields.optional("sslmode", config::Choice{&options.sslmode, {"verify-full", "verify-ca"}},
@@ -238,7 +238,7 @@ ProbeMaker read_mysql(config::Fields& fields) {
   const auto& tls = options.access.tls;
   fields.check("sslmode",
                options.sslmode != "verify-ca" || (!tls.ca_file.value.empty() && !tls.insecure_skip_verify),
-               "verify-ca needs tls.ca_file, without tls.insecure_skip_verify");
+               "verify-ca requires tls.ca_file and cannot be combined with tls.insecure_skip_verify");
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     std::deque<MysqlConnection> members;
@@ -267,15 +267,16 @@ const ProbeKind kMysql{
     .system = "mysql",
     .summary = "MySQL 8.0 to 9 and MariaDB 10.6 to 11: replication, Group Replication, Galera, Aurora",
     .measures =
-        "Who may write and who leads; how far replicas are behind, in transactions and seconds; threads that "
-        "stopped, and why; transactions that only one side has. Where all members write: who has a majority, "
-        "who is synced, and Galera's flow control.",
+        "Which servers are writable and which is the primary, replica lag in transactions and seconds, "
+        "stopped replication threads and their errors, and errant transactions. In multi-primary clusters: "
+        "which members have a majority, which are synced, and Galera flow control.",
     .asks =
-        "SHOW GLOBAL VARIABLES and STATUS (a login); SHOW REPLICA STATUS (REPLICATION CLIENT, in MariaDB "
-        "REPLICA MONITOR); in a group performance_schema.replication_group_members (SELECT on it).",
+        "SHOW GLOBAL VARIABLES and STATUS (no privilege), SHOW REPLICA STATUS (REPLICATION CLIENT, or "
+        "REPLICA MONITOR in MariaDB) and, with Group Replication, "
+        "performance_schema.replication_group_members (SELECT).",
     .cannot_see =
-        "Writes that are in no binary log, and errant ones that another server wrote. Without GTIDs, in "
-        "Aurora and where all members write, the lag is the replica's own word, and a lower bound.",
+        "Writes that are not in a binary log, and errant transactions that another server wrote. Without "
+        "GTIDs, on Aurora and in multi-primary clusters, the lag is self-reported and a lower bound.",
     .metrics = kMysqlFamilies,
     .read = read_mysql,
     .threads_ended = &wait_for_handshake_turns,

@@ -186,7 +186,7 @@ Task<Result<void>> MysqlConnection::open(std::string statement, SteadyTime deadl
   }
   const auto addresses = co_await net_.resolver().resolve(to_.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
-  Result<void> opened = fail(ErrorKind::unreachable, "the name has no address");
+  Result<void> opened = fail(ErrorKind::unreachable, "the host name has no address");
   for (auto left = std::ssize(*addresses); const auto& address : *addresses) {
     const auto now = clock_.steady();
     opened = co_await open_at(address.to_string(), statement, now + (deadline - now) / left--);
@@ -229,7 +229,7 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   if (!admitted) co_return admitted;
   auto handle = std::make_shared<Handle>();
   auto& h = *handle;
-  if (h.mysql == nullptr) co_return fail(ErrorKind::internal, "no memory for a connection");
+  if (h.mysql == nullptr) co_return fail(ErrorKind::internal, "not enough memory for a connection");
   set_options(h);
   h.text = peer_ = std::move(address);
   h.username = login_.username;
@@ -254,7 +254,8 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   if (h.connected == nullptr) co_return std::unexpected(login_failed(h));
   for (auto* backoff : {&handshakes_, &logins_, &slow_logins_}) backoff->succeeded();
   if (tls_.enabled && mysql_get_ssl_cipher(h.mysql) == nullptr)
-    co_return fail(ErrorKind::rejected, "the server has no TLS: give it a certificate, or take 'tls' out");
+    co_return fail(ErrorKind::rejected,
+                   "the server does not support TLS: configure a server certificate, or remove 'tls'");
   greeting_ = sanitize(mysql_get_server_info(h.mysql));
   handle_ = std::move(handle);
   opened_ = clock_.steady();
@@ -300,7 +301,7 @@ Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadl
   while (true) {
     const int socket = mysql_get_socket(handle.mysql);
     if (bytes_received(socket) > handle.received + kMostMysqlBytes)
-      co_return fail(ErrorKind::too_large, "the answer has more than 1 MiB");
+      co_return fail(ErrorKind::too_large, "the reply is larger than 1 MiB");
     if (handle.awaited == 0) co_return Result<void>();
     const bool writes = (handle.awaited & MYSQL_WAIT_WRITE) != 0;
     const auto ready = co_await wait_for_descriptor(
@@ -329,7 +330,7 @@ Task<Result<SqlAnswer>> MysqlConnection::ask(std::string statement, SteadyTime d
   h.go_on = [&h](int ready) { return mysql_fetch_row_cont(&h.row, h.result, ready); };
   while (h.result != nullptr) {
     if (answer.rows->size() > kMostMysqlRows)
-      co_return fail(ErrorKind::too_large, "the answer has more than 1,024 rows");
+      co_return fail(ErrorKind::too_large, "the reply has more than 1,024 rows");
     net::clear_tls_errors();
     h.awaited = mysql_fetch_row_start(&h.row, h.result);
     done = co_await finish_statement(h, deadline);

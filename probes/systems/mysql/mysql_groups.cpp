@@ -9,21 +9,23 @@
 
 namespace qw::probes {
 
-const MetricFamily kMysqlGroupSize{
-    "quorumwatch_mysql_group_size", MetricType::gauge,
-    "Nodes of Galera or of a replication group that this member reaches, itself and arbitrators among them.",
-    "member"};
+const MetricFamily kMysqlGroupSize{"quorumwatch_mysql_group_size", MetricType::gauge,
+                                   "Number of Galera or Group Replication nodes that the member can reach, "
+                                   "including itself and arbitrators.",
+                                   "member"};
 const MetricFamily kMysqlComponents{
     metric::kMysqlPrimaryComponents, MetricType::gauge,
-    "Where all members write: the parts of the cluster that say they have a majority. One is right.", ""};
-const MetricFamily kGaleraState{"quorumwatch_galera_state", MetricType::gauge,
-                                "1 for the state of the node: joining, donor, joined, synced or unknown.",
-                                "member state"};
+    "Number of components of a multi-primary cluster that report having a majority. 1 is healthy.", ""};
+const MetricFamily kGaleraState{
+    "quorumwatch_galera_state", MetricType::gauge,
+    "1 for the current state of the Galera node: joining, donor, joined, synced or unknown.", "member state"};
 const MetricFamily kGaleraPaused{"quorumwatch_galera_flow_control_paused_seconds_total", MetricType::counter,
-                                 "How long the node's writes have waited for a slower node.", "member"};
-const MetricFamily kGaleraQueue{
-    "quorumwatch_galera_receive_queue_length", MetricType::gauge,
-    "Write sets that the node has yet to apply: the one with the most holds the others back.", "member"};
+                                 "Total time for which flow control has paused writes on the Galera node.",
+                                 "member"};
+const MetricFamily kGaleraQueue{"quorumwatch_galera_receive_queue_length", MetricType::gauge,
+                                "Write sets that the Galera node has received but not applied. The node with "
+                                "the longest queue slows down the others.",
+                                "member"};
 
 namespace {
 

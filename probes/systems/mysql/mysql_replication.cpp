@@ -9,18 +9,17 @@
 
 namespace qw::probes {
 
-const MetricFamily kDivergedTransactions{
-    metric::kSplitBrainDivergedTransactions, MetricType::gauge,
-    "Transactions that the member wrote itself and that the leader, or the other of two leaders, does not "
-    "have; in MariaDB at least so many.",
-    "member"};
+const MetricFamily kDivergedTransactions{metric::kSplitBrainDivergedTransactions, MetricType::gauge,
+                                         "Transactions that the member wrote and that the leader (or the "
+                                         "other of two leaders) does not have. A lower bound in MariaDB.",
+                                         "member"};
 const MetricFamily kMysqlStopped{metric::kMysqlReplicationStopped, MetricType::gauge,
-                                 "Channels of the replica whose receiver or applier does not run; the status "
-                                 "page has the server's reason.",
+                                 "Number of replication channels whose receiver or applier is not running. "
+                                 "The status page shows the error.",
                                  "member"};
 const MetricFamily kMysqlWritable{
     "quorumwatch_mysql_writable", MetricType::gauge,
-    "Whether the member takes the writes of ordinary users, whether it leads or not.", "member"};
+    "1 if the member accepts writes from ordinary users, whether or not it is the primary.", "member"};
 
 namespace {
 
@@ -42,7 +41,7 @@ void add_stopped(const std::vector<MysqlChannel>& channels, const Readings& out)
   for (const auto& one : channels) {
     if (one.runs()) continue;
     const std::string unexplained =
-        one.connecting && one.applies ? "it connects to " + one.address : "somebody has stopped it";
+        one.connecting && one.applies ? "connecting to " + one.address : "stopped without an error";
     reasons.push_back(one.reason.empty() ? unexplained : one.reason);
   }
   out.add(kMysqlStopped, reasons.size(), name_some(reasons));

@@ -103,7 +103,7 @@ class PostgresProbe final : public Probe {
   /// A role with REPLICATION may still be kept out by pg_hba.conf.
   Task<Result<std::vector<wire::TimelineSwitch>>> ask_history(Member& member, const PostgresSaid& said,
                                                               std::uint32_t timeline, SteadyTime deadline) {
-    Result<PostgresTable> table = fail(ErrorKind::rejected, "no right to read it");
+    Result<PostgresTable> table = fail(ErrorKind::rejected, "no permission to read the timeline history");
     if (said.may_replicate) {
       auto connection = member.connection.for_replication();
       table = co_await connection.command(fmt::format("TIMELINE_HISTORY {}", timeline), deadline);
@@ -118,7 +118,7 @@ class PostgresProbe final : public Probe {
     if (!table) co_return std::unexpected(table.error());
     // The file's name, then its content.
     const bool there = table->size() == 1 && table->front().size() == 2 && table->front()[1];
-    if (!there) co_return fail(ErrorKind::protocol, "no history");
+    if (!there) co_return fail(ErrorKind::protocol, "the timeline history does not exist");
     co_return wire::parse_timeline_history(*table->front()[1]);
   }
 
@@ -130,22 +130,19 @@ class PostgresProbe final : public Probe {
 };
 
 void declare(config::Fields& fields, Options& options) {
-  options.access =
-      read_access(fields, kPort,
-                  "Address of every server, primary and standbys, each its own and not a pooler's; the "
-                  "port defaults to 5432.");
-  fields.required("username", &options.username, "A role in pg_monitor.");
+  options.access = read_access(fields, kPort,
+                               "Address of the primary and of each standby. Do not list connection poolers. "
+                               "The default port is 5432.");
+  fields.required("username", &options.username, "A role that is a member of pg_monitor.");
   fields.optional("password_file", &options.password,
-                  "The role's password; without it, servers that ask for one refuse.");
-  fields.optional(
-      "database", &options.database,
-      "The database to connect to; nothing in it is read. Where it is not there, postgres or template1 "
-      "is used, with a warning.");
-  fields.optional(
-      "sslmode", &options.sslmode,
-      "TLS as libpq names it: disable, require, verify-ca or verify-full. Without it: verify-full "
-      "where 'tls' is there (require with insecure_skip_verify), else disable. The last two need "
-      "tls.ca_file.");
+                  "The role's password. Required if the server uses password authentication.");
+  fields.optional("database", &options.database,
+                  "The database to connect to. No data in it is read. If it does not exist, postgres or "
+                  "template1 is used, with a warning.");
+  fields.optional("sslmode", &options.sslmode,
+                  "The libpq TLS mode: disable, require, verify-ca or verify-full. The default is "
+                  "verify-full if 'tls' is set (require with insecure_skip_verify), otherwise disable. "
+                  "verify-ca and verify-full require tls.ca_file.");
   clock_profile_field(fields, options.clock_profile);
 }
 
@@ -163,15 +160,16 @@ void check(config::Fields& fields, const Options& options) {
   fields.check(
       "sslmode", mode == "disable" || mode == "require" || mode == "verify-ca" || mode == "verify-full",
       "must be disable, require, verify-ca or verify-full (allow and prefer fall back to plain text)");
-  fields.check("sslmode", mode != "disable" || !options.access.tls.enabled, "'disable' contradicts 'tls'");
+  fields.check("sslmode", mode != "disable" || !options.access.tls.enabled,
+               "'disable' cannot be combined with 'tls'");
   fields.check(options.sslmode ? "sslmode" : "tls", !verifies || !options.access.tls.ca_file.value.empty(),
-               fmt::format("'{}' needs tls.ca_file: libpq knows no authorities of the system", mode));
+               fmt::format("'{}' needs tls.ca_file: libpq does not use the system's CA certificates", mode));
   fields.check("sslmode", !verifies || !options.access.tls.insecure_skip_verify,
-               "contradicts tls.insecure_skip_verify");
+               "cannot be combined with tls.insecure_skip_verify");
   fields.check("tls", !options.access.tls.insecure_skip_verify || options.access.tls.ca_file.value.empty(),
-               "insecure_skip_verify contradicts ca_file");
+               "insecure_skip_verify cannot be combined with ca_file");
   fields.check("tls", options.access.tls.server_name.empty() || mode == "verify-full",
-               "server_name is only looked at with sslmode verify-full");
+               "server_name is only used with sslmode verify-full");
 }
 
 ProbeMaker read(config::Fields& fields) {
@@ -217,23 +215,18 @@ const ProbeKind kPostgres{
     .system = "postgres",
     .summary = "PostgreSQL 12 to 18 with streaming replication",
     .measures =
-        "Which server takes writes and on which timeline, how far its standbys are behind and whether their "
-        "links are up, how far two primaries have diverged, which commits wait in vain for synchronous "
-        "standbys, "
-        "and what replication slots retain.",
+        "The primary and its timeline, standby lag and connection state, how far two primaries have "
+        "diverged, commits blocked on synchronous standbys, and WAL retained by replication slots.",
     .asks =
-        "pg_stat_replication, pg_stat_wal_receiver, pg_stat_activity, pg_replication_slots and functions of "
-        "every "
-        "server, over one kept connection each (a role in pg_monitor). More rights add the bytes that two "
-        "primaries have "
-        "diverged by: REPLICATION and a replication line in pg_hba.conf (TIMELINE_HISTORY), or EXECUTE on "
-        "pg_read_file(text) with pg_read_server_files.",
+        "pg_stat_replication, pg_stat_wal_receiver, pg_stat_activity, pg_replication_slots and system "
+        "functions, over one persistent connection per server (a role in pg_monitor). Measuring how far two "
+        "primaries have diverged also requires REPLICATION and a replication line in pg_hba.conf "
+        "(TIMELINE_HISTORY), or EXECUTE on pg_read_file(text) with pg_read_server_files.",
     .cannot_see =
-        "How far two primaries have diverged without those rights; an idle standby that is cut off, for two "
-        "of its wal_receiver_status_interval; which of several standbys on one address is "
-        "which for their primary, unless they have slots or names of their own; how far the replicas of a "
-        "server "
-        "are behind that keeps its log to itself (Amazon Aurora).",
+        "How far two primaries have diverged, without those privileges. A disconnected idle standby, until "
+        "twice its wal_receiver_status_interval has passed. Which pg_stat_replication row belongs to which "
+        "of several standbys on one address, unless they have distinct slots or names. Replica lag if the "
+        "server does not expose its WAL position (Amazon Aurora).",
     .metrics = kFamilies,
     .read = &read,
     .threads_ended = &wait_for_handshake_turns,

@@ -57,8 +57,8 @@ Error postgres_error(std::string_view said, const Secret& secret) {
   // Its library trusts no certificate that another authority signed, and says no more than this.
   if (has("certificate verify failed")) {
     return {ErrorKind::rejected,
-            "certificate verify failed: ca_file must hold the root of the authority that signed the server's "
-            "certificate (for PostgreSQL one that another authority signed is not enough)"};
+            "certificate verify failed: ca_file must contain the root CA of the server's certificate (an "
+            "intermediate CA is not enough for PostgreSQL)"};
   }
   const bool refuses = has("SSL") || has("certificate") || has("password") || has("authentication method");
   return {refuses ? ErrorKind::rejected : ErrorKind::protocol, mask_secrets(words, secret)};
@@ -92,7 +92,7 @@ Result<void> PostgresCollector::take(const PGresult* result, bool lost) {
   switch (PQresultStatus(result)) {
     case PGRES_PIPELINE_SYNC:
       if (points_++ == 0) into_.pinged = steady_;
-      if (into_.answers.size() + 1 != points_) return fail(ErrorKind::protocol, "an answer is missing");
+      if (into_.answers.size() + 1 != points_) return fail(ErrorKind::protocol, "a query result is missing");
       return {};
     case PGRES_TUPLES_OK:
       if (points_ > 0 && !limited_) {
@@ -109,9 +109,9 @@ Result<void> PostgresCollector::take(const PGresult* result, bool lost) {
                                              postgres_field(result, PG_DIAG_MESSAGE_PRIMARY), secret_)));
       break;
     default:
-      return fail(ErrorKind::protocol, "neither rows nor an error");
+      return fail(ErrorKind::protocol, "the reply contains neither rows nor an error");
   }
-  if (points_ == 0) return fail(ErrorKind::protocol, "an answer before the question");
+  if (points_ == 0) return fail(ErrorKind::protocol, "the server sent a result before any query");
   return {};
 }
 

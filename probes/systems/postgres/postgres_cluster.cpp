@@ -94,10 +94,10 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
     readings_.add(said, hides_history(said), facts);
     if (said.told_all) add_warnings(said, facts);
     if (primaries > 1 && hides_history(said)) {
-      facts.warnings.push_back(hint("where its timeline left the other primary's is hidden: ALTER ROLE " +
-                                        said.user +
-                                        " REPLICATION, and admit it to replication in pg_hba.conf",
-                                    said.member));
+      facts.warnings.push_back(
+          hint("cannot read where the timelines of the two primaries diverged: ALTER ROLE " + said.user +
+                   " REPLICATION, and allow replication connections for the role in pg_hba.conf",
+               said.member));
     }
     facts.round_trips.push_back({.member = said.member,
                                  .method = "postgres",

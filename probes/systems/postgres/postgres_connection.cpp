@@ -161,7 +161,7 @@ Task<Result<void>> PostgresConnection::open_database(std::string database, Stead
   auto addresses = co_await net_.resolver().resolve(to_.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
   if (addresses->size() > kMostAddresses) addresses->resize(kMostAddresses);
-  Result<void> opened = fail(ErrorKind::unreachable, "the name has no address");
+  Result<void> opened = fail(ErrorKind::unreachable, "the host name has no address");
   for (std::size_t i = 0; i < addresses->size(); ++i) {
     const SteadyTime now = clock_.steady();
     const auto share = (deadline - now) / static_cast<int>(addresses->size() - i);
@@ -174,14 +174,15 @@ Task<Result<void>> PostgresConnection::open_database(std::string database, Stead
 Task<Result<void>> PostgresConnection::open_at(std::string address, std::string database,
                                                SteadyTime deadline) {
   if (!abandoned_.expired()) {
-    co_return fail(ErrorKind::rejected,
-                   "the server asked for more hashing than a login may take, which still goes on");
+    co_return fail(
+        ErrorKind::rejected,
+        "the previous login is still hashing the password: the server requires too many SCRAM iterations");
   }
   const auto admitted = co_await limit_->admit(address, request_name(), deadline);
   if (!admitted) co_return admitted;
   const PostgresParameters parameters(login_, database, to_, address);
   auto* const conn = PQconnectStartParams(parameters.keys().data(), parameters.values().data(), 0);
-  if (conn == nullptr) co_return fail(ErrorKind::internal, "no memory for a connection");
+  if (conn == nullptr) co_return fail(ErrorKind::internal, "not enough memory for a connection");
   auto handle = std::make_shared<Handle>(conn);
   peer_ = address;
   PQsetErrorVerbosity(conn, PQERRORS_VERBOSE);
@@ -205,7 +206,7 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
     const auto came = co_await wait_for(PQsocket(handle->conn), what, deadline, "connecting");
     if (!came) co_return std::unexpected(came.error());
     if (bytes_received(PQsocket(handle->conn)) > kMostBytes) {
-      co_return fail(ErrorKind::too_large, fmt::format("greeting of more than {} bytes", kMostBytes));
+      co_return fail(ErrorKind::too_large, fmt::format("the handshake is larger than {} bytes", kMostBytes));
     }
     // libpq and OpenSSL look at nothing but what is there, but hashing a password takes milliseconds, and as
     // long as the server likes.
@@ -242,17 +243,17 @@ Error PostgresConnection::failure(std::string_view said, std::string_view otherw
   }
   // A server has no cause to say so to libpq. PgBouncer says it of whatever it does not let in.
   if (error.message().contains(kProtocolViolation)) {
-    return {error.kind(),
-            fmt::format("{}: so says a pooler such as PgBouncer; name the server's own address and port",
-                        error.message())};
+    return {error.kind(), fmt::format("{}: this error usually comes from a pooler such as PgBouncer; use the "
+                                      "server's own address and port",
+                                      error.message())};
   }
   if (error.message().contains(kTooManyConnections)) {
-    return {error.kind(), fmt::format("{}: since version 16 'reserved_connections' keeps some for roles in "
-                                      "pg_use_reserved_connections",
+    return {error.kind(), fmt::format("{}: in PostgreSQL 16 and later, 'reserved_connections' reserves "
+                                      "connections for roles in pg_use_reserved_connections",
                                       error.message())};
   }
   if (error.message().contains("28P01") && login_.password.empty()) {
-    return {ErrorKind::rejected, "the server asks for a password, and 'password_file' is not set"};
+    return {ErrorKind::rejected, "the server requires a password, but 'password_file' is not set"};
   }
   return error;
 }
@@ -278,12 +279,13 @@ Task<Result<PostgresExchange>> PostgresConnection::talk(std::vector<std::string>
       queued = queued && send(limits) && send(statement) && PQpipelineSync(conn) == 1;
     }
   }
-  if (!queued) co_return std::unexpected(failure(PQerrorMessage(conn), "could not ask"));
+  if (!queued) co_return std::unexpected(failure(PQerrorMessage(conn), "could not send the query"));
   const auto flushed = co_await flush(deadline);
   if (!flushed) co_return std::unexpected(flushed.error());
   const auto read = co_await read_answers(statements.size(), exchange, deadline);
   if (!read) co_return std::unexpected(read.error());
-  if (PQexitPipelineMode(conn) != 1) co_return fail(ErrorKind::protocol, "more answers than questions");
+  if (PQexitPipelineMode(conn) != 1)
+    co_return fail(ErrorKind::protocol, "the server sent more results than expected");
   co_return exchange;
 }
 
@@ -291,11 +293,12 @@ Task<Result<void>> PostgresConnection::flush(SteadyTime deadline) {
   auto* const conn = handle_->conn;
   int left = PQflush(conn);
   while (left == 1) {
-    const auto came = co_await wait_for(PQsocket(conn), stream_descriptor::wait_write, deadline, "asking");
+    const auto came =
+        co_await wait_for(PQsocket(conn), stream_descriptor::wait_write, deadline, "sending the query");
     if (!came) co_return std::unexpected(came.error());
     left = PQflush(conn);
   }
-  if (left < 0) co_return std::unexpected(failure(PQerrorMessage(conn), "could not ask"));
+  if (left < 0) co_return std::unexpected(failure(PQerrorMessage(conn), "could not send the query"));
   co_return Result<void>();
 }
 
@@ -323,7 +326,7 @@ Task<Result<void>> PostgresConnection::read_answers(std::size_t wanted, Postgres
         co_await wait_for(descriptor, stream_descriptor::wait_read, deadline, "reading the answer");
     if (!ready) co_return std::unexpected(ready.error());
     if (bytes_received(descriptor) - before > kMostBytes) {
-      co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));
+      co_return fail(ErrorKind::too_large, fmt::format("the reply is larger than {} bytes", kMostBytes));
     }
     const auto consumed = consume();
     // After the read, which also takes what has arrived since the wake-up. An earlier time could precede the
@@ -331,7 +334,8 @@ Task<Result<void>> PostgresConnection::read_answers(std::size_t wanted, Postgres
     collector.note_time(clock_.steady(), clock_.wall());
     while (!collector.complete() && PQisBusy(conn) == 0) {
       const PostgresResult result(PQgetResult(conn));
-      if (!result && at_end) co_return fail(ErrorKind::protocol, "the answers end too early");
+      if (!result && at_end)
+        co_return fail(ErrorKind::protocol, "the server sent fewer results than expected");
       at_end = !result;
       if (!result) continue;
       handle_->note(result.get());
@@ -349,21 +353,21 @@ Task<Result<PostgresTable>> PostgresConnection::command(std::string text, Steady
   auto* const conn = handle_->conn;
   const auto before = bytes_received(PQsocket(conn));
   if (PQsendQuery(conn, text.c_str()) != 1 || PQflush(conn) != 0) {
-    co_return std::unexpected(failure(PQerrorMessage(conn), "could not ask"));
+    co_return std::unexpected(failure(PQerrorMessage(conn), "could not send the query"));
   }
   while (PQisBusy(conn) == 1) {
     const auto ready =
         co_await wait_for(PQsocket(conn), stream_descriptor::wait_read, deadline, "reading the answer");
     if (!ready) co_return std::unexpected(ready.error());
     if (bytes_received(PQsocket(conn)) - before > kMostBytes) {
-      co_return fail(ErrorKind::too_large, fmt::format("answer of more than {} bytes", kMostBytes));
+      co_return fail(ErrorKind::too_large, fmt::format("the reply is larger than {} bytes", kMostBytes));
     }
     const auto consumed = consume();
     if (!consumed && PQisBusy(conn) == 1) co_return std::unexpected(consumed.error());
   }
   const PostgresResult result(PQgetResult(conn));
   if (result && PQresultStatus(result.get()) == PGRES_TUPLES_OK) co_return read_postgres_table(result.get());
-  co_return std::unexpected(failure(PQerrorMessage(conn), "no rows"));
+  co_return std::unexpected(failure(PQerrorMessage(conn), "the command returned no rows"));
 }
 
 }  // namespace qw::probes

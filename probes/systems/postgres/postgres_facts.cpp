@@ -57,10 +57,10 @@ std::optional<WallTime> wall_time(std::optional<std::uint64_t> microseconds) {
 
 Result<void> read_role(const PostgresTable& table, PostgresSaid& into) {
   using Column = RoleColumn;
-  if (table.size() != 1) return fail(ErrorKind::protocol, "expected one row about its role");
+  if (table.size() != 1) return fail(ErrorKind::protocol, "expected one row from the role query");
   const Row row(table.front());
   if (!row.number(Column::in_recovery)) {
-    return fail(ErrorKind::protocol, "it does not say whether it is in recovery");
+    return fail(ErrorKind::protocol, "the server did not report whether it is in recovery");
   }
   into.in_recovery = row.flag(Column::in_recovery);
   into.read_only = !into.in_recovery && row.flag(Column::read_only);
@@ -85,7 +85,7 @@ Result<void> read_role(const PostgresTable& table, PostgresSaid& into) {
 
 Result<void> read_log(const PostgresTable& table, PostgresSaid& into) {
   using Column = LogColumn;
-  if (table.size() != 1) return fail(ErrorKind::protocol, "expected one row about its log");
+  if (table.size() != 1) return fail(ErrorKind::protocol, "expected one row from the WAL position query");
   const Row row(table.front());
   // It may have been promoted since it told its role.
   into.in_recovery = row.flag(Column::in_recovery);
@@ -94,7 +94,7 @@ Result<void> read_log(const PostgresTable& table, PostgresSaid& into) {
   into.timeline = wire::timeline_of_segment(row.text(Column::segment).value_or(""));
   if (row.number(Column::paused)) into.replay_paused = row.flag(Column::paused);
   if (!into.in_recovery && (!into.written || !into.timeline)) {
-    return fail(ErrorKind::protocol, "a primary without position or timeline");
+    return fail(ErrorKind::protocol, "the primary reported no WAL position or timeline");
   }
   return {};
 }

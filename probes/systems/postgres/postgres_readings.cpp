@@ -9,33 +9,30 @@ namespace qw::probes {
 
 const MetricFamily kPostgresReadOnly{
     "quorumwatch_postgres_read_only", MetricType::gauge,
-    "Whether a primary is kept from writing by default_transaction_read_only "
-    "in the server's configuration.",
-    "member"};
+    "1 if default_transaction_read_only is on in the primary's server configuration.", "member"};
 const MetricFamily kPostgresReplayPaused{metric::kPostgresReplayPaused, MetricType::gauge,
-                                         "Whether a standby was told to pause its replay.", "member"};
+                                         "1 if WAL replay is paused on the standby.", "member"};
 const MetricFamily kPostgresSynchronous{
     "quorumwatch_postgres_synchronous_standbys", MetricType::gauge,
-    "Streaming standbys that count as synchronous. Absent where none are asked for.", "member"};
-const MetricFamily kPostgresCommitsHanging{metric::kPostgresCommitsHanging, MetricType::gauge,
-                                           "Commits that wait for synchronous standbys in vain: fewer than "
-                                           "asked for are there, or the commit waited "
-                                           "already when we looked before. Absent where none are asked for.",
-                                           "member"};
+    "Number of streaming synchronous standbys. Absent if synchronous_standby_names is empty.", "member"};
+const MetricFamily kPostgresCommitsHanging{
+    metric::kPostgresCommitsHanging, MetricType::gauge,
+    "Commits blocked on synchronous standbys: too few standbys are connected, or the commit was already "
+    "waiting at the previous probe. Absent if synchronous_standby_names is empty.",
+    "member"};
 const MetricFamily kPostgresSlotActive{
     "quorumwatch_postgres_slot_active", MetricType::gauge,
-    "Whether somebody receives from the replication slot. Absent for the copy that a standby keeps of its "
-    "primary's slot.",
+    "1 if the replication slot is in use. Absent for a standby's synchronized copy of a slot on the primary.",
     "member slot"};
 const MetricFamily kPostgresSlotRetained{"quorumwatch_postgres_slot_retained_bytes", MetricType::gauge,
-                                         "Write-ahead log that the server keeps for the replication slot.",
+                                         "WAL that the server retains for the replication slot.",
                                          "member slot"};
 const MetricFamily kPostgresSlotLost{
     metric::kPostgresSlotLost, MetricType::gauge,
-    "Whether log that the replication slot needs is gone (max_slot_wal_keep_size).", "member slot"};
+    "1 if WAL required by the replication slot has been removed (max_slot_wal_keep_size).", "member slot"};
 const MetricFamily kPostgresHidden{"quorumwatch_postgres_hidden", MetricType::gauge,
-                                   "A part that the role may not see: identity, receiver, senders, slots, "
-                                   "commits, or history (where a timeline left its parent).",
+                                   "1 for each part that the role lacks permission to read: identity, "
+                                   "receiver, senders, slots, commits or history (timeline history).",
                                    "member part"};
 
 namespace {

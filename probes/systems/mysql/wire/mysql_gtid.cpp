@@ -12,7 +12,7 @@ Result<Gtids> Gtids::of_mysql(std::string_view executed) {
   for (const auto server : split(executed, ',')) {
     const auto parts = split(trim(server), ':');
     if (parts.size() < 2 || parts[0].size() > 64)
-      return fail(ErrorKind::protocol, "a set of GTIDs is not UUID:FIRST-LAST");
+      return fail(ErrorKind::protocol, "invalid GTID set: expected UUID:FIRST-LAST");
     std::string name(parts[0]);
     for (const auto part : std::span(parts).subspan(1)) {
       const auto first = parse_uint64(part.substr(0, part.find('-'))),
@@ -23,7 +23,7 @@ Result<Gtids> Gtids::of_mysql(std::string_view executed) {
       }
       auto& set = out.sets_[name];
       if (!first || last < first || *first <= (set.empty() ? 0 : set.back().second))
-        return fail(ErrorKind::protocol, "a set of GTIDs is not in order");
+        return fail(ErrorKind::protocol, "invalid GTID set: the intervals are not in ascending order");
       set.emplace_back(*first, *last);
     }
   }
@@ -37,7 +37,7 @@ Result<Gtids> Gtids::of_mariadb(std::string_view logged, std::string_view applie
       if (trim(one).empty()) continue;
       const auto parts = split(trim(one), '-');
       const auto number = parts.size() == 3 ? parse_uint64(parts[2]) : std::nullopt;
-      if (!number) return fail(ErrorKind::protocol, "a GTID is not DOMAIN-SERVER-NUMBER");
+      if (!number) return fail(ErrorKind::protocol, "invalid GTID: expected DOMAIN-SERVER-NUMBER");
       auto& domain = out.domains_[std::string(parts[0])];
       auto& last = domain.last[std::string(parts[1])];
       last = std::max(last, *number);

@@ -43,13 +43,14 @@ TEST(PostgresConfiguration, RefusesWhatContradictsItself) {
             {{{"username", {""}}}, "username: must not be empty"},
             {{{"database", {""}}}, "database: must not be empty"},
             {{{"sslmode", {"prefer"}}}, "sslmode: must be disable, require, verify-ca or verify-full"},
-            {{{"sslmode", {"disable"}}, {"tls.ca_file", {"ca"}}}, "sslmode: 'disable' contradicts 'tls'"},
+            {{{"sslmode", {"disable"}}, {"tls.ca_file", {"ca"}}},
+             "sslmode: 'disable' cannot be combined with 'tls'"},
             {{{"sslmode", {"verify-full"}}}, "sslmode: 'verify-full' needs tls.ca_file"},
             {{{"tls.cert_file", {"c"}}, {"tls.key_file", {"k"}}}, "tls: 'verify-full' needs tls.ca_file"},
             {{{"sslmode", {"verify-ca"}}, {"tls.ca_file", {"ca"}}, {"tls.insecure_skip_verify", {"true"}}},
-             "sslmode: contradicts tls.insecure_skip_verify"},
+             "sslmode: cannot be combined with tls.insecure_skip_verify"},
             {{{"sslmode", {"verify-ca"}}, {"tls.ca_file", {"ca"}}, {"tls.server_name", {"n"}}},
-             "tls: server_name is only looked at with sslmode verify-full"}};
+             "tls: server_name is only used with sslmode verify-full"}};
   for (const auto& one : cases) {
     GivenFields::Values values{{"members", {"db:5432"}}, {"username", {"monitor"}}};
     for (const auto& [key, value] : one.values) values[key] = value;
@@ -259,7 +260,8 @@ TEST_F(PostgresServerTest, DropsWhatIsNoAnswer) {
   }
   PostgresRows odd = primary_rows();
   odd.role = {"maybe"};
-  EXPECT_EQ(refusal({.replies = odd.bytes()}).message(), "it does not say whether it is in recovery");
+  EXPECT_EQ(refusal({.replies = odd.bytes()}).message(),
+            "the server did not report whether it is in recovery");
 }
 
 TEST_F(PostgresServerTest, EndlessAnswersFillNoMemoryAndEndBeforeTheDeadline) {
@@ -299,8 +301,9 @@ TEST_F(PostgresServerTest, NobodyWaitsForAServerThatMakesUsHashWithoutEnd) {
     return facts.unanswered.empty() ? "" : facts.unanswered.front().error.message();
   };
   EXPECT_EQ(refusal_of(ask(*probe, 300ms)), "deadline exceeded while connecting");
-  EXPECT_EQ(refusal_of(ask(*probe, 300ms)),
-            "the server asked for more hashing than a login may take, which still goes on");
+  EXPECT_EQ(
+      refusal_of(ask(*probe, 300ms)),
+      "the previous login is still hashing the password: the server requires too many SCRAM iterations");
   EXPECT_EQ(hostile.connections(), 1u) << "one thread is enough for it";
   probe.reset();  // as a reload does
   EXPECT_FALSE(kPostgres.threads_ended(Nanoseconds{}))
