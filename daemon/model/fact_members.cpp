@@ -17,6 +17,7 @@ MemberNames members_in(const Facts& facts) {
   add(facts.trains);
   add(facts.clocks);
   add(facts.clock_states);
+  add(facts.writers);
   add(facts.unanswered);
   return out;
 }

@@ -14,6 +14,7 @@
 #include "daemon/model/metric.hpp"
 #include "daemon/model/packet_facts.hpp"
 #include "daemon/model/queue_facts.hpp"
+#include "daemon/model/writer_facts.hpp"
 
 /// Facts: what members said, and when. Plain values that know no protocol. A fact is never a judgement:
 /// whether two claims are a split brain, or a position is a lag, is for the signals (probes/signals, whose
@@ -293,6 +294,7 @@ struct Facts {
   std::vector<LockClaim> lock_claims;
   std::vector<Backlog> backlogs;
   std::vector<ClusterView> views;
+  std::vector<WriterState> writers = {};
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
@@ -303,6 +305,6 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::claims, &Facts::memberships, &Facts::positions, &Facts::groups, &Facts::topics, &Facts::offsets,
     &Facts::first_readable, &Facts::round_trips, &Facts::trains, &Facts::clocks, &Facts::clock_states,
     &Facts::local_clocks, &Facts::readings, &Facts::warnings, &Facts::unanswered, &Facts::grants,
-    &Facts::lock_claims, &Facts::backlogs, &Facts::views);
+    &Facts::lock_claims, &Facts::backlogs, &Facts::views, &Facts::writers);
 
 }  // namespace qw

@@ -80,7 +80,7 @@ constexpr Words words_of(Look::About) {
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
     "claim",      "members", "position",   "group",   "topic",  "offset",  "readable",
     "trip",       "train",   "clock",      "state",   "clocks", "reading", "warning",
-    "unanswered", "grant",   "lock_claim", "backlog", "view"};
+    "unanswered", "grant",   "lock_claim", "backlog", "view",   "writer"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. What stands in lists begins with a
 // field that is never missing.
@@ -413,6 +413,47 @@ void fields(auto& io, Is<Backlog> auto& x) {
   io.text("message", x.message, Text::said);
   io("held", x.held);
   io.text("holder", x.holder, Text::said);
+}
+
+void fields(auto& io, Is<TransactionRange> auto& x) {
+  io("last", x.last);
+  io("first", x.first);
+  io.text("origin", x.origin, Text::cluster);
+  io.text("stream", x.stream, Text::cluster);
+  io("applied", x.applied);
+}
+
+void fields(auto& io, Is<ReplicationChannel> auto& x) {
+  io("receives", x.receives);
+  io("applies", x.applies);
+  io("connecting", x.connecting);
+  io.text("address", x.address, Text::member);
+  io.text("origin", x.origin, Text::cluster);
+  io.text("error", x.error, Text::said);
+  io("behind", x.behind);
+  io("delay", x.delay);
+}
+
+void fields(auto& io, Is<WriterState> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io.text("identity", x.identity, Text::cluster);
+  io.text("origin", x.origin, Text::cluster);
+  io("writable", x.writable);
+  io("may_lead", x.may_lead, true);
+  io("elected", x.elected);
+  io("multi_primary", x.multi_primary);
+  io("uptime", x.uptime);
+  io("channels_known", x.channels_known, true);
+  io("channels", x.channels);
+  io("replicating", x.replicating);
+  io("told_lag", x.told_lag);
+  io("transactions_known", x.transactions_known);
+  io("transactions", x.transactions);
+  io("logged", x.logged);
+  io("unacknowledged", x.unacknowledged);
+  io("acknowledged", x.acknowledged);
+  io("committing", x.committing);
 }
 
 }  // namespace qw::recording
