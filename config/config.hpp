@@ -2,6 +2,7 @@
 #include <any>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <span>
@@ -19,6 +20,10 @@
 #include "config/reflector.hpp"
 #include "config/rules.hpp"
 #include "daemon/base/error.hpp"
+
+namespace qw {
+struct Tuning;
+}  // namespace qw
 
 /// The configuration file as a whole. This folder knows no system: the kinds of target come in as a table.
 namespace qw::config {
@@ -39,6 +44,10 @@ struct TargetCommon {
   Nanoseconds interval{};
   Nanoseconds timeout{};
   bool one_node = false;  ///< asked by one of the daemons of `placement` at a time, not by each
+  std::map<std::string, std::string> labels = {};  ///< added to every series of the target
+  /// `labels`, `thresholds` and `consumers` merged with the defaults; null if none is set. Not part of the
+  /// fingerprint, so a change keeps the target's history.
+  std::shared_ptr<const Tuning> tuning = nullptr;
 };
 
 /// A kind of target: `system: etcd`. `read` declares the kind's own fields and returns what a probe is made
@@ -85,6 +94,7 @@ struct Config {
   JournalOptions journal;
   RecordingOptions recording;
   PlacementOptions placement;
+  std::shared_ptr<const Tuning> default_tuning = nullptr;  ///< `defaults.thresholds`; null if not set
 };
 
 struct Loaded {

@@ -40,6 +40,8 @@ class Target {
   /// The failed round that stands for a measure() that had to be cancelled.
   Round abandon(std::string_view reason);
   const TargetId& id() const { return id_; }
+  /// Applies these thresholds and labels from the next probe round on.
+  void set_tuning(TuningPtr tuning) { tuning_ = std::move(tuning); }
 
  private:
   static constexpr unsigned kMaxLooks = 8;
@@ -65,6 +67,7 @@ class Target {
   signals::Reachability reachability_;
   signals::Gaps gaps_;
   Samples samples_;
+  TuningPtr tuning_;
   std::uint64_t rounds_ = 0;
   bool exchanged_ = false;  ///< and no round has succeeded since
   // Of the last round.

@@ -1,6 +1,7 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -9,6 +10,8 @@
 
 /// Facts about logs and those who read them. facts.hpp says what a fact is.
 namespace qw {
+
+struct Tuning;
 
 enum class ConsumerState : std::uint8_t {
   unknown,
@@ -114,6 +117,8 @@ struct ConsumerDetail {
   Nanoseconds window = std::chrono::minutes(1);  ///< over which a consumer is judged
   /// The names that kafka-lag-exporter gave its series, besides ours.
   bool kafka_lag_exporter_names = false;
+  /// Overrides by consumer pattern. Set by probes::Target, not by probes, and not recorded.
+  std::shared_ptr<const Tuning> tuning = nullptr;
 };
 
 }  // namespace qw

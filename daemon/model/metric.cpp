@@ -105,9 +105,16 @@ std::size_t line_prefix_bytes(const Series& series) {
 
 Samples::Samples(std::string_view system, std::string_view target) : system_(system), target_(target) {}
 
-bool Samples::Wanted::operator==(const Series& series) const {
-  constexpr std::size_t kOwn = 2;  // system and target
-  return series.family == family && series.suffix == suffix && series.labels.size() == labels.size() + kOwn &&
+void Samples::set_tuning(TuningPtr tuning) {
+  tuning_ = std::move(tuning);
+  series_.clear();
+  first_ = nullptr;
+  last_ = nullptr;
+}
+
+bool Samples::Wanted::matches(const Entry& entry) const {
+  const Series& series = *entry.series;
+  return series.family == family && series.suffix == suffix && entry.own_labels == labels.size() &&
          std::ranges::all_of(
              labels, [&series](const Label& label) { return series.labels.has(label.name, label.value); });
 }
@@ -123,7 +130,7 @@ void Samples::add(const MetricFamily& family, double value, std::span<const Labe
                   std::string_view suffix) {
   const Wanted wanted{.family = &family, .labels = labels, .suffix = suffix};
   const Entry*& expected = last_ ? last_->next : first_;
-  if (!expected || !(wanted == *expected->series)) expected = &find_or_make(wanted);
+  if (!expected || !wanted.matches(*expected)) expected = &find_or_make(wanted);
   last_ = expected;
   last_->last_used = round_;
   if (samples_.empty() && layout_) samples_.reserve(layout_->size());
@@ -140,8 +147,11 @@ const Samples::Entry& Samples::find_or_make(const Wanted& wanted) {
   auto series = std::make_shared<const Series>(
       Series{.family = wanted.family, .suffix = wanted.suffix, .labels = PackedLabels(all)});
   return *series_
-              .insert(
-                  {.series = std::move(series), .hash = wanted.hash(), .next = nullptr, .last_used = round_})
+              .insert({.series = std::move(series),
+                       .hash = wanted.hash(),
+                       .next = nullptr,
+                       .last_used = round_,
+                       .own_labels = static_cast<std::uint32_t>(wanted.labels.size())})
               .first;
 }
 

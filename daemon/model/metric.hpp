@@ -43,6 +43,9 @@ struct SameSeries {
   bool operator()(const SeriesPtr& a, const SeriesPtr& b) const { return a == b || a->is_same(*b); }
 };
 class PageLayout;
+struct Tuning;
+/// The thresholds and labels of a target (tuning.hpp). Null if the configuration sets none.
+using TuningPtr = std::shared_ptr<const Tuning>;
 
 /// `quorumwatch_leaders{system="etcd",target="control-plane"} `, escaped for the text formats, ready to be
 /// followed by the value. A series does not keep it: the text of each is once in memory, in a PageLayout.
@@ -77,6 +80,9 @@ class Samples {
 
   /// The name that the target has in the configuration.
   std::string_view target() const { return target_; }
+  /// Samples added from now on carry the labels of `tuning`. Call it between probe rounds.
+  void set_tuning(TuningPtr tuning);
+  const TuningPtr& tuning() const { return tuning_; }
 
   /// The samples added since the last take, in order. Series that no round used for `kForgetAfter` takes are
   /// forgotten; sooner where they are many.
@@ -87,12 +93,13 @@ class Samples {
  private:
   static constexpr unsigned kForgetAfter = 60;
   static constexpr unsigned kSweepEvery = 8;
+  struct Entry;
   /// What a sample is to be of.
   struct Wanted {
     const MetricFamily* family;
     std::span<const Label> labels;
     std::string_view suffix;
-    bool operator==(const Series& series) const;
+    bool matches(const Entry& entry) const;
     std::size_t hash() const noexcept;
   };
   struct Entry {
@@ -102,6 +109,7 @@ class Samples {
     /// comparison.
     mutable const Entry* next;
     mutable std::uint32_t last_used;
+    std::uint32_t own_labels;  ///< how many labels were passed to add()
   };
   struct Hash {
     using is_transparent = void;
@@ -111,14 +119,15 @@ class Samples {
   struct Same {
     using is_transparent = void;
     bool operator()(const Entry& a, const Entry& b) const { return a.series == b.series; }
-    bool operator()(const Wanted& wanted, const Entry& entry) const { return wanted == *entry.series; }
-    bool operator()(const Entry& entry, const Wanted& wanted) const { return wanted == *entry.series; }
+    bool operator()(const Wanted& wanted, const Entry& entry) const { return wanted.matches(entry); }
+    bool operator()(const Entry& entry, const Wanted& wanted) const { return wanted.matches(entry); }
   };
 
   const Entry& find_or_make(const Wanted& wanted);
   void forget();
 
   std::string system_, target_;
+  TuningPtr tuning_;
   std::unordered_set<Entry, Hash, Same> series_;
   std::vector<Sample> samples_;
   const Entry* first_ = nullptr;  ///< of the last round

@@ -38,7 +38,7 @@ struct Round {
   WallTime at;  ///< start, for people
   /// The list of members is another one than in the round before.
   bool new_members = false;
-  /// False when nobody could be asked: there are no samples then, except probe_success 0.
+  /// False if no member responded. The only samples are then probe_success 0 and the reachability of members.
   bool success = false;
   /// Why not, outside in; empty on success. The reasons of single members are in facts.unanswered.
   std::string reason;
@@ -48,6 +48,7 @@ struct Round {
   /// Of no target: what a group of rules wrote. Snapshots list such rounds apart.
   bool derived = false;
   PageLayoutPtr layout = nullptr;  ///< of exactly these samples; null: whoever needs one makes it
+  TuningPtr tuning = nullptr;      ///< the thresholds and labels that applied to this round
 };
 using RoundPtr = std::shared_ptr<const Round>;
 
