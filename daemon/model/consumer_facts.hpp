@@ -27,12 +27,20 @@ struct Commit {
   std::uint64_t committed = 0;  ///< the next message that it will read
 };
 
+/// A live member of a consumer group and its partitions in one topic.
+struct PartitionOwner {
+  std::string client_id;
+  std::string host;
+  std::vector<std::int32_t> partitions;  ///< sorted
+};
+
 struct GroupTopic {
   std::string topic;
   std::vector<Commit> commits;         ///< by partition, each once
   std::vector<std::int32_t> assigned;  ///< partitions that a living member has; sorted
   std::optional<bool> subscribed =
-      std::nullopt;  ///< a living member wants to read the topic; nothing: not told
+      std::nullopt;                         ///< a living member wants to read the topic; nothing: not told
+  std::vector<PartitionOwner> owners = {};  ///< empty if the system does not report them
 };
 
 /// One consumer group, as its coordinator tells it. What the coordinator did not tell is not here: a group
