@@ -46,7 +46,7 @@ void check_names(Fields& fields, const AddressSources& sources) {
     if (names_service(name)) {
       fields.check(
           "dns", is_service(name),
-          fmt::format("{}: expected a service such as _etcd-client._tcp.example", quote_typed(name)));
+          fmt::format("{}: expected an SRV name such as _etcd-client._tcp.example", quote_typed(name)));
       continue;
     }
     const auto host = canonical(sources.rule, sources.rule.dns_prefix + name);
@@ -67,29 +67,25 @@ bool names_service(std::string_view name) {
 }
 
 void source_fields(Fields& fields, AddressSources& sources) {
-  fields.optional(
-      "files", &sources.files,
-      "Files in the format of Prometheus' `file_sd_configs`, JSON or YAML by their ending (.json, .yml, "
-      ".yaml): a list of mappings with `targets`, a list of addresses, and `labels`, which are not used. "
-      "The last part of a path may have one `*`. The files are looked at every 5s.");
+  fields.optional("files", &sources.files,
+                  "Files in the format of Prometheus' `file_sd_configs`, with the extension .json, .yml or "
+                  ".yaml. Their `targets` are the members; their `labels` are ignored. The last path segment "
+                  "may contain one `*`. The files are checked every 5s.");
   fields.optional(
       "dns", &sources.dns,
-      "Names that DNS is asked for: a service that begins with `_`, whose SRV records name the members and "
-      "their ports, or HOST or HOST:PORT, of which each address is a member (with `tls`, their certificates "
-      "must carry the addresses, or `server_name` is set). Of a StatefulSet ask for the service: its names "
-      "stay when its pods get other addresses. A headless service of "
-      "Kubernetes lists only pods that are ready, unless it says `publishNotReadyAddresses: true`: without "
-      "it a member that is unwell would leave the list just then.");
-  fields.optional("addresses", &sources.addresses, "Addresses that are there whatever is found.");
+      "DNS names to resolve. A name that begins with `_` is an SRV name, whose records list the members and "
+      "their ports. For HOST or HOST:PORT, each address is a member; with `tls`, the certificates must then "
+      "include the addresses, unless `server_name` is set. For a StatefulSet, use the SRV name, because Pod "
+      "names survive address changes. Set `publishNotReadyAddresses: true` on the headless Service, or an "
+      "unhealthy member drops out of the list.");
+  fields.optional("addresses", &sources.addresses, "Static addresses, in addition to the discovered ones.");
   fields.optional("refresh", &sources.refresh,
-                  "Time between two questions to DNS for one name, at least 5s; an answer is kept for its "
-                  "time to live.");
+                  "Interval between DNS queries for a name, at least 5s. A response is cached for its TTL.");
   for (const auto& pattern : sources.files) {
-    fields.check(
-        "files", is_pattern(pattern),
-        fmt::format("{}: expected a file that ends in .json, .yml or .yaml, with at most one '*', in "
-                    "the last part of its path",
-                    quote(pattern)));
+    fields.check("files", is_pattern(pattern),
+                 fmt::format("{}: expected a file that ends in .json, .yml or .yaml; only the last path "
+                             "segment may contain a '*', and only one",
+                             quote(pattern)));
   }
   check_names(fields, sources);
   for (const auto& address : sources.addresses) {

@@ -45,7 +45,7 @@ class FileReader {
 
   void read_root(const Node* node) {
     if (node == nullptr)
-      return reading_.problems.add({}, "", "nothing in the file; no targets are 'targets: []'");
+      return reading_.problems.add({}, "", "the file is empty; write 'targets: []' to run without targets");
     Reader root(reading_, node, "");
     root.object("defaults", kDefaultsDoc,
                 [this](Fields& fields) { read_defaults(static_cast<Reader&>(fields)); });
@@ -146,7 +146,7 @@ class FileReader {
     const auto [first, is_new] = names_.emplace(std::pair(common.system, common.name), fields.place().line);
     fields.check(
         "name", is_new,
-        fmt::format("there is another {} target of this name in line {}", common.system, first->second));
+        fmt::format("another {} target with this name is defined on line {}", common.system, first->second));
   }
 
   const Kind* find_kind(Reader& fields, std::string_view system) const {

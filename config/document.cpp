@@ -61,7 +61,9 @@ class SecondDocument final : public YAML::EventHandler {
   void OnMapEnd() override {}
 
   [[noreturn]] void refuse() const {
-    throw Stop{place_, "unexpected after the end of the document; one file is one document"};
+    throw Stop{
+        place_,
+        "unexpected content after the end of the document; the file must contain a single YAML document"};
   }
 
  private:
@@ -104,7 +106,7 @@ class DocumentBuilder final : public YAML::EventHandler {
     const Place place = place_of(mark);
     if (is_key()) refuse_key(place);
     const auto found = anchors_.find(anchor);
-    if (found == anchors_.end()) throw Stop{place, "an alias cannot stand inside of what it stands for"};
+    if (found == anchors_.end()) throw Stop{place, "an alias cannot refer to a value that contains it"};
     count(place, found->second->size);
     if (stack_.size() + found->second->height > kMaxDepth) too_deep(place);
     attach(found->second);
@@ -230,7 +232,7 @@ namespace {
 // yaml-cpp takes U+0004 for the end of the text and passes invalid UTF-8 on, so neither may reach it.
 bool check_characters(std::string_view text, Problems& problems) {
   if (is_utf16(text)) {
-    problems.add({1, 1}, "", "UTF-16, which some editors call Unicode: save it as UTF-8");
+    problems.add({1, 1}, "", "the file is UTF-16, which some editors call Unicode; save it as UTF-8");
     return false;
   }
   Place place{1, 1};
@@ -257,7 +259,7 @@ bool check_characters(std::string_view text, Problems& problems) {
 
 // Nobody would guess from yaml-cpp's words what is wrong.
 std::string_view explain(const std::string& message) {
-  if (message == YAML::ErrorMsg::DOC_IN_SCALAR) return "a quote is still open here, where the document ends";
+  if (message == YAML::ErrorMsg::DOC_IN_SCALAR) return "unclosed quote at the end of the document";
   return message;
 }
 
@@ -270,11 +272,12 @@ std::optional<Stop> find_mistake(std::string_view line, std::size_t number) {
   const auto at = [number](std::size_t offset) { return Place{number, offset + 1}; };
   const auto indent = std::min(line.find_first_not_of(" \t"), line.size());
   if (const auto tab = line.substr(0, indent).find('\t'); tab != std::string_view::npos)
-    return Stop{at(tab), "a tab in the indentation: YAML wants blanks"};
+    return Stop{at(tab), "tab in the indentation; YAML requires spaces"};
   for (const std::string_view blank : {"\u00a0", "\u2007", "\u202f", "\u3000", "\u200b", "\ufeff"}) {
     if (const auto found = line.find(blank); found != std::string_view::npos)
-      return Stop{at(found),
-                  "a blank of another kind, as web pages and office programs have it: type it anew"};
+      return Stop{
+          at(found),
+          "no-break or other Unicode space, often pasted from a web page; replace it with a regular space"};
   }
   auto key = indent;
   while (line.substr(key).starts_with("- "))
@@ -286,7 +289,7 @@ std::optional<Stop> find_mistake(std::string_view line, std::size_t number) {
   // "- localhost:2379" and "- http://" are values.
   const bool address = rest.starts_with("//") || (key > indent && parse_uint64(rest));
   if (key_alone && !rest.empty() && !address)
-    return Stop{at(end), fmt::format("a blank is missing after '{}:'", line.substr(key, end - key))};
+    return Stop{at(end), fmt::format("a space is missing after '{}:'", line.substr(key, end - key))};
   return std::nullopt;
 }
 

@@ -7,27 +7,25 @@
 namespace qw::config {
 
 void defaults_fields(Fields& fields, CommonFields& common) {
-  fields.optional("interval", &common.interval, "Time between two rounds of a target, at least 100ms.");
-  fields.optional(
-      "timeout", &common.timeout,
-      "Deadline of a whole round: resolving, connecting, asking, reading. Not longer than interval: "
-      "the default gives way to a shorter one.");
+  fields.optional("interval", &common.interval, "Interval between probe rounds of a target, at least 100ms.");
+  fields.optional("timeout", &common.timeout,
+                  "Timeout of a whole probe round, including DNS lookups and connecting. Must not exceed "
+                  "`interval`; the default is capped at `interval`.");
 }
 
 void target_fields(Fields& fields, CommonFields& common) {
-  fields.required("system", &common.system, "The kind of target: one of the headings below.");
-  fields.required(
-      "name", &common.name,
-      "Its name in the label `target`, unique among the targets of its system: 1 to 128 of the characters "
-      "a-z, A-Z, 0-9, '_', '.', ':' and '-'.");
-  fields.optional("interval", &common.interval, "As in `defaults`, for this target.");
+  fields.required("system", &common.system, "The type of the target: one of the systems below.");
+  fields.required("name", &common.name,
+                  "Value of the `target` label, unique per system: 1 to 128 of the characters "
+                  "a-z, A-Z, 0-9, '_', '.', ':' and '-'.");
+  fields.optional("interval", &common.interval, "Overrides `defaults.interval`.");
   fields.optional(
       "timeout", &common.timeout,
-      "As in `defaults`, for this target. When it is left out, the default gives way to a shorter interval.");
+      "Overrides `defaults.timeout`. If omitted, the default is capped at the target's interval.");
   fields.optional("placement", Choice{&common.placement, {"every_node", kOneNode}},
-                  "`every_node`: every daemon with this file asks the target, and sees it with its own eyes. "
-                  "`one_node`: one of the daemons that `placement` lists, for what is the same seen from "
-                  "anywhere and costs to ask, such as the lag of consumers.");
+                  "`every_node`: every daemon with this configuration probes the target independently. "
+                  "`one_node`: only one of the daemons in `placement.peers` probes it. Use `one_node` for "
+                  "expensive probes whose result is the same from anywhere, such as consumer lag.");
 }
 
 bool is_target_name(std::string_view name) {

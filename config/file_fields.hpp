@@ -10,9 +10,8 @@
 /// reference.
 namespace qw::config {
 
-inline constexpr std::string_view kDefaultsDoc = "What holds for every target that does not say otherwise.";
-inline constexpr std::string_view kTargetsDoc =
-    "What is watched: a list of mappings, one a target. `[]` watches nothing.";
+inline constexpr std::string_view kDefaultsDoc = "Defaults for all targets.";
+inline constexpr std::string_view kTargetsDoc = "The clusters to monitor. May be empty (`[]`).";
 inline constexpr Nanoseconds kShortestInterval = std::chrono::milliseconds(100);
 inline constexpr Nanoseconds kShortestTimeout = std::chrono::milliseconds(1);
 

@@ -111,7 +111,7 @@ Result<Secret> make_secret(std::string_view text, std::string_view source) {
 Result<Secret> read_secret_file(const std::string& path) {
   auto text = read_text_file(path, kMaxSecret);
   if (!text) return std::unexpected(text.error());
-  auto secret = is_utf16(*text) ? Result<Secret>(unreadable(path, "it is UTF-16; save it as UTF-8"))
+  auto secret = is_utf16(*text) ? Result<Secret>(unreadable(path, "the file is UTF-16; save it as UTF-8"))
                                 : make_secret(without_marks(*text), path);
   wipe(*text);
   return secret;
@@ -120,7 +120,7 @@ Result<Secret> read_secret_file(const std::string& path) {
 Result<Secret> read_environment(const std::string& name) {
   const char* value = std::getenv(name.c_str());
   if (value == nullptr)
-    return fail(ErrorKind::config, fmt::format("the environment has no variable {}", quote(name)));
+    return fail(ErrorKind::config, fmt::format("environment variable {} is not set", quote(name)));
   return make_secret(value, "env:" + name);
 }
 
@@ -137,10 +137,9 @@ Result<Secret> read_credential(const std::string& name) {
   if (path.empty()) {
     return fail(
         ErrorKind::config,
-        fmt::format(
-            "no credential {}: $CREDENTIALS_DIRECTORY is not set. The service has it by LoadCredential=; by "
-            "hand, run this as root while the service runs",
-            quote(name)));
+        fmt::format("no credential {}: $CREDENTIALS_DIRECTORY is not set. systemd sets it for a service with "
+                    "LoadCredential=; from a shell, run this command as root while the service is running",
+                    quote(name)));
   }
   return read_secret_file(path);
 }

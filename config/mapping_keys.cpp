@@ -20,7 +20,7 @@ std::string_view kind_of(const Node& node) {
     case Node::Kind::mapping:
       return "a mapping";
     case Node::Kind::scalar:
-      return node.text.empty() ? "an empty text" : "a text";
+      return node.text.empty() ? "an empty string" : "a string";
   }
   return "nothing";
 }
@@ -33,7 +33,7 @@ std::string expected(std::string_view what, const Node& got) {
   const bool glued = what == "a mapping" && colon != std::string::npos && colon + 1 < got.text.size() &&
                      got.text[colon + 1] != '/';
   return fmt::format("expected {}, got {}{}{}", what, text, got.quoted ? " in quotes" : "",
-                     glued ? "; a blank is missing after the colon" : "");
+                     glued ? "; a space is missing after the colon" : "");
 }
 
 MappingKeys::MappingKeys(Problems& problems, const Node* node, std::string_view path) : node_(node) {
@@ -47,9 +47,8 @@ MappingKeys::MappingKeys(Problems& problems, const Node* node, std::string_view 
   for (const Entry& entry : node_->entries) {
     const auto [first, is_new] = lines.emplace(entry.key, entry.place.line);
     if (is_new) continue;
-    problems.add(
-        entry.place, path,
-        fmt::format("duplicate key {}; the first one is in line {}", quote(entry.key), first->second));
+    problems.add(entry.place, path,
+                 fmt::format("duplicate key {}; first defined on line {}", quote(entry.key), first->second));
   }
 }
 
@@ -79,7 +78,7 @@ void MappingKeys::finish(Problems& problems, std::string_view path) const {
     // In braces "password:secret" is one key.
     if (const auto colon = entry->key.find(':'); colon != std::string::npos) {
       problems.add(entry->place, path,
-                   fmt::format("a blank is missing after {}", quote(entry->key.substr(0, colon + 1))));
+                   fmt::format("a space is missing after {}", quote(entry->key.substr(0, colon + 1))));
       continue;
     }
     problems.add(entry->place, path, fmt::format("unknown key {}; {}", quote(entry->key), cure(entry->key)));
@@ -89,11 +88,11 @@ void MappingKeys::finish(Problems& problems, std::string_view path) const {
 std::string MappingKeys::cure(std::string_view key) const {
   const auto of_file = std::string(key) + "_file";
   if (std::ranges::find(known_, of_file) != known_.end())
-    return fmt::format("'{}' names a file that holds it", of_file);
+    return fmt::format("'{}' takes the path of a file that contains the value", of_file);
   const std::vector<std::string_view> known(known_.begin(), known_.end());
   const auto meant = nearest(key, known);
   return meant ? fmt::format("did you mean '{}'?", *meant)
-               : fmt::format("known here: {}", fmt::join(known, ", "));
+               : fmt::format("valid keys: {}", fmt::join(known, ", "));
 }
 
 }  // namespace qw::config

@@ -24,45 +24,42 @@ bool is_peer(std::string_view text) {
 }
 
 void section(Fields& fields, PlacementOptions& options) {
-  fields.required(
-      "peers", &options.peers,
-      "Every daemon, this one too, where its pages are: an address, a name with all its addresses, or a "
-      "service whose SRV records list the daemons (_http-metrics._tcp.quorumwatch.example). The same list on "
-      "every one of them.");
+  fields.required("peers", &options.peers,
+                  "The HTTP address of every daemon, including this one. An entry is an address, a DNS name "
+                  "(all of its addresses are used), or an SRV name such as "
+                  "_http-metrics._tcp.quorumwatch.example. Use the same list on every daemon.");
   std::set<std::string_view> seen;
   fields.check("peers", !options.peers.empty(), "needs at least one address");
   for (const auto& peer : options.peers) {
     fields.check("peers", is_peer(peer),
-                 fmt::format("{}: expected an address, a name or a service", quote_typed(peer)));
-    fields.check("peers", seen.insert(peer).second, fmt::format("{} is there twice", sanitize(peer, 80)));
+                 fmt::format("{}: expected an address, a DNS name or an SRV name", quote_typed(peer)));
+    fields.check("peers", seen.insert(peer).second, fmt::format("{} is listed twice", sanitize(peer, 80)));
   }
   fields.check("peers", options.peers.size() <= kMostPeers,
                fmt::format("has more than {} addresses", kMostPeers));
-  fields.optional(
-      "self", &options.self,
-      "Which of the peers this daemon is; if not given, the one with an address of this machine.");
-  fields.optional("port", &options.port, "TCP port of the daemons' pages, where a peer has none of its own.");
+  fields.optional("self", &options.self,
+                  "This daemon's entry in `peers`. Defaults to the peer that has an address of this host.");
+  fields.optional("port", &options.port, "HTTP port for peers that are listed without one.");
   fields.check("port", options.port >= 1 && options.port <= kMostPort, "must be 1 to 65535");
   fields.optional("interval", &options.interval,
-                  "How often this daemon asks the peers before it which targets they poll.");
+                  "How often this daemon queries higher-ranked peers for the targets that they probe.");
   fields.check(
       "interval",
       options.interval >= std::chrono::milliseconds(500) && options.interval <= std::chrono::minutes(1),
-      "must lie between 500ms and 1m");
+      "must be between 500ms and 1m");
   tls_fields(fields, options.tls);
-  fields.optional("username", &options.username, "Of the peers' pages, where they have users.");
-  fields.optional("password_file", &options.password, "Of the peers' pages, where they have users.");
+  fields.optional("username", &options.username, "Username, if the peers require basic authentication.");
+  fields.optional("password_file", &options.password, "Password, if the peers require basic authentication.");
 }
 
 }  // namespace
 
 void placement_fields(Fields& fields, PlacementOptions& options) {
-  fields.object(
-      "placement",
-      "The daemons among which targets with `placement: one_node` are shared out. Each such target is "
-      "asked by one of them; when that one is gone, by the next, which goes on with its alerts. "
-      "Daemons that do not see each other ask it each.",
-      [&](Fields& keys) { section(keys, options); });
+  fields.object("placement",
+                "The daemons that share the targets with `placement: one_node`. One daemon probes each such "
+                "target. If that daemon fails, the next takes over the target and its alerts. Daemons that "
+                "cannot reach each other all probe the target.",
+                [&](Fields& keys) { section(keys, options); });
 }
 
 }  // namespace qw::config

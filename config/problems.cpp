@@ -36,12 +36,12 @@ std::vector<Problem> Problems::take() {
   const auto rest = std::ranges::unique(found_, same);
   found_.erase(rest.begin(), rest.end());
   if (more) {
-    found_.push_back({.file = file_,
-                      .line = 0,
-                      .column = 0,
-                      .path = "",
-                      .text = fmt::format("{} problems; only the first {} that were found are listed", count_,
-                                          kMaxRecorded)});
+    found_.push_back(
+        {.file = file_,
+         .line = 0,
+         .column = 0,
+         .path = "",
+         .text = fmt::format("{} problems; only the first {} are listed", count_, kMaxRecorded)});
   }
   return std::move(found_);
 }

@@ -89,7 +89,7 @@ AddressSources Reader::read_sources(std::string_view key, const AddressRule& rul
   sources.rule = rule;
   object(key, "", [&](Fields& inner) { source_fields(inner, sources); });
   check(key, !sources.files.empty() || !sources.dns.empty(),
-        "says neither 'files' nor 'dns'; where nothing is to be found, a list of addresses will do");
+        "needs 'files' or 'dns'; for static members, use a list of addresses");
   for (auto& file : sources.files) file = resolve_path(file, reading_.file);
   return sources;
 }

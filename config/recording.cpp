@@ -13,10 +13,11 @@ constexpr std::uint64_t kMostBytes = std::uint64_t(64) << 30U;
 void recording_fields(Fields& fields, RecordingOptions& options) {
   fields.object(
       "recording",
-      "What members say is kept under --storage.path, for `quorumwatch replay` and `quorumwatch record`.",
+      "Probe results are recorded under --storage.path, for `quorumwatch replay` and `quorumwatch record`.",
       [&](Fields& keys) {
-        keys.optional("max_bytes", &options.max_bytes,
-                      "The files together never take more; the oldest go first. 0: nothing is kept.");
+        keys.optional(
+            "max_bytes", &options.max_bytes,
+            "Maximum total size of the recording. The oldest files are deleted first. 0 disables recording.");
         keys.check(
             "max_bytes",
             options.max_bytes == 0 || (options.max_bytes >= kLeastBytes && options.max_bytes <= kMostBytes),

@@ -36,23 +36,22 @@ bool is_place(std::string_view text) {
 
 void section(Fields& fields, ReflectorOptions& options) {
   fields.optional("listen", &options.listen,
-                  "IP addresses on which the STAMP and TWAMP-light packets of others are answered; the port "
-                  "is 862 if not "
-                  "given (below net.ipv4.ip_unprivileged_port_start it needs CAP_NET_BIND_SERVICE). Empty: "
-                  "no reflector.");
+                  "IP addresses on which to answer STAMP and TWAMP Light packets. The default port is 862; a "
+                  "port below net.ipv4.ip_unprivileged_port_start requires CAP_NET_BIND_SERVICE. An empty "
+                  "list disables the reflector.");
   std::set<std::string_view> seen;
   for (const auto& place : options.listen) {
     fields.check("listen", is_place(place),
                  fmt::format("'{}': expected an IP address and a port, as in 10.0.0.1:862 or [::]:862",
                              sanitize(place, 80)));
-    fields.check("listen", seen.insert(place).second, fmt::format("{} is there twice", sanitize(place, 80)));
+    fields.check("listen", seen.insert(place).second, fmt::format("{} is listed twice", sanitize(place, 80)));
   }
   fields.check("listen", options.listen.size() <= kMostAddresses,
                fmt::format("has more than {} addresses", kMostAddresses));
   fields.optional("packets_per_second", &options.packets_per_second,
-                  "Answers in all; what is more is not answered.");
+                  "Total rate limit for replies. Excess packets are dropped.");
   fields.optional("packets_per_second_and_source", &options.packets_per_second_and_source,
-                  "Answers to one address.");
+                  "Rate limit for replies per source address.");
   const auto sensible = [](std::uint64_t packets) { return packets >= 1 && packets <= kMostPackets; };
   fields.check("packets_per_second", sensible(options.packets_per_second),
                fmt::format("must be 1 to {}", kMostPackets));
@@ -64,8 +63,8 @@ void section(Fields& fields, ReflectorOptions& options) {
 
 void reflector_fields(Fields& fields, ReflectorOptions& options) {
   fields.object("reflector",
-                "Answers the round trip packets of other nodes, an answer never larger than its question. So "
-                "senders of TWAMP Light need a padding of 27 bytes or more.",
+                "The reflector answers round-trip packets from other nodes. A reply is never larger than its "
+                "request, so TWAMP Light senders need at least 27 bytes of padding.",
                 [&](Fields& keys) { section(keys, options); });
 }
 

@@ -19,22 +19,20 @@ Result<std::string> label_value(const std::string& written) {
   const std::string name = written.substr(kEnvironment.size());
   const char* value = std::getenv(name.c_str());
   if (value == nullptr)
-    return fail(ErrorKind::config, fmt::format("the environment has no variable {}", quote(name)));
+    return fail(ErrorKind::config, fmt::format("environment variable {} is not set", quote(name)));
   if (!is_valid_utf8(value))
-    return fail(ErrorKind::config, fmt::format("the variable {} is not UTF-8", quote(name)));
+    return fail(ErrorKind::config, fmt::format("environment variable {} is not UTF-8", quote(name)));
   return value;
 }
 
 void scrape_labels(Fields& fields, std::map<std::string, std::string>& labels) {
-  fields.optional(
-      "scrape_labels", &labels,
-      "Labels that a Prometheus adds when it scrapes this daemon (job, instance): with the same ones an "
-      "alert is the same to Alertmanager, whoever of both sends it, and /metrics leaves out ALERTS, which "
-      "that "
-      "Prometheus writes itself. A value `env:NAME` is what that variable "
-      "of the environment holds, so that Pods of one configuration can differ.");
+  fields.optional("scrape_labels", &labels,
+                  "The labels that Prometheus adds when it scrapes this daemon (job, instance). If they "
+                  "match, Alertmanager deduplicates the alerts that both send. If set, /metrics omits "
+                  "ALERTS, which Prometheus writes itself. A value `env:NAME` is read from that environment "
+                  "variable, so Pods can share a configuration.");
   for (auto& [name, value] : labels) {
-    fields.check("scrape_labels", is_label_name(name), "a key is not the name of a label");
+    fields.check("scrape_labels", is_label_name(name), "a key is not a valid label name");
     auto found = label_value(value);
     fields.check("scrape_labels", found.has_value(),
                  found ? "" : fmt::format("{}: {}", name, found.error().message()));
@@ -44,26 +42,25 @@ void scrape_labels(Fields& fields, std::map<std::string, std::string>& labels) {
 
 void section(Fields& fields, RulesOptions& options) {
   fields.optional("files", &options.files,
-                  "Prometheus rule files, unchanged; `*` and `?` stand for any characters of a name.");
+                  "Prometheus rule files. File names may contain the wildcards `*` and `?`.");
   fields.optional("interval", &options.interval,
-                  "How often groups are evaluated that name no interval; besides, a group is evaluated right "
-                  "after a round that it looks at and in which something began or ended.");
+                  "Evaluation interval for groups that set none. A group is also evaluated right after a "
+                  "probe round that changes a state it depends on.");
   fields.check("interval", options.interval >= std::chrono::milliseconds(100), "must be at least 100ms");
-  fields.optional("query_offset", &options.query_offset,
-                  "By how much expressions look into the past, where a group names no offset.");
+  fields.optional("query_offset", &options.query_offset, "Query offset for groups that set none.");
   fields.optional(
       "no_data", Choice{&options.no_data, {"keep", "resolve"}},
-      "What becomes of an alert whose target or member does not answer: `keep` keeps it, marked as unknown, "
-      "unless its rule asks for absence itself; `resolve` ends it, as in Prometheus.");
-  fields.optional("history", &options.history,
-                  "How far back queries (/api/v1/query_range, so that Grafana has something to draw while "
-                  "Prometheus is away) can look at least; rules that look further back at a metric keep more "
-                  "of it. Up to 13 bytes a sample. Where no rule is loaded it is kept for up to 10,000 "
-                  "series, and with more of them none; 0s: never.");
+      "What happens to an alert whose target or member is unreachable. `keep` keeps it active and marks it "
+      "as unknown, unless its rule tests for absence. `resolve` resolves it, as Prometheus does.");
+  fields.optional(
+      "history", &options.history,
+      "Minimum history kept for /api/v1/query_range, so that Grafana works while Prometheus is down. A "
+      "metric is kept longer if a rule needs it. A sample takes up to 13 bytes. If no rules are loaded, "
+      "history is kept only while there are at most 10,000 series. 0s disables it.");
   fields.check("history", options.history <= std::chrono::hours(24), "must be at most 24h");
   scrape_labels(fields, options.scrape_labels);
   fields.optional("external_url", &options.external_url,
-                  "Under which address people reach this daemon, for links in alerts.");
+                  "The URL at which users reach this daemon, for links in alerts.");
   fields.check("external_url",
                options.external_url.empty() || options.external_url.starts_with("http://") ||
                    options.external_url.starts_with("https://"),
@@ -78,7 +75,7 @@ void section(Fields& fields, RulesOptions& options) {
 }  // namespace
 
 void rules_fields(Fields& fields, RulesOptions& options) {
-  fields.object("rules", "The rules that the daemon evaluates by itself.",
+  fields.object("rules", "The rules that the daemon evaluates.",
                 [&](Fields& keys) { section(keys, options); });
 }
 

@@ -3,23 +3,22 @@
 namespace qw::config {
 
 void tls_fields(Fields& fields, TlsOptions& options) {
-  options.enabled = fields.object(
-      "tls", "Speak TLS; an empty mapping is TLS with the system's certificate authorities.",
-      [&options](Fields& tls) {
+  options.enabled =
+      fields.object("tls", "Enables TLS. An empty mapping uses the system's CAs.", [&options](Fields& tls) {
         tls.optional(
             "ca_file", &options.ca_file,
-            "PEM file of the authorities that sign the other side's certificate; else those of the system.");
+            "PEM file of the CAs used to verify the server's certificate. Defaults to the system's CAs.");
         tls.optional("cert_file", &options.cert_file,
-                     "PEM file of our own certificate, for servers that ask for one.");
+                     "PEM file of the client certificate, for servers that require one.");
         tls.optional("key_file", &options.key_file, "PEM file of the private key of cert_file.");
         tls.optional("server_name", &options.server_name,
-                     "Name that the other side's certificate must carry; else the host of its address.");
+                     "Name to verify the server's certificate against. Defaults to the host in its address.");
         tls.optional("insecure_skip_verify", &options.insecure_skip_verify,
-                     "Accept any certificate. Whoever is in between then reads the password.");
+                     "Disables certificate verification. A man in the middle can then read the password.");
         tls.check("cert_file", options.cert_file.value.empty() || !options.key_file.value.empty(),
-                  "needs key_file beside it");
+                  "requires key_file");
         tls.check("key_file", options.key_file.value.empty() || !options.cert_file.value.empty(),
-                  "needs cert_file beside it");
+                  "requires cert_file");
       });
 }
 

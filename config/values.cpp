@@ -39,7 +39,7 @@ std::optional<std::uint64_t> parse_size(std::string_view text) {
 }
 
 constexpr const char* kNotRepeated =
-    "there is no such file (what is written here is not repeated, as it may be the secret itself)";
+    "no such file (the value is not shown, because it may be the secret itself)";
 
 // One overload a type of FieldRef. Each leaves the default alone when the text is not what it expects.
 class ValueReader {
@@ -66,7 +66,7 @@ class ValueReader {
     if (number) {
       *value = *number;
     } else {
-      problem(expected("a whole number", node_));
+      problem(expected("an integer", node_));
     }
   }
 
@@ -85,7 +85,7 @@ class ValueReader {
     if (scalar()) {
       *value = node_.text;
     } else {
-      problem(expected("a text", node_));
+      problem(expected("a string", node_));
     }
   }
 
@@ -103,7 +103,7 @@ class ValueReader {
     if (!scalar() || node_.text.empty()) return problem(expected("a file", node_));
     // Where the name of a key's file belongs, people put the key.
     if (node_.text.contains('\n') || node_.text.starts_with("-----"))
-      return problem("expected the name of a file, got a text of several lines");
+      return problem("expected the name of a file, got a multi-line string");
     value->value = resolve_path(node_.text, reading_.file);
     note_file(value->value);
     const auto hash = hash_file(value->value);
@@ -133,7 +133,7 @@ class ValueReader {
   }
 
   void operator()(std::map<std::string, std::string>* value) const {
-    if (node_.kind != Node::Kind::mapping) return problem(expected("a mapping of texts", node_));
+    if (node_.kind != Node::Kind::mapping) return problem(expected("a mapping of strings", node_));
     value->clear();
     for (const auto& entry : node_.entries) {
       std::string text;

@@ -38,28 +38,28 @@ bool verifies(std::string_view client_auth_type) {
 void tls_server_fields(Fields& fields, WebConfig& web) {
   Path cert, key, client_ca;
   fields.required("cert_file", &cert, "PEM file of the server's certificate chain.");
-  fields.required("key_file", &key, "PEM file of its private key.");
-  fields.optional("client_ca_file", &client_ca,
-                  "PEM file of the authorities that sign the clients' certificates.");
+  fields.required("key_file", &key, "PEM file of the server's private key.");
+  fields.optional("client_ca_file", &client_ca, "PEM file of the CAs used to verify client certificates.");
   fields.optional("client_auth_type",
                   Choice{&web.client_auth_type,
                          {"NoClientCert", "RequestClientCert", "RequireAnyClientCert",
                           "VerifyClientCertIfGiven", "RequireAndVerifyClientCert"}},
                   "Whether clients need a certificate.");
   fields.optional("client_allowed_sans", &web.client_allowed_sans,
-                  "Subject alternative names of which a client's certificate must have one.");
-  fields.optional("min_version", Choice{&web.min_version, {"TLS12", "TLS13"}}, "Oldest version of TLS.");
-  fields.optional("max_version", Choice{&web.max_version, {"TLS12", "TLS13"}}, "Newest version of TLS.");
+                  "A client certificate must have one of these subject alternative names.");
+  fields.optional("min_version", Choice{&web.min_version, {"TLS12", "TLS13"}}, "Minimum TLS version.");
+  fields.optional("max_version", Choice{&web.max_version, {"TLS12", "TLS13"}}, "Maximum TLS version.");
 
   fields.check("client_auth_type", !verifies(web.client_auth_type) || !client_ca.value.empty(),
                "needs client_ca_file");
   fields.check("client_ca_file", client_ca.value.empty() || web.client_auth_type != "NoClientCert",
-               "needs a client_auth_type that asks for certificates");
+               "requires a client_auth_type that requests certificates");
   fields.check("client_allowed_sans", web.client_allowed_sans.empty() || verifies(web.client_auth_type),
                "needs client_auth_type RequireAndVerifyClientCert");
   bool server_order = true;
   fields.optional("prefer_server_cipher_suites", &server_order, "");
-  fields.check("prefer_server_cipher_suites", server_order, "the server's order is always taken");
+  fields.check("prefer_server_cipher_suites", server_order,
+               "cannot be false; the server's cipher suite order is always used");
   fields.check("min_version", web.min_version <= web.max_version, "must not be newer than max_version");
   web.cert_file = cert.value;
   web.key_file = key.value;
@@ -102,7 +102,7 @@ class WebReader {
   void read_root(const Node* node) {
     // A file that was cut to nothing must not open the daemon to everybody.
     if (node == nullptr)
-      return reading_.problems.add({}, "", "nothing in the file; neither TLS nor passwords is '{}'");
+      return reading_.problems.add({}, "", "the file is empty; write '{}' for no TLS and no authentication");
     Reader root(reading_, node, "");
     if (root.has("tls_server_config")) {
       web_.tls =
@@ -141,8 +141,8 @@ class WebReader {
   }
 
   static std::optional<std::string> problem_of_value(const Header& header, const Node& value) {
-    if (value.kind != Node::Kind::scalar) return expected("a text", value);
-    if (value.text.find_first_of("\r\n") != std::string::npos) return "expected a text without line breaks";
+    if (value.kind != Node::Kind::scalar) return expected("a string", value);
+    if (value.text.find_first_of("\r\n") != std::string::npos) return "expected a string without line breaks";
     const bool any = header.values[0].empty();
     if (any || std::ranges::find(header.values, value.text) != header.values.end()) return std::nullopt;
     return expected(header.values[0] == header.values[1]
@@ -167,7 +167,8 @@ class WebReader {
       if (entry.key.empty() || entry.key.contains(':')) {
         reading_.problems.add(
             entry.place, kPath,
-            fmt::format("user {} cannot log in: a name is not empty and has no colon", quote(entry.key)));
+            fmt::format("user {} cannot log in: a username must not be empty or contain a colon",
+                        quote(entry.key)));
         continue;
       }
       const std::string path = join_path(kPath, entry.key);

@@ -108,8 +108,8 @@ TEST(Addresses, WhatIsFoundIsNoPartOfTheFingerprint) {
 TEST(Addresses, WhatIsWrongHasItsPlace) {
   EXPECT_THAT(problems("cows: {file: [c.yml]}"),
               ElementsAre("farm/qw.yml:2:36: targets[0].cows: unknown key 'file'; did you mean 'files'?"));
-  EXPECT_THAT(problems("cows: {addresses: [a]}"), ElementsAre(HasSubstr("says neither 'files' nor 'dns'")));
-  EXPECT_THAT(problems("cows: {}"), ElementsAre(HasSubstr("says neither 'files' nor 'dns'")));
+  EXPECT_THAT(problems("cows: {addresses: [a]}"), ElementsAre(HasSubstr("needs 'files' or 'dns'")));
+  EXPECT_THAT(problems("cows: {}"), ElementsAre(HasSubstr("needs 'files' or 'dns'")));
   EXPECT_THAT(problems("dogs: [a]"), ElementsAre(HasSubstr("missing key 'cows'")));
   EXPECT_THAT(problems("cows: {files: [c.yml], refresh: 1s}"), ElementsAre(HasSubstr("must be at least 5s")));
   EXPECT_THAT(problems("cows: {files: [c.yml], addresses: [A]}"),
@@ -117,7 +117,7 @@ TEST(Addresses, WhatIsWrongHasItsPlace) {
   EXPECT_THAT(problems("cows: {dns: [A]}"), ElementsAre(HasSubstr("cows.dns: 'A': expected letters")));
   for (const auto* name : {"_moo", "_moo._tcp.a b", "_moo._tcp..farm", "_moo._tcp.farm."})
     EXPECT_THAT(problems(std::string("cows: {dns: ['") + name + "']}"),
-                ElementsAre(HasSubstr("expected a service such as")))
+                ElementsAre(HasSubstr("expected an SRV name such as")))
         << name;
 }
 
@@ -134,7 +134,7 @@ TEST(Addresses, TheReferenceTellsOfBoth) {
   const auto text = print_reference(kKinds);
   EXPECT_THAT(text, HasSubstr("| `cows` | addresses | required | The cows. |\n"));
   EXPECT_THAT(text, HasSubstr("| `dogs` | addresses |  | The dogs. |\n"));
-  EXPECT_THAT(text, HasSubstr("\n## Addresses that are found\n"));
+  EXPECT_THAT(text, HasSubstr("\n## Service discovery\n"));
   EXPECT_THAT(text, HasSubstr("| `refresh` | duration | `30s` | "));
 }
 

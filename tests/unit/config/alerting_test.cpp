@@ -51,8 +51,8 @@ TEST(Alerting, TellsEveryProblemAtItsPlace) {
 )"),
             "/tmp/quorumwatch.yml:3:11: alertmanagers[0].url: expected an address such as http://host:port\n"
             "/tmp/quorumwatch.yml:4:5: alertmanagers[1]: missing key 'url'\n"
-            "/tmp/quorumwatch.yml:5:28: alertmanagers[2].tls: the url does not say https\n"
-            "/tmp/quorumwatch.yml:6:55: alertmanagers[3].bearer_token_file: either username or "
+            "/tmp/quorumwatch.yml:5:28: alertmanagers[2].tls: requires an https:// url\n"
+            "/tmp/quorumwatch.yml:6:55: alertmanagers[3].bearer_token_file: set either username or "
             "bearer_token_file, not both\n");
   EXPECT_EQ(problems(R"(alerting:
   mode: shadow
@@ -62,15 +62,15 @@ TEST(Alerting, TellsEveryProblemAtItsPlace) {
   watchdg: true
 )"),
             "/tmp/quorumwatch.yml:3:9: alerting.mode: shadow needs alerting.prometheus\n"
-            "/tmp/quorumwatch.yml:4:32: alerting.external_labels.c: expected a text, got a list\n"
+            "/tmp/quorumwatch.yml:4:32: alerting.external_labels.c: expected a string, got a list\n"
             "/tmp/quorumwatch.yml:5:22: alerting.relabel[0].action: replace needs target_label\n"
             "/tmp/quorumwatch.yml:5:54: alerting.relabel[1].regex: missing ): (\n"
             "/tmp/quorumwatch.yml:5:69: alerting.relabel[2].action: expected one of replace, keep, drop, "
             "keepequal, dropequal, labeldrop, labelkeep, "
             "labelmap, lowercase, uppercase, hashmod, got 'shuffle'\n"
-            "/tmp/quorumwatch.yml:6:20: alerting.resend_interval: must lie between 1s and 2m\n"
+            "/tmp/quorumwatch.yml:6:20: alerting.resend_interval: must be between 1s and 2m\n"
             "/tmp/quorumwatch.yml:7:3: alerting: unknown key 'watchdg'; did you mean 'watchdog'?\n");
-  EXPECT_NE(problems("alerting: {external_labels: {a-b: x}}").find("'a-b' is not the name of a label"),
+  EXPECT_NE(problems("alerting: {external_labels: {a-b: x}}").find("'a-b' is not a valid label name"),
             std::string::npos);
 }
 

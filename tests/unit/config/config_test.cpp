@@ -130,7 +130,7 @@ TEST(Config, AProblemInAnAliasedMappingIsToldOnce) {
 )",
                                 "test.yml", toy::kinds());
   EXPECT_EQ(print(loaded.problems),
-            "test.yml:2:54: targets[0].tls: unknown key 'verify'; known here: ca_file, cert_file, key_file, "
+            "test.yml:2:54: targets[0].tls: unknown key 'verify'; valid keys: ca_file, cert_file, key_file, "
             "server_name, "
             "insecure_skip_verify\n");
 }
@@ -165,8 +165,7 @@ TEST(Config, ProblemsAreCountedButNotAllListed) {
   const auto loaded = load_text(text, "test.yml", toy::kinds());
   ASSERT_EQ(loaded.problems.size(), 1001U);
   EXPECT_EQ(loaded.problems.front().line, 2U);
-  EXPECT_EQ(loaded.problems.back().print(),
-            "test.yml: 3000 problems; only the first 1000 that were found are listed");
+  EXPECT_EQ(loaded.problems.back().print(), "test.yml: 3000 problems; only the first 1000 are listed");
 }
 
 TEST(Problem, PrintsWhatItKnows) {

@@ -98,10 +98,11 @@ TEST(Document, MergesOtherMappings) {
 }
 
 TEST(Document, NamesWhatNobodySees) {
-  EXPECT_EQ(parse("a:\n\t- b: 1\n"), "t:2:1: a tab in the indentation: YAML wants blanks");
-  EXPECT_EQ(parse("a:\n  interval:5s\n  timeout: 1s\n"), "t:2:11: a blank is missing after 'interval:'");
+  EXPECT_EQ(parse("a:\n\t- b: 1\n"), "t:2:1: tab in the indentation; YAML requires spaces");
+  EXPECT_EQ(parse("a:\n  interval:5s\n  timeout: 1s\n"), "t:2:11: a space is missing after 'interval:'");
   EXPECT_EQ(parse("a:\n  - b: 1\n  \u00a0- c: 2\n"),
-            "t:3:3: a blank of another kind, as web pages and office programs have it: type it anew");
+            "t:3:3: no-break or other Unicode space, often pasted from a web page; replace it with a regular "
+            "space");
   EXPECT_EQ(parse("a:\n  - localhost:2379\n b: 1\n"), "t:3:2: not YAML: end of map not found");
 }
 

@@ -39,7 +39,7 @@ TEST(Placement, NeedsPeers) {
 TEST(Placement, APeerIsAnAddressANameOrAService) {
   const auto loaded = load("targets: []\nplacement: {peers: [\"not a name\"]}\n");
   ASSERT_EQ(loaded.problems.size(), 1U);
-  EXPECT_EQ(loaded.problems[0].text, "'not a name': expected an address, a name or a service");
+  EXPECT_EQ(loaded.problems[0].text, "'not a name': expected an address, a DNS name or an SRV name");
 }
 
 }  // namespace

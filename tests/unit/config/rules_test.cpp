@@ -42,7 +42,7 @@ TEST(ScrapeLabels, AreNoBytesThatAreNoText) {
   unsetenv(kVariable);
   ASSERT_EQ(loaded.problems.size(), 1U);
   EXPECT_EQ(loaded.problems[0].path, "rules.scrape_labels");
-  EXPECT_EQ(loaded.problems[0].text, "instance: the variable 'QW_TEST_INSTANCE' is not UTF-8");
+  EXPECT_EQ(loaded.problems[0].text, "instance: environment variable 'QW_TEST_INSTANCE' is not UTF-8");
 }
 
 }  // namespace

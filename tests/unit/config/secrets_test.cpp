@@ -49,7 +49,7 @@ TEST(Secrets, AFileOfAnotherEncodingIsNamed) {
   const ScratchFolder folder;
   const auto file = folder.write("password", std::string("\xFF\xFEp\0a\0", 6));
   EXPECT_EQ(read_secret(file, "").error().message(),
-            fmt::format("cannot read '{}': it is UTF-16; save it as UTF-8", file));
+            fmt::format("cannot read '{}': the file is UTF-16; save it as UTF-8", file));
 }
 
 TEST(Secrets, ComeFromTheEnvironmentAndFromCredentials) {
