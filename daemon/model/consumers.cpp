@@ -36,21 +36,21 @@ std::string messages(double count) {
   return fmt::format("{:.0f} message{}", count, count == 1 ? "" : "s");
 }
 std::string waiting(const ConsumerRow& row) {
-  return row.messages ? messages(*row.messages) + (*row.messages == 1 ? " waits" : " wait") : "messages wait";
+  return row.messages ? messages(*row.messages) + (*row.messages == 1 ? " is pending" : " are pending")
+                      : "messages are pending";
 }
 std::string waited(const ConsumerRow& row) {
-  return row.messages ? messages(*row.messages) + " waited" : "messages waited";
+  return row.messages ? "a backlog of " + messages(*row.messages) : "a backlog";
 }
 
 /// Empty: the words for a log fit.
 std::string describe_queue(const ConsumerRow& row) {
   const auto held = row.unacknowledged.value_or(0);
-  if (row.status == ConsumerStatus::stopped) return "no consumer is there, and " + waiting(row);
-  if (row.status == ConsumerStatus::uncommitted) return "nobody has ever read it";
+  if (row.status == ConsumerStatus::stopped) return "no consumer is connected, and " + waiting(row);
+  if (row.status == ConsumerStatus::uncommitted) return "no consumer has ever read the queue";
   if (row.status != ConsumerStatus::stalled) return "";
-  if (held == 0) return waiting(row) + ", and consumers take none";
-  return fmt::format("{}, of which consumers have taken {:.0f} and do not acknowledge them", waiting(row),
-                     held);
+  if (held == 0) return waiting(row) + ", and consumers are not receiving any";
+  return fmt::format("{}, including {:.0f} delivered but not acknowledged", waiting(row), held);
 }
 
 }  // namespace
@@ -109,62 +109,63 @@ std::string describe(const ConsumerRow& row) {
   if (auto words = row.queue ? describe_queue(row) : ""; !words.empty()) return words;
   switch (row.status) {
     case ConsumerStatus::poison:
-      return "a message is handed out again and again, and never done" +
-             (row.messages > 1 ? fmt::format("; {:.0f} more wait behind it", *row.messages - 1) : "");
+      return "a message is redelivered repeatedly and never acknowledged" +
+             (row.messages > 1 ? fmt::format("; {:.0f} more queued behind it", *row.messages - 1) : "");
     case ConsumerStatus::parked:
-      return "it has no consumers on purpose";
+      return "the queue intentionally has no consumers";
     case ConsumerStatus::truncated:
-      return fmt::format("it has committed {} beyond the end of the log: the log has lost messages",
+      return fmt::format("the committed offset is {} past the end of the log, so the log has lost messages",
                          messages(row.beyond_end.value_or(1)));
     case ConsumerStatus::lossy:
       return fmt::format(
-          "{} deleted before it read them: retention has overtaken it",
+          "{} deleted by retention before being consumed",
           row.lost ? messages(*row.lost) + (*row.lost == 1 ? " was" : " were") : "messages were");
     case ConsumerStatus::stopped:
-      return fmt::format(
-          "{}, and {}",
-          row.members.value_or(0) > 0 ? "none of the group's members reads it" : "nobody is in the group",
-          waiting(row));
+      return fmt::format("{}, and {}",
+                         row.members.value_or(0) > 0 ? "no member of the group consumes the topic"
+                                                     : "the group has no members",
+                         waiting(row));
     case ConsumerStatus::forgotten:
       return fmt::format(
-          "its place was forgotten while {}: it will read all again or skip them, as it is set to",
+          "the group lost its committed offsets with {}; it will reprocess or skip messages, depending on "
+          "its offset reset policy",
           waited(row));
     case ConsumerStatus::stalled:
-      return fmt::format("{} in the group, {}, and nothing is committed: it hangs, or fails on one message",
-                         row.members
-                             ? fmt::format("{:.0f} member{} {}", *row.members, *row.members == 1 ? "" : "s",
-                                           *row.members == 1 ? "is" : "are")
-                             : "members are",
-                         waiting(row));
+      return fmt::format(
+          "{} in the group, {}, and no offsets are committed; a consumer is stuck or keeps failing on one "
+          "message",
+          row.members ? fmt::format("{:.0f} member{} {}", *row.members, *row.members == 1 ? "" : "s",
+                                    *row.members == 1 ? "is" : "are")
+                      : "members are",
+          waiting(row));
     case ConsumerStatus::blocked:
-      return fmt::format("{} a transaction that a producer has left open",
-                         row.blocked
-                             ? messages(*row.blocked) + (*row.blocked == 1 ? " belongs to or waits behind"
-                                                                           : " belong to or wait behind")
-                             : "what waits belongs to");
+      return fmt::format(
+          "{} blocked by a producer's open transaction",
+          row.blocked ? messages(*row.blocked) + (*row.blocked == 1 ? " is" : " are") : "the backlog is");
     case ConsumerStatus::rebalancing:
-      return "its members are sharing out the partitions again; nobody reads meanwhile";
+      return "the group is rebalancing, and consumption is paused";
     case ConsumerStatus::rewound:
-      return "it went back to earlier messages: offsets were reset, or old ones committed";
+      return "the committed offset moved backwards; offsets were reset, or old offsets were committed";
     case ConsumerStatus::slow:
-      return "it reads, but less than comes in";
+      return "messages are produced faster than they are consumed";
     case ConsumerStatus::leaderless:
-      return "a partition has no leader: nobody can read or write it";
+      return "a partition has no leader, so it cannot be read or written";
     case ConsumerStatus::unknown:
       return row.unknown_partitions.value_or(0) > 0
-                 ? fmt::format("{:.0f} of its partitions could not be asked", *row.unknown_partitions)
-                 : "it could not be asked, or not for long enough to judge; or what waits may be no messages";
+                 ? fmt::format("{:.0f} of the partitions could not be queried", *row.unknown_partitions)
+                 : "the consumer could not be queried or was not observed for long enough, or its backlog "
+                   "may contain no readable messages";
     case ConsumerStatus::uncommitted:
-      return "it has never committed anything";
+      return "the group has never committed an offset";
     case ConsumerStatus::recreated:
-      return "the topic was deleted and made again: what it had committed counts no more";
+      return "the topic was deleted and recreated, so earlier committed offsets no longer apply";
     case ConsumerStatus::unsubscribed:
-      return "its members read this topic no more";
+      return "the group no longer subscribes to this topic";
     case ConsumerStatus::ok:
       break;
   }
-  if (row.messages.value_or(0) == 0) return "it has read everything";
-  return row.catch_up_seconds ? "it is catching up" : "it keeps up";
+  if (row.messages.value_or(0) == 0) return "no backlog";
+  return row.catch_up_seconds ? "catching up" : "keeping up";
 }
 
 }  // namespace qw

@@ -19,13 +19,13 @@ enum class ConsumerStatus : std::uint8_t {
   forgotten,     ///< messages waited, and the system knows no more how far it had read
   poison,        ///< a message of a queue is handed out again and again
   stalled,       ///< messages wait, members are there, and nothing is committed
-  blocked,       ///< what waits belongs to a transaction that stays open
+  blocked,       ///< the backlog is a transaction that stays open
   rebalancing,   ///< the members are sharing out the partitions again
   rewound,       ///< it went back to earlier messages
-  slow,          ///< it reads, but less than comes in
+  slow,          ///< messages are produced faster than they are consumed
   leaderless,    ///< the partition has no leader
   unknown,       ///< it could not be asked, or was not seen for long enough
-  uncommitted,   ///< it has never committed anything
+  uncommitted,   ///< the group has never committed an offset
   recreated,     ///< the topic was deleted and made again a moment ago; else all is well
   unsubscribed,  ///< it has members, and none of them wants to read the topic
   parked,        ///< a queue has no consumers on purpose
@@ -54,7 +54,7 @@ std::string name_consumer(std::string_view group, std::string_view topic);
 /// All of them, the worst first.
 std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples);
 
-/// Why it is so, in words for a person on call: "nobody is in the group, and 8705 messages wait".
+/// Why it is so, in words for a person on call: "the group has no members, and 8705 messages wait".
 std::string describe(const ConsumerRow& row);
 
 }  // namespace qw

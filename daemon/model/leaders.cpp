@@ -63,25 +63,27 @@ std::string split_brain(const LeadershipRow& row) {
   const auto how_many = row.leaders.value_or(0) > 2 ? fmt::format("{:.0f}", *row.leaders) : "two";
   if (is_set(row.unfenced)) {
     return fmt::format(
-        "{} leaders at once, {} take writes{}", how_many, how_many == "two" ? "both" : "all",
-        row.diverged_bytes.value_or(0) > 0 ? fmt::format(": {:.0f} bytes differ", *row.diverged_bytes) : "");
+        "{} leaders at once, {} accepting writes{}", how_many, how_many == "two" ? "both" : "all",
+        row.diverged_bytes.value_or(0) > 0 ? fmt::format(": {:.0f} bytes have diverged", *row.diverged_bytes)
+                                           : "");
   }
   if (is_set(row.fenced)) {
-    return fmt::format("{} leaders at once; the older does not know that it is deposed and cannot commit",
-                       how_many);
+    return fmt::format(
+        "{} leaders at once; the stale leader has not noticed that it was replaced, and cannot commit",
+        how_many);
   }
-  return row.leaders.value_or(0) > 1 ? fmt::format("{} leaders at one instant", how_many) : "";
+  return row.leaders.value_or(0) > 1 ? fmt::format("{} leaders at the same instant", how_many) : "";
 }
 
 std::string quorum(const LeadershipRow& row) {
   if (!row.failures_tolerated) return {};
   if (*row.failures_tolerated < 0) {
-    return fmt::format("the quorum is lost: {:.0f} of {:.0f} voters too few can act together",
-                       -*row.failures_tolerated, row.voters.value_or(0));
+    return fmt::format("quorum is lost: {:.0f} more of the {:.0f} voters needed", -*row.failures_tolerated,
+                       row.voters.value_or(0));
   }
   // A single voter never tolerates a failure, and two never do: that is how they were set up.
   if (*row.failures_tolerated > 0 || row.voters.value_or(0) < 3) return {};
-  return "no further voter may fail";
+  return "one more voter failure would lose quorum";
 }
 
 }  // namespace
@@ -123,30 +125,30 @@ std::string name_leaders(const LeadershipRow& row) {
     out += (out.empty() ? "" : ", ") + claim.member;
   }
   if (leaders > kMost) out += fmt::format(" and {} more", leaders - kMost);
-  if (leaders == 0) return row.claims.empty() && !row.held ? "unknown" : "nobody";
+  if (leaders == 0) return row.claims.empty() && !row.held ? "unknown" : "none";
   return out;
 }
 
 std::string_view describe_well(const LeadershipRow& row) {
   if (row.in_use == 0.0) return "not in use";
-  if (is_set(row.delayed)) return "held back by its delay";
+  if (is_set(row.delayed)) return "in its lock delay";
   return row.held ? "held" : "one leader";
 }
 
 std::string describe(const LeadershipRow& row) {
   std::string out = split_brain(row);
-  if (is_set(row.identity)) add_words(out, "its members belong to different clusters");
+  if (is_set(row.identity)) add_words(out, "members belong to different clusters");
   const bool absent = row.absent_seconds.value_or(0) > 0;
   if (absent || (row.leaders == 0.0 && !is_set(row.delayed))) {
-    add_words(out, absent ? fmt::format("nobody leads, for {}", spoken_duration(*row.absent_seconds))
-                          : "nobody leads");
+    add_words(out,
+              absent ? fmt::format("no leader for {}", spoken_duration(*row.absent_seconds)) : "no leader");
   }
   add_words(out, quorum(row));
   if (row.views.value_or(0) > 1) {
-    add_words(out, fmt::format("its members name {:.0f} different leaders", *row.views));
+    add_words(out, fmt::format("members report {:.0f} different leaders", *row.views));
   }
   if (row.left_behind.value_or(0) > 0) {
-    add_words(out, fmt::format("{:.0f} of its members belong to another cluster than the leader",
+    add_words(out, fmt::format("the leader's cluster ID differs from that of {:.0f} of the members",
                                *row.left_behind));
   }
   return out;

@@ -30,12 +30,12 @@ struct LeadershipRow {
 
 /// One row a scope, by name; none where the target has no leadership at all.
 std::vector<LeadershipRow> leaderships_of(std::span<const Sample> samples);
-/// "10.0.0.1:2379", "a, b, c and 2 more", "nobody", "unknown".
+/// "10.0.0.1:2379", "a, b, c and 2 more", "none", "unknown".
 std::string name_leaders(const LeadershipRow& row);
 /// How things stand where nothing is wrong: "one leader", "not in use".
 std::string_view describe_well(const LeadershipRow& row);
-/// What is wrong, in words for a person on call: "two leaders at once, both take writes: 48213 bytes differ".
-/// Empty: nothing.
+/// What is wrong, in words for a person on call: "two leaders at once, both accepting writes: 48213 bytes
+/// have diverged". Empty: nothing.
 std::string describe(const LeadershipRow& row);
 
 }  // namespace qw

@@ -76,12 +76,12 @@ void Reader::take_member(const Series& series, double value) {
 }
 
 std::string offset_of(const ClockRow& row) {
-  return fmt::format("{} by {}, give or take {}", *row.offset_seconds < 0 ? "behind" : "ahead",
+  return fmt::format("{} by {} ± {}", *row.offset_seconds < 0 ? "behind" : "ahead",
                      spoken_duration(*row.offset_seconds), spoken_duration(row.bound_seconds.value_or(0)));
 }
 
 std::string limit_of(const ClocksRow& all) {
-  return all.limit_seconds ? "the limit of " + spoken_duration(*all.limit_seconds) : "the limit";
+  return all.limit_seconds ? "the threshold of " + spoken_duration(*all.limit_seconds) : "the threshold";
 }
 
 }  // namespace
@@ -108,17 +108,17 @@ std::optional<ClocksRow> clocks_of(std::span<const Sample> samples) {
 std::string describe(const ClockRow& row, const ClocksRow& all) {
   std::string out;
   if (!row.offset_seconds) {
-    add_words(out, row.proof == ClockProof::cannot_prove, "nobody could read it");
+    add_words(out, row.proof == ClockProof::cannot_prove, "the clock could not be read");
   } else if (row.proof == ClockProof::proved_skewed) {
-    out = fmt::format("{}, which is proved to be beyond {}", offset_of(row), limit_of(all));
+    out = fmt::format("{}, which exceeds {}", offset_of(row), limit_of(all));
   } else if (row.proof == ClockProof::cannot_prove) {
-    out = fmt::format("{}, which is not enough to prove that it is within {}", offset_of(row), limit_of(all));
+    out = fmt::format("{}, too imprecise to confirm that it is within {}", offset_of(row), limit_of(all));
   }
-  add_words(out, is_set(row.outlier), "it is out of step with every majority of the others");
+  add_words(out, is_set(row.outlier), "the clock disagrees with the majority of the others");
   add_words(out, is_set(all.own_outlier) && row.proof != ClockProof::proved_in_sync,
-            "but it is our own clock that is out of step with every majority");
-  add_words(out, is_set(row.slewing), "it runs too fast or too slow: it is being slewed");
-  add_words(out, row.synchronised == 0.0, "it says itself that it is not synchronised");
+            "however, the local clock is the one that disagrees with the majority");
+  add_words(out, is_set(row.slewing), "the clock is being slewed");
+  add_words(out, row.synchronised == 0.0, "the member reports that its clock is not synchronised");
   return out;
 }
 

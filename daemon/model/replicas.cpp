@@ -66,8 +66,8 @@ std::string describe(const ReplicaRow& row) {
                            ? fmt::format("{}{} behind{}", row.lower_bound.value_or(0) == 1 ? "at least " : "",
                                          spoken_duration(*row.seconds), distance(row))
                            : "";
-  if (!is_cut_off(row)) return row.seconds || row.link_up ? how_far : "nobody knows how far it is behind";
-  return "its link to the leader is down" + (behind ? "; " + how_far : "");
+  if (!is_cut_off(row)) return row.seconds || row.link_up ? how_far : "replication lag is unknown";
+  return "the replication link is down" + (behind ? "; " + how_far : "");
 }
 
 }  // namespace qw

@@ -74,15 +74,15 @@ bool in_trouble(const WireRow& row) {
 std::string describe(const WireRow& row) {
   std::string out;
   const bool there = is_set(row.confirmed_forward), back = is_set(row.confirmed_backward);
-  add_words(out, !row.seconds, "no answer");
-  add_words(out, there && back, "packets are lost on the way there and back");
-  add_words(out, there && !back, "packets are lost on the way there");
-  add_words(out, back && !there, "packets are lost on the way back");
-  add_words(out, is_set(row.confirmed) && !there && !back, "packets are lost");
-  add_words(out, is_set(row.slow_wire), "the wire is slow");
-  add_words(out, is_set(row.slow_peer), "the peer holds packets: it is short of CPU");
-  add_words(out, is_set(row.slow_self), "we send late: this machine is short of CPU");
-  add_words(out, is_set(row.degraded), "no better method can be had");
+  add_words(out, !row.seconds, "no response");
+  add_words(out, there && back, "packet loss in both directions");
+  add_words(out, there && !back, "packet loss on the forward path");
+  add_words(out, back && !there, "packet loss on the return path");
+  add_words(out, is_set(row.confirmed) && !there && !back, "packet loss");
+  add_words(out, is_set(row.slow_wire), "high network latency");
+  add_words(out, is_set(row.slow_peer), "the peer delays replies because it is CPU-starved");
+  add_words(out, is_set(row.slow_self), "probes are sent late because this host is CPU-starved");
+  add_words(out, is_set(row.degraded), "the preferred measurement method is unavailable");
   return out;
 }
 

@@ -25,7 +25,7 @@ std::vector<WireRow> wires_of(std::span<const Sample> samples);
 
 /// Whether anything is wrong with it.
 bool in_trouble(const WireRow& row);
-/// What, in words for a person on call: "packets are lost on the way there; the peer holds packets".
+/// What, in words for a person on call: "packet loss on the forward path; the peer holds packets".
 std::string describe(const WireRow& row);
 
 }  // namespace qw

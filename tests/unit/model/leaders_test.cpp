@@ -19,33 +19,32 @@ TEST(Leaders, SayWhatIsWrongInWords) {
   headless.leaders = 0;
   headless.absent_seconds = 12.4;
   headless.failures_tolerated = -1;
-  EXPECT_EQ(describe(headless),
-            "nobody leads, for 12.4 s; the quorum is lost: 1 of 3 voters too few can act together");
+  EXPECT_EQ(describe(headless), "no leader for 12.4 s; quorum is lost: 1 more of the 3 voters needed");
 
   auto upgraded = row;
   upgraded.left_behind = 1;
-  EXPECT_EQ(describe(upgraded), "1 of its members belong to another cluster than the leader");
+  EXPECT_EQ(describe(upgraded), "the leader's cluster ID differs from that of 1 of the members");
 
   auto split = row;
   split.leaders = 2;
-  EXPECT_EQ(describe(split), "two leaders at one instant");
+  EXPECT_EQ(describe(split), "two leaders at the same instant");
   split.fenced = 1;
   EXPECT_EQ(describe(split),
-            "two leaders at once; the older does not know that it is deposed and cannot commit");
+            "two leaders at once; the stale leader has not noticed that it was replaced, and cannot commit");
   split.unfenced = 1;
   split.diverged_bytes = 0;
-  EXPECT_EQ(describe(split), "two leaders at once, both take writes");
+  EXPECT_EQ(describe(split), "two leaders at once, both accepting writes");
   split.diverged_bytes = 48213;
   split.views = 2;
-  EXPECT_EQ(
-      describe(split),
-      "two leaders at once, both take writes: 48213 bytes differ; its members name 2 different leaders");
+  EXPECT_EQ(describe(split),
+            "two leaders at once, both accepting writes: 48213 bytes have diverged; members report 2 "
+            "different leaders");
   split.leaders = 3;
   split.identity = 1;
   split.views = 1;
-  EXPECT_EQ(
-      describe(split),
-      "3 leaders at once, all take writes: 48213 bytes differ; its members belong to different clusters");
+  EXPECT_EQ(describe(split),
+            "3 leaders at once, all accepting writes: 48213 bytes have diverged; members belong to different "
+            "clusters");
 }
 
 TEST(Leaders, ANarrowQuorumIsWrongOnlyWhereItIsNotTheSetup) {
@@ -56,7 +55,7 @@ TEST(Leaders, ANarrowQuorumIsWrongOnlyWhereItIsNotTheSetup) {
     EXPECT_EQ(describe(row), "");
   }
   row.voters = 3;
-  EXPECT_EQ(describe(row), "no further voter may fail");
+  EXPECT_EQ(describe(row), "one more voter failure would lose quorum");
 }
 
 TEST(Leaders, AreReadFromTheSamplesOfARound) {

@@ -9,32 +9,29 @@ TEST(MemberClocks, SayWhatIsWrongInWords) {
   ClocksRow all;
   all.limit_seconds = 0.1;
   ClockRow row;
-  EXPECT_EQ(describe(row, all), "nobody could read it");
+  EXPECT_EQ(describe(row, all), "the clock could not be read");
   row.offset_seconds = -0.25;
   row.bound_seconds = 0.0003;
   row.proof = ClockProof::proved_skewed;
-  EXPECT_EQ(describe(row, all),
-            "behind by 250 ms, give or take 300 us, which is proved to be beyond the limit of 100 ms");
+  EXPECT_EQ(describe(row, all), "behind by 250 ms ± 300 us, which exceeds the threshold of 100 ms");
   row.outlier = 1;
-  EXPECT_EQ(
-      describe(row, all),
-      "behind by 250 ms, give or take 300 us, which is proved to be beyond the limit of 100 ms; it is out "
-      "of step with every majority of the others");
+  EXPECT_EQ(describe(row, all),
+            "behind by 250 ms ± 300 us, which exceeds the threshold of 100 ms; the clock disagrees with the "
+            "majority of the others");
   row.outlier = 0;
   row.offset_seconds = 0.05;
   row.bound_seconds = 0.5;
   row.proof = ClockProof::cannot_prove;
   all.own_outlier = 1;
-  EXPECT_EQ(
-      describe(row, all),
-      "ahead by 50 ms, give or take 500 ms, which is not enough to prove that it is within the limit of "
-      "100 ms; but it is our own clock that is out of step with every majority");
+  EXPECT_EQ(describe(row, all),
+            "ahead by 50 ms ± 500 ms, too imprecise to confirm that it is within the threshold of "
+            "100 ms; however, the local clock is the one that disagrees with the majority");
   row.proof = ClockProof::proved_in_sync;
   EXPECT_EQ(describe(row, all), "") << "whatever is wrong with ours, it is not this one's fault";
   row.slewing = 1;
   row.synchronised = 0;
   EXPECT_EQ(describe(row, all),
-            "it runs too fast or too slow: it is being slewed; it says itself that it is not synchronised");
+            "the clock is being slewed; the member reports that its clock is not synchronised");
 }
 
 TEST(MemberClocks, AreReadFromTheSamplesOfARoundTheWorstFirst) {

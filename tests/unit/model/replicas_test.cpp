@@ -7,7 +7,7 @@ namespace {
 
 TEST(Replicas, SayWhatIsWrongInWords) {
   ReplicaRow row;
-  EXPECT_EQ(describe(row), "nobody knows how far it is behind");
+  EXPECT_EQ(describe(row), "replication lag is unknown");
   row.link_up = 1;
   EXPECT_EQ(describe(row), "") << "its leader cannot be asked; the replica is linked to it";
   row.seconds = 0.9;
@@ -20,9 +20,9 @@ TEST(Replicas, SayWhatIsWrongInWords) {
   row.lower_bound = 1;
   row.bytes.reset();
   row.entries = 7;
-  EXPECT_EQ(describe(row), "its link to the leader is down; at least 12.4 s behind (7 entries)");
+  EXPECT_EQ(describe(row), "the replication link is down; at least 12.4 s behind (7 entries)");
   row.seconds = 0;
-  EXPECT_EQ(describe(row), "its link to the leader is down");
+  EXPECT_EQ(describe(row), "the replication link is down");
 }
 
 TEST(Replicas, AreReadFromTheSamplesOfARoundTheWorstFirst) {

@@ -18,18 +18,20 @@ TEST(Wires, SayWhatIsWrongInWords) {
   EXPECT_FALSE(in_trouble(row("a")));
   auto lossy = row("a");
   lossy.confirmed = lossy.confirmed_backward = 1;
-  EXPECT_EQ(describe(lossy), "packets are lost on the way back");
+  EXPECT_EQ(describe(lossy), "packet loss on the return path");
   lossy.confirmed_forward = 1;
-  EXPECT_EQ(describe(lossy), "packets are lost on the way there and back");
+  EXPECT_EQ(describe(lossy), "packet loss in both directions");
   auto starved = row("a");
   starved.slow_peer = 1;
   starved.slow_wire = 0;
-  EXPECT_EQ(describe(starved), "the peer holds packets: it is short of CPU");
+  EXPECT_EQ(describe(starved), "the peer delays replies because it is CPU-starved");
   EXPECT_TRUE(in_trouble(starved));
   auto ours = row("a");
   ours.slow_self = ours.degraded = 1;
   EXPECT_FALSE(in_trouble(ours)) << "that is not the peer's trouble";
-  EXPECT_EQ(describe(ours), "we send late: this machine is short of CPU; no better method can be had");
+  EXPECT_EQ(describe(ours),
+            "probes are sent late because this host is CPU-starved; the preferred measurement method is "
+            "unavailable");
   auto silent = row("a");
   silent.seconds.reset();
   EXPECT_EQ(describe(silent), "no answer");
