@@ -4,8 +4,8 @@ import os
 import demo
 
 PARTS = """\
-alertmanager                            takes alerts from the daemon and from Prometheus and tells them as one
-pages                                   what Alertmanager notifies; each page is printed where the demo runs"""
+alertmanager                            receives and deduplicates alerts from the daemon and Prometheus
+pages                                   a webhook receiver; the demo prints each notification"""
 
 PORT, PAGES_PORT = 9093, 9095
 # What Prometheus calls the daemon that it scrapes.

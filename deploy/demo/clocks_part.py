@@ -4,7 +4,7 @@ import os
 import demo
 
 PARTS = """\
-chrony-1 chrony-2 chrony-3              chronyd each, which serves a time and never sets this machine's"""
+chrony-1 chrony-2 chrony-3              NTP servers (chronyd) that never change this host's clock"""
 # Beyond the critical limit of the default profile, 0.5 s, whatever the bounds.
 SKEW_SECONDS, STEP_SECONDS = 0.75, 30
 
@@ -30,19 +30,19 @@ def own(shown):
 
 def skew(shown):
     demo.lab("clock", "chrony-2", "--offset", str(SKEW_SECONDS))
-    return (f"chrony-2 ({_address(shown, 'chrony-2')}) serves a time that is {SKEW_SECONDS} s ahead, and says with a straight face that it\n"
-            "is synchronised to some microseconds. The interval that its answers leave proves it wrong.")
+    return (f"chrony-2 ({_address(shown, 'chrony-2')}) is now {SKEW_SECONDS} s ahead, but still reports that it is synchronised\n"
+            "to within microseconds. The measured offset and its error bound confirm the skew.")
 
 
 def step(shown):
     demo.lab("clock", "chrony-3", "--offset", str(STEP_SECONDS))
-    return (f"The time that chrony-3 ({_address(shown, 'chrony-3')}) serves jumps by {STEP_SECONDS} s; this machine's own clock is left alone.")
+    return (f"The clock of chrony-3 ({_address(shown, 'chrony-3')}) was stepped by {STEP_SECONDS} s. This host's clock is unchanged.")
 
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "clock-skew": ("lets a clock be wrong", 'quorumwatch_clock_(offset_seconds|bound_seconds|outlier){.*system="clocks"', skew),
-    "clock-step": ("sets a served clock", 'quorumwatch_clock_(steps_total|offset_seconds){.*system="clocks"', step),
+    "clock-skew": ("skews an NTP server's clock", 'quorumwatch_clock_(offset_seconds|bound_seconds|outlier){.*system="clocks"', skew),
+    "clock-step": ("steps an NTP server's clock", 'quorumwatch_clock_(steps_total|offset_seconds){.*system="clocks"', step),
 }
 
 

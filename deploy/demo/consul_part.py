@@ -9,7 +9,7 @@ import stage
 
 PARTS = """\
 consul-1 consul-2 consul-3              with --consul: the servers of a Consul datacenter
-jobs-1 jobs-2                           with --consul: a job service whose leader holds a lock there"""
+jobs-1 jobs-2                           with --consul: a job service whose leader holds a Consul lock"""
 LOCK = "service/transcode/leader"
 _JOBS, _JOBS_PORT = ("jobs-1", "jobs-2"), 8080
 # A file here makes the job service misbehave.
@@ -30,7 +30,7 @@ def start(*options: str) -> None:
     for name in _JOBS:
         demo.lab("run", name, "--", os.path.join(demo.ROOT, "deploy", "demo", "jobs"), name, str(_JOBS_PORT), LOCK, str(_SWITCHES), *servers)
     shown = demo.lab("show")
-    demo.until(lambda: _holder(shown) and all(demo.fetch(url) for url in _instances(shown)), 30, "the job service to elect")
+    demo.until(lambda: _holder(shown) and all(demo.fetch(url) for url in _instances(shown)), 30, "the job service to elect a leader")
 
 
 def targets(shown: stage.Shown) -> str:
@@ -59,19 +59,19 @@ def leader(shown: stage.Shown) -> str:
         said = demo.fetch(_url(shown, name) + "/v1/agent/self")
         if said and json.loads(said)["Stats"]["raft"]["state"] == "Leader":
             return name
-    raise demo.Trouble("Consul has no leader at the moment: deploy/demo/heal, then try again")
+    raise demo.Trouble("Consul has no leader; run deploy/demo/heal, then try again")
 
 
 def kill(shown: stage.Shown) -> str:
     name = leader(shown)
     demo.lab("kill", name)
-    return f"{name}, the leader of Consul, was killed; the other two elect a new one within 10 s."
+    return f"{name}, the Consul leader, was killed. The other two servers elect a new leader within 10 s."
 
 
 def lock_flap(shown: stage.Shown) -> str:
     leader(shown)
     (_SWITCHES / "consul-lock-flap").touch()
-    return f"The instances of the job service give {LOCK} up as soon as they have it: it changes hands 47 times a minute."
+    return f"The job service instances now keep releasing the lock {LOCK}. Its holder changes 47 times per minute."
 
 
 def lost_watch(shown: stage.Shown) -> str:
@@ -84,15 +84,15 @@ def lost_watch(shown: stage.Shown) -> str:
             urllib.request.urlopen(urllib.request.Request(f"{server}/v1/session/destroy/{leaders[0]['session']}", method="PUT"), timeout=10).close()
         return len(leaders) == 2
 
-    demo.until(two_lead, 30, "two instances to lead")
-    return "The leader of the job service has lost its watch on the lock, and then its session. It works on beside its successor."
+    demo.until(two_lead, 30, "two instances to claim leadership")
+    return "The job service leader lost its watch on the lock, and then its session. It keeps working alongside the new leader."
 
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "consul-kill": ("kills Consul's leader (run --consul)", 'quorumwatch_leader_elections_total{.*system="consul"', kill),
-    "consul-lock-flap": ("lets a lock change hands all the time (run --consul)", "quorumwatch_leader_elections_recent{scope", lock_flap),
-    "consul-lost-watch": ("lets a service lead on without its lock (run --consul)", "quorumwatch_leader_without_lock", lost_watch),
+    "consul-kill": ("kills the Consul leader (run --consul)", 'quorumwatch_leader_elections_total{.*system="consul"', kill),
+    "consul-lock-flap": ("makes a lock flap between holders (run --consul)", "quorumwatch_leader_elections_recent{scope", lock_flap),
+    "consul-lost-watch": ("keeps a service acting as leader without its lock (run --consul)", "quorumwatch_leader_without_lock", lost_watch),
 }
 
 

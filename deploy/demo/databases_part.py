@@ -12,7 +12,7 @@ from qwlab import cassandra, mysql  # noqa: E402  (the path has to be set first)
 PARTS = """\
 mysql-1 mysql-2                         with --databases: a MariaDB source and its replica
 galera-1 galera-2 galera-3              with --databases: a Galera cluster
-cassandra-1 cassandra-2 cassandra-3     with --cassandra: a ring"""
+cassandra-1 cassandra-2 cassandra-3     with --cassandra: a Cassandra cluster"""
 _LOGIN = ", username: lab, password_file: mysql.password"
 
 
@@ -35,27 +35,27 @@ def split(shown: stage.Shown) -> str:
     replica = demo.address_of(shown, "mysql-2", "--databases")
     demo.lab("cut", "mysql-2")
     mysql.sql(replica, "SET GLOBAL read_only = 0;" + "INSERT INTO lab.t VALUES ();" * 3)
-    return "mysql-2 lost its source, was made writable and took three transactions, while mysql-1 leads on."
+    return "mysql-2 was partitioned from its source, made writable and given 3 transactions. mysql-1 is still writable too."
 
 
 def cut_galera(shown: stage.Shown) -> str:
     demo.address_of(shown, "galera-3", "--databases")
     demo.lab("cut", "galera-3")
-    return "galera-3 lost its peers. It still answers, and refuses clients as a minority must."
+    return "galera-3 was partitioned from its peers. It still responds, but rejects queries because it is in the minority."
 
 
 def change_schema(shown: stage.Shown) -> str:
     first = demo.address_of(shown, "cassandra-1", "--cassandra")
     demo.lab("cut", "cassandra-3")
     cassandra.cql(first, f"CREATE KEYSPACE made_{int(time.time())} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}")
-    return "cassandra-3 lost its peers, and has missed a change of the schema."
+    return "cassandra-3 was partitioned from its peers and missed a schema change."
 
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
     "mysql-split": ("isolates the replica and writes to it (run --databases)", 'quorumwatch_split_brain.*{.*system="mysql"', split),
-    "galera-cut": ("cuts one node from the others (run --databases)", "quorumwatch_member_serving", cut_galera),
-    "cassandra-schema": ("changes the schema while a node is cut off (run --cassandra)", "quorumwatch_cassandra_schema_odd", change_schema),
+    "galera-cut": ("partitions one node from the others (run --databases)", "quorumwatch_member_serving", cut_galera),
+    "cassandra-schema": ("changes the schema while a node is partitioned (run --cassandra)", "quorumwatch_cassandra_schema_odd", change_schema),
 }
 
 
@@ -67,4 +67,4 @@ def heal(shown: stage.Shown) -> list[str]:
         return []
     mysql.sql(replica, "STOP REPLICA; DROP DATABASE lab; RESET MASTER")
     mysql.follow(replica, source)
-    return ["mysql-2 has dropped what it had, and copies mysql-1 anew"]
+    return ["mysql-2 was rebuilt as a replica of mysql-1"]

@@ -38,13 +38,13 @@ def lab(*arguments):
 def running_demo():
     """The lab's `show`, for `break` and `heal`."""
     if os.geteuid() != 0:
-        raise Trouble("needs root, as deploy/demo/run does")
+        raise Trouble("must be run as root, like deploy/demo/run")
     try:
         shown = lab("show")
     except Trouble:
         raise Trouble("no demo is running: start it with deploy/demo/run in another terminal") from None
     if "prometheus" not in shown["nodes"]:
-        raise Trouble("the demo is still starting: wait until it says what to open")
+        raise Trouble("the demo is still starting: wait until it prints its URLs")
     return shown
 
 
@@ -80,7 +80,7 @@ def etcd_leader(shown):
         status = json.loads(text) if text else {}
         if status.get("leader") and status["leader"] == status["header"]["member_id"]:
             return name
-    raise Trouble("etcd has no leader at the moment: deploy/demo/heal, then try again")
+    raise Trouble("etcd has no leader; run deploy/demo/heal, then try again")
 
 
 def redis(node, *words):
@@ -97,7 +97,7 @@ def redis_primaries(shown):
 def one_redis_primary(shown):
     primaries = redis_primaries(shown)
     if len(primaries) != 1:
-        raise Trouble(f"Redis has {len(primaries)} primaries at the moment: deploy/demo/heal, wait 15 s, then try again")
+        raise Trouble(f"Redis has {len(primaries)} primaries; run deploy/demo/heal, wait 15 s, then try again")
     return primaries[0]
 
 
@@ -124,7 +124,7 @@ def until(condition, seconds, what):
         if result:
             return result
         time.sleep(0.1)
-    raise Trouble(f"{what}: not within {seconds} s")
+    raise Trouble(f"timed out after {seconds} s waiting for {what}")
 
 
 def main(act):

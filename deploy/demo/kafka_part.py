@@ -6,12 +6,12 @@ import demo
 
 CLIENT = os.path.join(demo.ROOT, "tests", "lab", "kafka-client")
 PARTS = """\
-kafka-1 kafka-2 kafka-3                 a Kafka without ZooKeeper, each node broker and controller
-kafka-producer                          20 messages a second to the topic orders
-kafka-consumer                          group shipping: two members that keep up with it
-kafka-slow                              group analytics: reads orders more slowly than they come
-kafka-payments                          transactions of a second each, to the topic payments
-kafka-ledger                            group ledger: reads what of it is committed"""
+kafka-1 kafka-2 kafka-3                 a KRaft cluster; each node is a broker and a controller
+kafka-producer                          produces 20 messages per second to the topic orders
+kafka-consumer                          group shipping: two members that keep up with orders
+kafka-slow                              group analytics: reads orders more slowly than they are produced
+kafka-payments                          produces 1-second transactions to the topic payments
+kafka-ledger                            group ledger: reads payments with read_committed"""
 # The daemon's canary sings here.
 CANARY_TOPIC = "quorumwatch-canary"
 # A file here makes a client misbehave: so what is broken shows, and heal need not remember it.
@@ -66,51 +66,51 @@ def target(shown):
 
 def stall(shown):
     _turn_on(shown, "kafka-stall")
-    return ("Both members of the group shipping read no more, yet stay members, as with a message that they cannot get past.\n"
-            "The group looks healthy to Kafka; only its commits stand still while orders go on.")
+    return ("Both members of the group shipping stopped consuming but are still connected, as if stuck on a message.\n"
+            "Kafka considers the group healthy, but its committed offsets do not advance while new messages arrive.")
 
 
 def dead_consumer(shown):
     _need(shown)
     demo.lab("kill", "kafka-consumer")
-    return "kafka-consumer was killed. Kafka believes in its members for another 6 s; then the group shipping is empty."
+    return "kafka-consumer was killed. Its sessions expire after 6 s, and the group shipping is then empty."
 
 
 def broker(shown):
     _need(shown)
     demo.lab("kill", "kafka-2")
-    return ("kafka-2 was killed. Its partitions get other leaders within 5 s and have one replica less; what it coordinated and\n"
-            "led is dark until then, and everything else stays exact.")
+    return ("kafka-2 was killed. Its partitions get new leaders within 5 s and are under-replicated. Until then, lag is unknown\n"
+            "for the groups that it coordinated and the partitions that it led. All other values stay accurate.")
 
 
 def rebalance(shown):
     _turn_on(shown, "kafka-rebalance")
-    return "A member of the group shipping leaves and joins again each second; each time the partitions are shared out anew."
+    return "A member of the group shipping now leaves and rejoins every second, which causes a rebalance each time."
 
 
 def open_transaction(shown):
     _turn_on(shown, "kafka-open-transaction")
-    return ("kafka-payments commits its transaction no more. The group ledger has read all that it may read: what waits behind\n"
-            "the open transaction is not its fault.")
+    return ("kafka-payments is holding its transaction open. The group ledger has read all committed messages, so its lag\n"
+            "is caused by the producer.")
 
 
 def retention(shown):
     _turn_on(shown, "kafka-retention")
     client(shown, "topic", "set", "orders", "retention.ms=2000", "segment.ms=1000")
-    return ("The topic orders keeps 2 s of messages now. The group analytics is further behind than that: messages are deleted\n"
-            "before it has committed them.")
+    return ("The topic orders now has a retention of 2 s. The group analytics lags by more than that, so messages are deleted\n"
+            "before it commits them.")
 
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "kafka-stall": ("lets a consumer read no more, alive", 'quorumwatch_consumer_status{.*="shipping".* 1$', stall),
+    "kafka-stall": ("stalls a connected consumer", 'quorumwatch_consumer_status{.*="shipping".* 1$', stall),
     "kafka-dead-consumer": ("kills a consumer", 'quorumwatch_consumer_(members|lag_messages){.*="shipping"', dead_consumer),
     "kafka-broker": ("kills a broker", "quorumwatch_kafka_(broker_up|partitions_under_replicated)", broker),
-    "kafka-rebalance": ("makes a member leave and join for ever", 'quorumwatch_consumer_rebalances_total{.*="shipping"',
+    "kafka-rebalance": ("makes a group member leave and rejoin repeatedly", 'quorumwatch_consumer_rebalances_total{.*="shipping"',
                         rebalance),
     "kafka-open-transaction": ("leaves a transaction open", 'quorumwatch_consumer_lag_(blocked_)?messages{.*="ledger"',
                                open_transaction),
-    "kafka-retention": ("deletes what a consumer has not done yet", 'quorumwatch_consumer_(lost_messages_total|status){.*="analytics"',
+    "kafka-retention": ("deletes messages before they are consumed", 'quorumwatch_consumer_(lost_messages_total|status){.*="analytics"',
                         retention),
 }
 
@@ -138,7 +138,7 @@ def _switch(name):
 
 def _need(shown):
     if not demo.nodes_of(shown, "kafka"):
-        raise demo.Trouble("this demo runs without Kafka, whose jars could not be had when it started")
+        raise demo.Trouble("this demo runs without Kafka because its JARs could not be downloaded at startup")
 
 
 def _command(shown, *arguments):

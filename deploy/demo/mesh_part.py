@@ -5,8 +5,8 @@ import demo
 import clocks_part
 
 PARTS = """\
-mesh-1 mesh-2 mesh-3                    a daemon each in node-1 to node-3, with its reflector; 1 ms of delay line between them;
-                                        one of them at a time asks the target clocks/reference"""
+mesh-1 mesh-2 mesh-3                    daemons with reflectors on node-1 to node-3, with a 1 ms round trip between them;
+                                        one of them at a time probes the target clocks/reference"""
 MESH = {"mesh-1": "node-1", "mesh-2": "node-2", "mesh-3": "node-3"}
 STARVED = "mesh-2"
 # A process number in here is one that stands still most of the time: so what is broken shows, and heal need not remember it.
@@ -65,40 +65,40 @@ def line_address(shown, node):
 
 def loss(shown):
     demo.lab("link", "node-1", "node-2", "--loss", "0.2", "--one-way")
-    return (f"One packet in five from node-1 to node-2 ({line_address(shown, 'node-2')}) is lost, none of those that come back. mesh-1\n"
-            "sees answers missing and knows where they got lost: the reflector says how many packets have reached it.")
+    return (f"20% of the packets from node-1 to node-2 ({line_address(shown, 'node-2')}) are dropped, and none in the other direction.\n"
+            "mesh-1 can identify the direction because the reflector reports how many packets it received.")
 
 
 def delay(shown):
     demo.lab("link", "node-1", "node-2", "--delay", "20")
-    return (f"The way between node-1 and node-2 ({line_address(shown, 'node-2')}) takes 20 ms instead of 0.5 ms, in both directions.\n"
-            "Nothing is lost, and node-3 is as near to both as before.")
+    return (f"The delay between node-1 and node-2 ({line_address(shown, 'node-2')}) is now 20 ms instead of 0.5 ms, in both directions.\n"
+            "No packets are lost, and the latency to node-3 is unchanged.")
 
 
 def asymmetric(shown):
     demo.lab("link", "node-1", "node-2", "--delay", "30", "--one-way")
-    return (f"From node-1 to node-2 ({line_address(shown, 'node-2')}) it takes 30 ms, back 0.5 ms as before. Half of the difference looks\n"
-            "like a clock that is wrong by 15 ms; the offset's bound grows by as much, so nothing is claimed that is not so.")
+    return (f"The delay from node-1 to node-2 ({line_address(shown, 'node-2')}) is now 30 ms, and still 0.5 ms on the return path. This looks\n"
+            "like a clock offset of 15 ms, but the error bound grows by the same amount, so no false skew is reported.")
 
 
 def starve(shown):
     pid = shown["nodes"][STARVED]["pid"]
     if not pid:
-        raise demo.Trouble(f"{STARVED} does not run: deploy/demo/heal, then try again")
+        raise demo.Trouble(f"{STARVED} is not running; run deploy/demo/heal, then try again")
     with open(SWITCH + ".new", "w", encoding="ascii") as file:
         file.write(f"{pid}\n")
     os.replace(SWITCH + ".new", SWITCH)
-    return (f"{STARVED} ({line_address(shown, MESH[STARVED])}) gets 10 ms of every 60 ms from its processor, as a container does whose\n"
-            "quota is spent. Packets wait in its socket, not on the wire: the round trip stays what it was, and what the peer held is told apart.")
+    return (f"{STARVED} ({line_address(shown, MESH[STARVED])}) now runs for only 10 ms in every 60 ms, like a CPU-throttled container.\n"
+            "Packets wait in its socket. The round-trip time is unchanged, and the peer's delay is reported separately.")
 
 
 # Name: (what it does, the metric to watch, how to break it, whose metric it is).
 BREAKS = {
-    "link-loss": ("loses packets one way", 'quorumwatch_rtt_loss_(direction_ratio|confirmed){.*"10.63.0.2"', loss, "mesh-1"),
-    "link-delay": ("makes a way longer", 'quorumwatch_rtt_seconds{', delay, "mesh-1"),
-    "link-asymmetric": ("makes a way longer in one direction", 'quorumwatch_(rtt_seconds|clock_(offset|bound)_seconds){.*"10.63.0.2"',
+    "link-loss": ("drops packets in one direction", 'quorumwatch_rtt_loss_(direction_ratio|confirmed){.*"10.63.0.2"', loss, "mesh-1"),
+    "link-delay": ("adds latency to a link", 'quorumwatch_rtt_seconds{', delay, "mesh-1"),
+    "link-asymmetric": ("adds latency in one direction", 'quorumwatch_(rtt_seconds|clock_(offset|bound)_seconds){.*"10.63.0.2"',
                         asymmetric, "mesh-1"),
-    "cpu-starved-peer": ("starves a peer of its processor", 'quorumwatch_rtt_(seconds|peer_held_seconds|slow){.*"10.63.0.2"',
+    "cpu-starved-peer": ("throttles a peer's CPU", 'quorumwatch_rtt_(seconds|peer_held_seconds|slow){.*"10.63.0.2"',
                          starve, "mesh-1"),
 }
 
@@ -107,8 +107,8 @@ def heal(shown):
     healed = []
     if shown["links"]:
         demo.lab("heal", *MESH.values())
-        healed.append("the links between the nodes are as they were")
+        healed.append("the links between the nodes are restored")
     if os.path.exists(SWITCH):
         os.remove(SWITCH)
-        healed.append(f"{STARVED} has its processor back")
+        healed.append(f"{STARVED} is no longer throttled")
     return healed

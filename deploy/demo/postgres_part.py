@@ -6,7 +6,7 @@ import demo
 
 PARTS = """\
 postgres-1 postgres-2                   a PostgreSQL primary and its standby
-postgres-writer                         writes a row to the primary five times a second"""
+postgres-writer                         writes 5 rows per second to the primary"""
 
 
 def start():
@@ -35,29 +35,29 @@ def split(shown):
     _sql(shown, new, "select pg_promote()")
     for node in (old, new):
         _sql(shown, node, f"insert into lab select 'written to {node}' from generate_series(1, 20)")
-    return (f"{new} was promoted while {old} is still the primary, and both have taken 20 rows. Nothing fences PostgreSQL: what\n"
-            f"{old} writes on its own timeline is lost when it follows {new}, and that grows with every row.")
+    return (f"{new} was promoted while {old} is still the primary, and each accepted 20 rows. PostgreSQL has no fencing, so\n"
+            f"everything that {old} writes on its own timeline will be lost when it becomes a standby of {new}.")
 
 
 def lag(shown):
     _, standby = _pair(shown)
     _sql(shown, standby, "select pg_wal_replay_pause()")
-    return (f"{standby} receives all that is written, and applies nothing of it: as behind a long query, its readers see the\n"
-            "past. The link is up all the while.")
+    return (f"{standby} still receives WAL but does not replay it, as if blocked by a long query. Its clients read\n"
+            "stale data. The replication link stays up.")
 
 
 def cut(shown):
     _, standby = _pair(shown)
     demo.lab("cut", standby)
-    return (f"{standby} lost its primary; the daemon still reaches both. It goes on calling its link \"streaming\" for a minute, with\n"
-            "nothing left to replay; its lag grows all the same, and the link is reported down after 3 s.")
+    return (f"{standby} was partitioned from its primary; the daemon still reaches both. The standby reports \"streaming\" for\n"
+            "another minute, with no WAL left to replay. quorumwatch reports growing lag, and the link as down after 3 s.")
 
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "postgres-split": ("promotes the standby beside the primary", 'quorumwatch_split_brain.*{.*system="postgres"', split),
-    "postgres-lag": ("pauses the standby's replay", 'quorumwatch_replication_lag_.*{.*system="postgres"', lag),
-    "postgres-cut": ("cuts the standby from its primary", 'quorumwatch_replication_l.*{.*system="postgres"', cut),
+    "postgres-split": ("promotes the standby while the primary runs", 'quorumwatch_split_brain.*{.*system="postgres"', split),
+    "postgres-lag": ("pauses WAL replay on the standby", 'quorumwatch_replication_lag_.*{.*system="postgres"', lag),
+    "postgres-cut": ("partitions the standby from its primary", 'quorumwatch_replication_l.*{.*system="postgres"', cut),
 }
 
 
@@ -78,11 +78,11 @@ def heal(shown):
         lost = next(node for node in primaries if node != newest)
         demo.lab("kill", lost)
         demo.lab("start", lost, "--follow", newest, "--rebuild")
-        healed.append(f"{lost} was made anew as a standby of {newest}")
+        healed.append(f"{lost} was rebuilt as a standby of {newest}")
     for node in _running(shown):
         if _sql(shown, node, "select pg_is_in_recovery() and pg_is_wal_replay_paused()") == "t":
             _sql(shown, node, "select pg_wal_replay_resume()")
-            healed.append(f"{node} replays again")
+            healed.append(f"{node} resumed WAL replay")
     return healed
 
 
@@ -91,8 +91,8 @@ def _pair(shown):
     primaries = _primaries(shown)
     standbys = [node for node in _running(shown) if node not in primaries]
     if len(primaries) != 1 or not standbys:
-        raise demo.Trouble(f"PostgreSQL has {len(primaries)} primaries and {len(standbys)} standbys at the moment: "
-                           "deploy/demo/heal, then try again")
+        raise demo.Trouble(f"PostgreSQL has {len(primaries)} primaries and {len(standbys)} standbys; "
+                           "run deploy/demo/heal, then try again")
     return primaries[0], standbys[0]
 
 

@@ -8,7 +8,7 @@ import demo
 import stage
 
 PARTS = """\
-rabbitmq-1 nats-1 temporal-1 stream-1   with --queues: four kinds of queue (the last is a Redis), each with a producer and a worker"""
+rabbitmq-1 nats-1 temporal-1 stream-1   with --queues: four queue systems (stream-1 is Redis), each with a producer and a worker"""
 _CLIENT = os.path.join(demo.ROOT, "tests", "lab", "queue-client")
 _SYSTEMS = {"rabbitmq": "rabbitmq", "nats": "nats", "temporal": "temporal", "stream": "redis"}
 _SETTINGS = {"rabbitmq": "username: guest, password_file: rabbitmq.password, ", "nats": "", "temporal": "task_queues: [jobs], ", "stream": "streams: [jobs], "}
@@ -17,7 +17,7 @@ _POISONED = pathlib.Path(demo.FOLDER, "rabbitmq-poison")
 
 def start() -> None:
     stream = demo.lab("run", "stream-1", "--", "redis-server", "--protected-mode", "no", "--save", "", "--dir", demo.FOLDER)
-    demo.until(lambda: demo.redis({**stream, "port": 6379}, "ping") == "PONG", 30, "the Redis of the stream")
+    demo.until(lambda: demo.redis({**stream, "port": 6379}, "ping") == "PONG", 30, "the Redis stream server")
     for system in ("rabbitmq", "nats"):
         demo.lab("up", system, "--members", "1")
     stage.start_if_there("temporal")
@@ -38,13 +38,13 @@ def targets(shown: stage.Shown) -> str:
 def kill_worker(kind: str, shown: stage.Shown) -> str:
     _address(shown, kind)
     demo.lab("kill", f"{kind}-worker")
-    return f"{kind}-worker was killed; its producer goes on."
+    return f"{kind}-worker was killed; its producer keeps running."
 
 
 def poison(shown: stage.Shown) -> str:
     stage.must(_client(shown, "rabbitmq", "send", "1", "poison"))
     _POISONED.touch()
-    return "The worker of RabbitMQ rejects one message and gets it again at once; all others wait behind it."
+    return "The RabbitMQ worker keeps rejecting one message, which is redelivered immediately and blocks all others."
 
 
 def _status(system: str) -> str:
@@ -53,8 +53,8 @@ def _status(system: str) -> str:
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "rabbitmq-poison": ("sends a message that is rejected for ever (run --queues)", _status("rabbitmq"), poison),
-    **{f"{kind}-dead-worker": ("kills the worker of its queue (run --queues)", _status(system), functools.partial(kill_worker, kind))
+    "rabbitmq-poison": ("sends a message that is always rejected (run --queues)", _status("rabbitmq"), poison),
+    **{f"{kind}-dead-worker": ("kills the queue's worker (run --queues)", _status(system), functools.partial(kill_worker, kind))
        for kind, system in _SYSTEMS.items()},
 }
 
@@ -67,7 +67,7 @@ def heal(shown: stage.Shown) -> list[str]:
     subprocess.run(["curl", "-fsS", "-u", "guest:guest", "-X", "DELETE", f"http://{_address(shown, 'rabbitmq')}:15672/api/queues/%2F/jobs/contents"], check=True)
     demo.lab("start", "rabbitmq-worker")
     _POISONED.unlink()
-    return ["the queue of RabbitMQ was purged"]
+    return ["the RabbitMQ queue was purged"]
 
 
 def _running(shown: stage.Shown) -> list[str]:

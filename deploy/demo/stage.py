@@ -24,7 +24,7 @@ class _Stop(Exception):
 def own_lab(with_build: bool, packages: str = "demo") -> Iterator[None]:
     """What is started within is removed at its end, or by Ctrl-C."""
     if os.geteuid() != 0:
-        raise demo.Trouble("needs root, to install packages and to make network namespaces")
+        raise demo.Trouble("must be run as root to install packages and create network namespaces")
     take_folder()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, _stop)
@@ -32,7 +32,7 @@ def own_lab(with_build: bool, packages: str = "demo") -> Iterator[None]:
         if with_build:
             build(packages)
         if not os.access(os.path.join(demo.BUILD, "quorumwatch"), os.X_OK):
-            raise demo.Trouble(f"no {demo.BUILD}/quorumwatch: run without --no-build")
+            raise demo.Trouble(f"{demo.BUILD}/quorumwatch does not exist; run without --no-build")
         yield
     except _Stop:
         print("\ndemo: removing everything", flush=True)
@@ -53,16 +53,16 @@ def take_folder() -> None:
     except demo.Trouble:
         pass
     else:
-        raise demo.Trouble("a demo is running already; end it with Ctrl-C where it runs")
+        raise demo.Trouble("a demo is already running; stop it with Ctrl-C in its terminal")
     if os.path.isdir(demo.FOLDER) and os.listdir(demo.FOLDER):
         if not os.path.exists(os.path.join(demo.FOLDER, "keeper.log")):
-            raise demo.Trouble(f"{demo.FOLDER} is not empty and no demo's: move it away")
+            raise demo.Trouble(f"{demo.FOLDER} is not empty and was not created by the demo; move it elsewhere")
         shutil.rmtree(demo.FOLDER)
 
 
 def build(packages: str) -> None:
     """Servers are fetched while the compiler works. Where Kafka's jars cannot be had, its part says so."""
-    step("packages")
+    step("installing packages")
     must(["tests/packages", "build", packages])
     step("building the daemon (3 to 5 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
@@ -120,7 +120,7 @@ def wait_for(part: str) -> None:
     def ready() -> bool:
         shown = demo.lab("show")
         if shown["nodes"][part]["state"] != "running":
-            raise demo.Trouble(f"{part} has ended:\n{last_words(shown['nodes'][part])}")
+            raise demo.Trouble(f"{part} exited:\n{last_words(shown['nodes'][part])}")
         return demo.fetch(demo.url(shown, part) + "/-/ready") is not None
 
     demo.until(ready, 30, f"{part} to be ready")
@@ -138,7 +138,7 @@ def watch(pages: Any) -> NoReturn:
             if not os.path.exists(f"/proc/{shown['nodes'][part]['pid']}/exe"):
                 shown = demo.lab("show")
                 if shown["nodes"][part]["state"] == "dead":
-                    raise demo.Trouble(f"{part} has ended:\n{last_words(shown['nodes'][part])}")
+                    raise demo.Trouble(f"{part} exited:\n{last_words(shown['nodes'][part])}")
 
 
 def last_words(node: dict[str, Any]) -> str:

@@ -37,11 +37,11 @@ def kill(shown: stage.Shown) -> str:
                               text=True, check=False)
         if "Mode: leader" in said.stdout:
             demo.lab("kill", name)
-            return f"{name}, the leader of ZooKeeper, was killed; the other two elect a new one within a second."
-    raise demo.Trouble("ZooKeeper has no leader at the moment: deploy/demo/heal, then try again")
+            return f"{name}, the ZooKeeper leader, was killed. The other two members elect a new leader within 1 s."
+    raise demo.Trouble("ZooKeeper has no leader; run deploy/demo/heal, then try again")
 
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "zookeeper-kill": ("kills ZooKeeper's leader", 'quorumwatch_leader_elections_total{.*system="zookeeper"', kill),
+    "zookeeper-kill": ("kills the ZooKeeper leader", 'quorumwatch_leader_elections_total{.*system="zookeeper"', kill),
 }

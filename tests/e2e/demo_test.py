@@ -170,7 +170,7 @@ def postgres_behaves(prometheus):
     output([os.path.join(DEMO, "break"), "postgres-lag"])
     until(lambda: (of("replication_lag_seconds") or 0) > 2, 60, "the paused standby's lag")
     assert of("replication_link_up") == 1, "the link of a standby that only replays nothing"
-    assert "replays again" in output([os.path.join(DEMO, "heal"), "postgres-lag"])
+    assert "resumed WAL replay" in output([os.path.join(DEMO, "heal"), "postgres-lag"])
     until(is_healthy, 60, "the standby to catch up")
 
     output([os.path.join(DEMO, "break"), "postgres-cut"])
@@ -182,7 +182,7 @@ def postgres_behaves(prometheus):
     output([os.path.join(DEMO, "break"), "postgres-split"])
     until(lambda: of("split_brain", ',kind="unfenced"') == 1, 60, "PostgreSQL's split brain to be reported")
     until(lambda: (of("split_brain_diverged_bytes") or 0) > 0, 60, "the bytes that have diverged")
-    assert "made anew" in output([os.path.join(DEMO, "heal"), "postgres-split"])
+    assert "was rebuilt" in output([os.path.join(DEMO, "heal"), "postgres-split"])
     until(is_healthy, 60, "one primary with its standby after the healing")
     until(lambda: of("split_brain") == 0, 60, "the end of the split brain")
 
@@ -224,12 +224,12 @@ def mesh_behaves(prometheus):
     assert of("clock_state", ',state="proved_skewed"') == 0, "a wrong clock because of a long way"
     output([os.path.join(DEMO, "break"), "link-loss"])
     until(lambda: of("rtt_loss_confirmed", ',direction="forward"') == 1, 60, "the loss, by its direction")
-    assert "as they were" in output([os.path.join(DEMO, "heal"), "link-loss"])
+    assert "are restored" in output([os.path.join(DEMO, "heal"), "link-loss"])
     until(is_well, 60, "the links to be well again")
     output([os.path.join(DEMO, "break"), "cpu-starved-peer"])
     until(lambda: of("rtt_peer_held_seconds") > 0.005, 60, "what the starved peer holds")
     assert of("rtt_seconds") < 0.01, "a starved peer is taken for a long way"
-    assert "processor back" in output([os.path.join(DEMO, "heal"), "cpu-starved-peer"])
+    assert "no longer throttled" in output([os.path.join(DEMO, "heal"), "cpu-starved-peer"])
     until(is_well, 60, "the starved peer to be well again")
 
 

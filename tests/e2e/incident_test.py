@@ -64,7 +64,7 @@ def check_pages(said):
 def check_report(report):
     first = report.partition("## What to do first")[2].partition("\n## ")[0]
     assert all(name in first for name in ALERTS) and "Stop this instance" in first and "Runbook: " in first, report
-    assert "it leads without the lock, which 10." in report.partition("## Timeline")[2], report
+    assert "instance acts as leader, but 10." in report.partition("## Timeline")[2], report
 
 
 def check_daemon(shown):
@@ -72,7 +72,7 @@ def check_daemon(shown):
         return output(["curl", "-sS", "--max-time", "10", f"http://{shown['nodes']['quorumwatch']['address']}:10979{path}"])
 
     page_is_clean(shown)
-    for words in (*ALERTS, "QuorumwatchSplitBrain", "service/transcode/leader", "give the session a lock delay", "20 out of order", "20 twice"):
+    for words in (*ALERTS, "QuorumwatchSplitBrain", "service/transcode/leader", "set a lock delay on the session", "20 out of order", "20 duplicated"):
         until(lambda words=words: words in get("/"), 10, f"the page to say {words}")
     for query in dashboards.queries("locks", dashboards.load()["locks"]):
         asked = {"query": query.filled({"__rate_interval": "15s"}), "start": time.time() - 200, "end": time.time(), "step": 2}
