@@ -1,8 +1,8 @@
 apiVersion: v2
 name: quorumwatch
-description: Leader elections, split brain, lag, round trips and clocks of quorum systems, seen by every node
+description: Monitors clustered systems from every node for elections, split brain, lag, latency and clock skew
 type: application
-# Both are the program's own version.
+# Both match the quorumwatch version.
 version: 0.1.0
 appVersion: 0.1.0
 kubeVersion: ">=1.25.0-0"
