@@ -19,7 +19,7 @@ enum class ConsumerStatus : std::uint8_t {
   forgotten,     ///< messages waited, and the system knows no more how far it had read
   poison,        ///< a message of a queue is handed out again and again
   stalled,       ///< messages wait, members are there, and nothing is committed
-  blocked,       ///< the backlog is a transaction that stays open
+  blocked,       ///< the backlog is behind an open transaction
   rebalancing,   ///< the members are sharing out the partitions again
   rewound,       ///< it went back to earlier messages
   slow,          ///< messages are produced faster than they are consumed
