@@ -84,6 +84,8 @@ class Samples {
   void set_tuning(TuningPtr tuning);
   const TuningPtr& tuning() const { return tuning_; }
 
+  /// The samples added since the last take. Invalidated by add().
+  std::span<Sample> added() { return samples_; }
   /// The samples added since the last take, in order. Series that no round used for `kForgetAfter` takes are
   /// forgotten; sooner where they are many.
   std::vector<Sample> take();

@@ -11,8 +11,9 @@ namespace qw {
 enum class QueueUse : std::uint8_t {
   work,
   unread,        ///< nobody has ever read it
-  parking,       ///< messages wait on purpose: for a delay, a retry, the end of a pause
+  parking,       ///< messages wait on purpose: the name matches the `parked` option
   dead_letters,  ///< messages that failed elsewhere wait for a person
+  delaying,      ///< the system itself holds messages back: a delay queue, a paused consumer
 };
 
 /// What waits in one queue, or for one group of it. A queue that is hidden or not loaded gives no fact.
