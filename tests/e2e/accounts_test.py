@@ -83,7 +83,7 @@ class Accounts(Pasting):
         self.configure("etcd-certificate", address, lambda text: text.replace(", cert_file: etcd.crt, key_file: etcd.key", ""))
         less = self.once()
         self.assertFalse(less.success)
-        self.assertRegex(less.reasons, "certificate: the peer wants a client certificate, and none is configured: cert_file and key_file")
+        self.assertRegex(less.reasons, "certificate: the peer requires a client certificate, but none is configured: set cert_file and key_file")
 
     def test_consul(self):
         member = self.up("consul", "--members", "1", "--acl", skip="Consul cannot be had here")["consul-1"]
@@ -237,7 +237,7 @@ class Accounts(Pasting):
         self.assertEqual(less.values("leaders"), [])
         self.until_page(self.start(), r"(?m)^quorumwatch_kafka_partitions\{.*\} 0$", "no partition to be seen")
         with open(self.path("log"), encoding="utf-8") as file:
-            self.assertIn("kafka shows no topic", file.read())
+            self.assertIn("kafka lists no topics", file.read())
         self.shell(groups)
         self.until(lambda one: one.values("kafka_partitions") == [0], "no partition to be seen")
         self.shell(cluster)

@@ -216,7 +216,7 @@ alerting: {{watchdog: false, resend_interval: 2s}}
         owners, _ = self.settled()
         self.assertGreater(len(set(owners.values())), 1, owners)
         page = self.get("node-1", "/")
-        self.assertIn("Asked by one daemon at a time", page)
+        self.assertIn("Target placement", page)
         self.assertIn("redis shop-1", page)
         metrics = [line for node in NODES for line in self.get(node, "/metrics").splitlines()
                    if line.startswith('quorumwatch_placement_here{system="redis",target="shop-1"}')]
@@ -294,7 +294,7 @@ alerting: {{watchdog: false, resend_interval: 2s}}
             self.assertIn(self.hosts[owner]["line"], said["silent"])
             self.assertEqual(self.said(owner)[target]["status"], "here", f"{owner} comes first, and need not know")
             self.assertEqual(self.askers(kept)[target], [owner])
-            self.assertIn("it may be asked from there, too", self.get(second, "/"))
+            self.assertIn("unreachable and may also be probing", self.get(second, "/"))
             self.assertIn(f'quorumwatch_placement_silent_peers{{system="redis",target="{target}"}}', self.get(second, "/metrics"))
         time.sleep(8)
         self.lab("heal")

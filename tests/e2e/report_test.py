@@ -109,7 +109,7 @@ class Report(unittest.TestCase):
         print(played, file=sys.stderr)
         rows = [line.split() for line in played.splitlines() if line.strip().startswith("LinkDown ") and "member=" in line]
         self.assertGreaterEqual(len(rows), 1, played)
-        self.assertNotIn("AND NOT NOW", played)
+        self.assertNotIn("NOT IN REPLAY", played)
         for row in rows:
             now, then = row[5], row[-3].rstrip(",")
             self.assertLess(abs(seconds(now) - seconds(then)), 2.5, played)
@@ -124,7 +124,7 @@ class Report(unittest.TestCase):
         halved = os.path.join(self.folder, "none.rules.yml")
         with open(halved, "w") as out:
             json.dump({"groups": [{"name": "g", "rules": [{"alert": "Other", "expr": "quorumwatch_leaders > 5"}]}]}, out)
-        self.assertEqual(self.replay(f"--storage.path={self.state}", f"--compare={halved}").count("not with --compare"), len(rows))
+        self.assertEqual(self.replay(f"--storage.path={self.state}", f"--compare={halved}").count("only without --compare"), len(rows))
 
     def check_week(self):
         """The page of an alert says how often it would have fired."""
@@ -133,7 +133,7 @@ class Report(unittest.TestCase):
         with urllib.request.urlopen(f"{self.url}/replay/LinkDown", timeout=30) as reply:
             page = reply.read().decode()
         self.assertRegex(page, "would have fired (once|[0-9]+ times), for ")
-        self.assertNotIn('"was raised then">no<', page)
+        self.assertNotIn('"actually fired">no<', page)
 
     def report(self, *words):
         done = subprocess.run([DAEMON, "report", f"--storage.path={self.state}", *words], capture_output=True, text=True, check=False)
@@ -191,26 +191,26 @@ class Report(unittest.TestCase):
         self.assertNotIn(-1, places, text)
         self.assertEqual(places, sorted(places), text)
         self.assertIn("**" + fires["at"][11:23], timeline)
-        before = text.split("## What came before what")[1].split("## Timeline")[0]
-        self.assertIn("not a cause", before)
-        self.assertRegex(before, r"before(, and still so)?: \*\*redis sessions\*\* " + re.escape(self.address["redis-1"]))
-        gaps = text.split("## When the daemon itself was down")[1]
-        gap = re.search(r"\* (\S+ \S+) to (\S+ \S+) UTC .*killed", gaps)
+        before = text.split("## Events before each loss of leader or quorum")[1].split("## Timeline")[0]
+        self.assertIn("not necessarily the cause", before)
+        self.assertRegex(before, r"earlier(, ongoing at the time)?: \*\*redis sessions\*\* " + re.escape(self.address["redis-1"]))
+        gaps = text.split("## quorumwatch downtime")[1]
+        gap = re.search(r"\* (\S+ \S+) to (\S+ \S+) UTC .*: unclean shutdown", gaps)
         self.assertTrue(gap, gaps)
         # The journal is touched each 5 s.
         self.assertLess(abs(seconds(gap.group(1)) - killed_daemon), 7)
         self.assertLess(abs(seconds(gap.group(2)) - started_again), 5)
-        self.assertIn("it was stopped", gaps)
+        self.assertIn(": clean shutdown", gaps)
         self.assertIn("A replica \\| has lost", text)
-        self.assertIn("by nobody", text, "there is no Alertmanager")
-        self.assertNotIn("still so**", text)
+        self.assertRegex(text.split("## Alerts and delivery")[1], r"(?m)LinkDown.* \| no \|$", "there is no Alertmanager")
+        self.assertNotIn("**ongoing**", text)
 
         self.check_replay()
 
         # A torn line costs itself alone.
         with open(os.path.join(self.state, "journal/00000001.jsonl"), "a") as file:
             file.write('{"at":"2026-')
-        self.assertIn("1 lines of the journal were damaged", self.report())
+        self.assertIn("Corrupt journal lines skipped: 1.", self.report())
 
     def on_disk(self, change, what):
         with open(os.path.join(self.state, "journal/00000001.jsonl")) as file:

@@ -85,7 +85,7 @@ class Events(Watching):
         for send in (self.to_kafka, self.to_redis):
             send([(f"many-{number % 9}", number // 9, f"many-{number}") for number in range(20000)])
         daemon = self.watch(targets.replace("missing_after: 15s", "missing_after: 0s, window: 5s, max_bytes_per_second: 100"))
-        daemon.says("passed over after a whole window behind")
+        daemon.says("skipped because the check was (behind for a whole window|a full window behind)")
         daemon.shows("q_events_skips_total", 1, 1)
         daemon.shows("q_events_missing_total", 0, 0)
 

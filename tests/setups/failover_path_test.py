@@ -68,7 +68,7 @@ class FailoverPath(Watching):
         for _ in range(400):
             with contextlib.suppress(OSError):
                 urllib.request.urlopen(f"http://{proxy['address']}/", timeout=10).close()
-        daemon.says("bad passes its checks and fails most requests")
+        daemon.says("bad passes its health checks but fails most requests")
         daemon.raises("BackendFailing")
         daemon.shows("round(q_backend_imbalance_ratio, 0.5)", 1, 1)
         for _ in range(3):
@@ -81,10 +81,11 @@ class FailoverPath(Watching):
         os.kill(zone["pid"], signal.SIGHUP)
         daemon.raises("DnsBehind", stale)
         daemon.shows("count(q_dns_behind_seconds == 0)", 2)
-        for words in (rf"{stale}:53 orders.db.example: the name is behind: it gives {old}, and {new}:5432 leads; for \d+", "haproxy front pg .{0,30}pg2"):
+        for words in (rf"{stale}:53 orders.db.example: DNS record is out of date: the server returns {old}, but the leader is {new}:5432; stale for at least \d+",
+                      "haproxy front pg .{0,30}pg2"):
             daemon.says(words)
         self.assertEqual(daemon.fired(), {"DnsBehind"})
-        self.assertIn("the name is behind", self.shell("./quorumwatch once --config.file=quorumwatch.yml || true"))
+        self.assertIn("DNS record is out of date", self.shell("./quorumwatch once --config.file=quorumwatch.yml || true"))
         daemon.raises("DnsTtlTooLong")
 
         self.lab("start", "postgres-1")
@@ -100,7 +101,7 @@ class FailoverPath(Watching):
                  "-cert", self.path("served.crt"), "-key", self.path("served.key"))
         daemon = self.watch(printed("certificates", [address]) + f"- {{system: clocks, name: time, members: ['ntp://{address}']}}\n")
         daemon.raises("CertificateRefused", f"by the clock of {address}:443")
-        daemon.says(r"its clock is [23] d.*? ahead, and CN=api.example of \S+ is good for (2 d|1 d 23 h) by ours")
+        daemon.says(r"clock is [23] d.*? ahead, and certificate CN=api.example of \S+ is valid for another (2 d|1 d 23 h) by the local clock")
         daemon.shows("q_certificate_file_newer", 1)
         daemon.raises("CertificateNotLoaded")
         daemon.raises("ClockSkewed")

@@ -44,7 +44,7 @@ class Galera(MysqlCluster):
         # A node that has just joined may reach one peer only through the other, and a cut of that one would split all three.
         until(self.is_fully_meshed, PATIENCE, "each node to be connected to both peers")
         self.lab("cut", "galera-3")
-        daemon.says(f"{third}:3306: it answers, and is not serving: it is in a minority")
+        daemon.says(f"{third}:3306: member responds but is not serving clients: [a-z ]*in a minority")
         daemon.shows("q_mysql_primary_components", 1)
         daemon.raises("MemberNotServing", third)
         # The majority refuses writes too, until it has agreed on its new members.

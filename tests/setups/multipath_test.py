@@ -50,7 +50,7 @@ class Multipath(Watching):
             daemon.shows("q_multipath_usable_paths < q_multipath_expected_paths", len(paths) - paths.count(FAULTY))
         daemon.raises("PathsDegraded")
         self.has(FAULTY, FAULTY)
-        daemon.says("mpatha: it has no path left, and I/O hangs")
+        daemon.says("mpatha: multipath device has no paths left, and I/O is blocked")
         daemon.raises("PathsLost")
         self.assert_metrics_are_sound(daemon)
 

@@ -29,6 +29,6 @@ class MysqlCluster(Watching):
         self.until(lambda one: one.values("split_brain", kind="unfenced") == [1], "one round to prove it")
         sql(third, "SET GLOBAL read_only = 1")
         self.lab("heal")
-        daemon.says("a thread of its replication does not run: .*?(Duplicate entry|failed executing transaction)")
+        daemon.says("a replication thread is stopped: .*?(Duplicate entry|failed executing transaction)")
         daemon.raises("ErrantTransactions")
         self.assert_metrics_are_sound(daemon)

@@ -9,7 +9,7 @@ class PacemakerFencing(PacemakerPair):
         daemon = self.pair("--fencing")
         daemon.shows("q_pacemaker_fencing_ready", 1, 1)
         self.lab("cut", "pacemaker-2")
-        daemon.says("the last that was fenced is pacemaker-2")
+        daemon.says("the most recently fenced node is pacemaker-2")
         daemon.shows('q_leader_claim{scope="vip", member="pacemaker-1"}', 1)
         daemon.is_quiet(MemberUnanswered="the daemon of the fenced node is gone with it")
         stranger = [*self.inside[0], "env", "-C", self.folder, *READER[:5], "--clear-groups"]

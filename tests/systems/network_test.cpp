@@ -349,12 +349,10 @@ TEST_F(UnprivilegedProbesTimed, EveryMethodWorksWhereTheGroupMayPing) {
 TEST_F(UnprivilegedProbesTimed, WhatIsNotAllowedIsNamedWithTheSettingThatWouldAllowIt) {
   const auto told = as_nobody("1 0", try_all);
   EXPECT_EQ(told,
-            "icmp ICMP sockets need the group 65534 in the setting net.ipv4.ping_group_range of this network "
-            "namespace, or: raw "
-            "ICMP sockets need the capability CAP_NET_RAW\nstamp 10/10\ntcp 10/10\n"
-            "icmp ICMPv6 sockets need the group 65534 in the setting net.ipv4.ping_group_range of this "
-            "network namespace, or: raw "
-            "ICMPv6 sockets need the capability CAP_NET_RAW\nstamp 10/10\ntcp 10/10\n");
+            "icmp ICMP sockets require group 65534 in the sysctl net.ipv4.ping_group_range of this network "
+            "namespace, or: raw ICMP sockets require CAP_NET_RAW\nstamp 10/10\ntcp 10/10\n"
+            "icmp ICMPv6 sockets require group 65534 in the sysctl net.ipv4.ping_group_range of this network "
+            "namespace, or: raw ICMPv6 sockets require CAP_NET_RAW\nstamp 10/10\ntcp 10/10\n");
 }
 
 TEST_F(UnprivilegedProbesTimed, TheReflectorsOwnPortNeedsACapability) {
@@ -366,8 +364,7 @@ TEST_F(UnprivilegedProbesTimed, TheReflectorsOwnPortNeedsACapability) {
     return opened ? std::string("opened") : opened.error().message();
   });
   EXPECT_EQ(told,
-            "127.0.0.1:862: ports below net.ipv4.ip_unprivileged_port_start need the capability "
-            "CAP_NET_BIND_SERVICE");
+            "127.0.0.1:862: ports below net.ipv4.ip_unprivileged_port_start require CAP_NET_BIND_SERVICE");
 }
 
 }  // namespace

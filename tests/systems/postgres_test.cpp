@@ -617,8 +617,7 @@ TEST(Postgres, APoolerIsNamedAndKeepsNothingOfOurs) {
   lab::Node pool = lab.node("pool");
   pool.port = 6432;
   WatchedTarget watched(kPostgres, fmt::format("members: ['{}'], username: monitor", pool.endpoint()), kPace);
-  watched.until(
-      [&](const Round& round) { return warnings_in(round).contains("a pooler such as PgBouncer"); });
+  watched.until([&](const Round& round) { return warnings_in(round).contains("pooler such as PgBouncer"); });
   for (int i = 0; i < 3; ++i) {
     EXPECT_EQ(value(watched.round(), "quorumwatch_leaders"), 1);
     EXPECT_EQ(sql(pool, "show statement_timeout"), "0");
