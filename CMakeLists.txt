@@ -77,6 +77,7 @@ qw_runbooks(qw_export)
 qw_library(qw_systemd daemon/systemd LINK qw_async)
 qw_library(qw_evaluation daemon/evaluation LINK qw_export qw_config)
 qw_library(qw_app daemon/app LINK qw_replay qw_evaluation qw_systemd qw_schedule qw_notify qw_members)
+include(cmake/builtin_rules.cmake)
 qw_library(qw_commands daemon/commands LINK qw_app qw_discover)
 include(cmake/system_pages.cmake)
 

@@ -60,6 +60,17 @@ void Reader::short_list(std::string_view key, std::string_view short_key, std::s
   }
 }
 
+void Reader::named(std::string_view key, std::string_view /*doc*/, std::string_view /*entry_doc*/,
+                   const std::function<void(const Name&, Fields&)>& fields) {
+  const Reader names(reading_, value(key), join_path(path_, key));
+  if (names.node() == nullptr) return;
+  for (const Entry& entry : names.node()->entries) {
+    Reader element(reading_, entry.value, join_path(names.path(), entry.key));
+    fields({.text = entry.key, .line = entry.place.line, .column = entry.place.column}, element);
+    element.finish();
+  }
+}
+
 std::string Reader::where(std::string_view key) const {
   const Entry* entry = keys_.find(key);
   const auto at = entry != nullptr ? entry->place : place();

@@ -48,6 +48,9 @@ class Reader final : public Fields {
   bool object(std::string_view key, std::string_view doc,
               const std::function<void(Fields&)>& fields) override;
   void list(std::string_view key, std::string_view doc, const std::function<void(Fields&)>& fields) override;
+  void named(std::string_view key, std::string_view doc, std::string_view entry_doc,
+             const std::function<void(const Name&, Fields&)>& fields) override;
+  bool is_set(std::string_view key) const override { return has(key); }
   bool addresses(std::string_view key, std::vector<std::string>* texts, const AddressRule& rule,
                  std::string_view doc) override;
   void assume(std::string_view key, FieldRef value, std::string_view text) override;

@@ -40,9 +40,33 @@ void scrape_labels(Fields& fields, std::map<std::string, std::string>& labels) {
   }
 }
 
+void override_fields(Fields& fields, RuleOverride& change) {
+  fields.optional("enabled", &change.enabled, "If false, the alert is not evaluated.");
+  fields.optional("for", &change.hold, "Replaces the rule's `for` duration.");
+  fields.optional("labels", &change.labels, "Labels to add or replace, such as `severity` or `team`.");
+  for (const auto& [name, value] : change.labels) {
+    fields.check("labels", is_label_name(name), fmt::format("{} is not a valid label name", quote(name)));
+    const bool reserved =
+        name.starts_with("__") || name == "alertname" || name == "system" || name == "target";
+    fields.check("labels", !reserved, fmt::format("the label {} is reserved; use another name", quote(name)));
+  }
+}
+
 void section(Fields& fields, RulesOptions& options) {
+  if (fields.is_set("files")) options.builtin = false;
+  fields.optional(
+      "builtin", &options.builtin,
+      "Whether to evaluate the built-in rules. If `files` is set, the default is false; set it to "
+      "true to evaluate both.");
   fields.optional("files", &options.files,
                   "Prometheus rule files. File names may contain the wildcards `*` and `?`.");
+  fields.named("overrides", "Changes to built-in or loaded alerts, by alert name.",
+               "The name of an alert. An unknown name is an error.",
+               [&options](const Fields::Name& name, Fields& keys) {
+                 RuleOverride change{.line = name.line, .column = name.column};
+                 override_fields(keys, change);
+                 options.overrides[name.text] = std::move(change);
+               });
   fields.optional("interval", &options.interval,
                   "Evaluation interval for groups that set none. A group is also evaluated right after a "
                   "probe round that changes a state it depends on.");

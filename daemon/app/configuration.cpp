@@ -4,6 +4,7 @@
 
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/app/reflecting.hpp"
+#include "daemon/app/rule_files.hpp"
 #include "daemon/app/secret_files.hpp"
 #include "daemon/app/server_plan.hpp"
 #include "daemon/app/target_plan.hpp"
@@ -112,7 +113,9 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   for (const auto& warning : config::web_warnings(next.web))
     log::warning("insecure web configuration", {{"file", files_.web}, {"reason", warning}});
   if (next.rules.empty())
-    log::info("no rules are loaded, so no alert can fire", {{"cure", "set rules.files"}});
+    log::info("no rules are loaded, so no alert can fire", {{"cure", "set rules.builtin: true"}});
+  for (const auto& warning : rule_warnings(next.config, next.rules))
+    log::warning("problem with the loaded rules", {{"reason", warning.print()}});
   notify->alert_names = alert_names(next.rules);
   notify->url = page_url(next.config, own_url(listening_, next.web.tls));
   parts_.notifier.configure(std::move(*notify));

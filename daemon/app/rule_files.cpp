@@ -10,6 +10,9 @@
 
 #include "config/document.hpp"
 #include "config/files.hpp"
+#include "daemon/app/builtin_rules.hpp"
+#include "daemon/app/notify_plan.hpp"
+#include "daemon/app/rule_overrides.hpp"
 
 namespace qw {
 namespace {
@@ -18,6 +21,16 @@ std::vector<std::string> patterns_of(const config::Config& config) {
   std::vector<std::string> patterns;
   for (const auto& file : config.rules.files) patterns.push_back(config::resolve_path(file, config.file));
   return patterns;
+}
+
+void add_builtin_rules(LoadedRules& into) {
+  std::vector<rules::RuleGroup> groups;
+  for (const auto& [name, text] : builtin_rule_files()) {
+    auto read = rules::read_rule_file(text, fmt::format("builtin/{}", name));
+    std::ranges::move(read.problems, std::back_inserter(into.problems));
+    std::ranges::move(read.groups, std::back_inserter(groups));
+  }
+  into.groups.insert(into.groups.begin(), groups.begin(), groups.end());
 }
 
 }  // namespace
@@ -88,7 +101,33 @@ LoadedRules load_rules(const config::Config& config) {
     problem.column = 1;
     problem.path = "rules.files";
   }
+  if (config.rules.builtin) add_builtin_rules(out);
+  // An override may name an alert in a file that failed to load.
+  if (out.problems.empty()) out.problems = apply_overrides(config, out.groups);
   return out;
+}
+
+std::vector<config::Problem> rule_warnings(const config::Config& config,
+                                           const std::vector<rules::RuleGroup>& groups) {
+  auto out = rules::find_duplicate_rules(groups);
+  for (auto& duplicate : out)
+    duplicate.text +=
+        "; both are evaluated, so remove one, or tune the original with thresholds or rules.overrides";
+  if (!config.alerting.alertmanagers.empty() && alert_names(groups)->empty()) {
+    out.push_back({.file = config.file,
+                   .line = 0,
+                   .column = 0,
+                   .path = "",
+                   .text = "Alertmanagers are configured but no alerting rules are loaded, so no fault will "
+                           "send an alert; set rules.builtin: true"});
+  }
+  return out;
+}
+
+std::size_t count_rules(const std::vector<rules::RuleGroup>& groups) {
+  std::size_t sum = 0;
+  for (const auto& group : groups) sum += group.rules.size();
+  return sum;
 }
 
 }  // namespace qw

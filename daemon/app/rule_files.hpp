@@ -18,8 +18,14 @@ struct LoadedRules {
   std::vector<std::string> idle;  ///< patterns that no file matches, and files without a rule
 };
 LoadedRules load_rules(const std::vector<std::string>& patterns);
-/// Those that a configuration names; relative ones are relative to its file.
+/// The effective rules: the built-in rules and `rules.files`, with `rules.overrides` applied.
 LoadedRules load_rules(const config::Config& config);
+
+/// Valid but probably unintended: Alertmanagers without any alerting rule, and duplicate rules.
+std::vector<config::Problem> rule_warnings(const config::Config& config,
+                                           const std::vector<rules::RuleGroup>& groups);
+
+std::size_t count_rules(const std::vector<rules::RuleGroup>& groups);
 
 /// Of `rules.files`, what is wrong where entries load nothing; empty: nothing is. `check` refuses such a
 /// file; a daemon that started with it before goes on to start, and warns.

@@ -61,6 +61,16 @@ bool check_members(const config::Config& config) {
   return checked.problems.empty();
 }
 
+/// ", 106 rules (built-in)"
+std::string describe_rules(const Inputs& inputs) {
+  const auto& options = inputs.config.rules;
+  const auto count = count_rules(inputs.rules);
+  const std::string_view source = options.files.empty() ? "built-in"
+                                  : options.builtin     ? "built-in and rules.files"
+                                                        : "rules.files";
+  return count == 0 ? ", 0 rules" : fmt::format(", {} rule{} ({})", count, count == 1 ? "" : "s", source);
+}
+
 }  // namespace
 
 int check_command(const Flags& flags) {
@@ -84,10 +94,14 @@ int check_command(const Flags& flags) {
   }
   for (const auto& warning : config::web_warnings(inputs.web))
     std::cerr << fmt::format("{}: warning: {}\n", flags.web_config_file, warning);
+  for (auto warning : rule_warnings(inputs.config, inputs.rules)) {
+    warning.text = "warning: " + warning.text;
+    std::cerr << warning.print() << '\n';
+  }
   tell_watchdog(inputs.config.alerting);
-  std::cout << fmt::format("{}: good, {} targets\n",
-                           flags.config_file.empty() ? flags.web_config_file : flags.config_file,
-                           inputs.config.targets.size());
+  std::cout << fmt::format(
+      "{}: good, {} targets{}\n", flags.config_file.empty() ? flags.web_config_file : flags.config_file,
+      inputs.config.targets.size(), flags.config_file.empty() ? "" : describe_rules(inputs));
   return 0;
 }
 

@@ -76,6 +76,10 @@ void RuleService::configure(const config::Config& config, const std::vector<Targ
   index_.set_added(*settings.scrape_labels);
   interval_ = config.rules.interval;
   own_url_ = url;
+  disabled_.clear();
+  for (const auto& [name, change] : config.rules.overrides) {
+    if (!change.enabled) disabled_.push_back(name);
+  }
   rules::link_to_daemon(groups, url);
   promql_ = settings.promql;
   std::vector<TargetId> elsewhere;
@@ -208,6 +212,8 @@ std::string RuleService::explanation(std::string_view alert) {
 }
 
 std::string RuleService::not_known(std::string_view alert) const {
+  if (std::ranges::find(disabled_, alert) != disabled_.end())
+    return "this alert is disabled in rules.overrides";
   std::vector<std::string> names;
   const auto& engine = runner_.engine();
   for (std::size_t i = 0; i < engine.size(); ++i) {

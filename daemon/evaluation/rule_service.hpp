@@ -86,7 +86,8 @@ class RuleService {
   exporting::RuleMetrics metrics_;
   RuleRunner runner_;
   promql::Options promql_;
-  std::string own_url_;  ///< as alerts carry it
+  std::vector<std::string> disabled_;  ///< names of alerts that rules.overrides disables
+  std::string own_url_;                ///< as alerts carry it
   store::Store& store_;
   OwnMetrics own_metrics_;
   std::function<bool(const Labels&)> silenced_;

@@ -8,6 +8,7 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/promql/parser.hpp"
+#include "daemon/rules/fingerprint.hpp"
 #include "daemon/rules/yaml_fields.hpp"
 
 namespace qw::rules {
@@ -59,7 +60,7 @@ class Reader {
       if (auto made = rule(rule_element, shared)) out.rules.push_back(std::move(made));
     }
     fields.finish();
-    out.fingerprint = fingerprint(out);
+    out.fingerprint = fingerprint_of(out);
     return out;
   }
 
@@ -165,26 +166,6 @@ class Reader {
     const auto& error = parsed.error();
     reading_.add(*pair.node, error.offset, pair.path, "template: " + error.message);
     return {};
-  }
-
-  static std::uint64_t fingerprint(const RuleGroup& group) {
-    std::string all =
-        fmt::format("{}\0{}\0{}", group.interval.value_or(-1), group.query_offset.value_or(-1), group.limit);
-    const auto add = [&all](std::string_view text) { all += fmt::format("{}:{}", text.size(), text); };
-    for (const auto& rule : group.rules) {
-      add(rule->alerting ? "alert" : "record");
-      add(rule->name);
-      add(rule->text);
-      add(fmt::format("{} {}", rule->hold, rule->keep_firing));
-      for (const auto* templates : {&rule->labels, &rule->annotations}) {
-        add(std::to_string(templates->size()));
-        for (const auto& one : *templates) {
-          add(one.name);
-          add(one.text.text());
-        }
-      }
-    }
-    return stable_hash(all);
   }
 
   YamlReading reading_;

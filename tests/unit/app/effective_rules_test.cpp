@@ -1,0 +1,152 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "daemon/app/inputs.hpp"
+#include "daemon/app/rule_files.hpp"
+#include "daemon/rules/rule_writer.hpp"
+#include "tests/source_dir.hpp"
+#include "tests/unit/app/support.hpp"
+
+namespace qw {
+namespace {
+
+using testing::HasSubstr;
+
+class EffectiveRules : public testing::Test {
+ protected:
+  EffectiveRules() { folder.write("own.yml", "groups: [{name: own, rules: [{alert: Own, expr: up == 0}]}]"); }
+
+  std::string config(const std::string& text) const { return folder.write("q.yml", "targets: []\n" + text); }
+  Inputs read(const std::string& text) const { return read_inputs(config(text), ""); }
+  std::string problems(const std::string& text) const {
+    std::string out;
+    for (const auto& problem : read(text).problems) out += problem.print() + "\n";
+    return out;
+  }
+  std::string check(const std::string& text) const {
+    test::Child program({"check", config(text)});
+    EXPECT_EQ(program.wait_exit(), 0) << program.output();
+    return program.output();
+  }
+  static rules::RulePtr rule(const Inputs& inputs, std::string_view name) {
+    for (const auto& group : inputs.rules) {
+      for (const auto& one : group.rules) {
+        if (one->name == name) return one;
+      }
+    }
+    return nullptr;
+  }
+
+  test::TempFolder folder;
+};
+
+TEST_F(EffectiveRules, TheBuiltInRulesAreTheShippedFiles) {
+  const auto shipped = load_rules(std::vector{test::source_dir() + "/dashboards/alerts/*.rules.yml"});
+  ASSERT_GT(count_rules(shipped.groups), 100U);
+  EXPECT_EQ(rules::write_rule_file(read("").rules), rules::write_rule_file(shipped.groups));
+  EXPECT_EQ(count_rules(read_inputs("", "").rules), count_rules(shipped.groups));
+}
+
+TEST_F(EffectiveRules, FilesReplaceTheBuiltInRulesUnlessBothAreRequested) {
+  const auto builtin = count_rules(read("rules: {interval: 1s}").rules);
+  EXPECT_GT(builtin, 0U);
+  EXPECT_EQ(count_rules(read("rules: {builtin: false}").rules), 0U);
+  EXPECT_EQ(count_rules(read("rules: {files: []}").rules), 0U);
+  EXPECT_EQ(count_rules(read("rules: {files: [own.yml]}").rules), 1U);
+  EXPECT_EQ(count_rules(read("rules: {files: [own.yml], builtin: true}").rules), builtin + 1);
+}
+
+TEST_F(EffectiveRules, CheckCountsRulesAndWarns) {
+  const std::string alertmanager = "alertmanagers: [{url: 'http://127.0.0.1:9093'}]\n";
+  const auto plain = check(alertmanager);
+  EXPECT_THAT(plain, testing::ContainsRegex("[0-9]{3} rules \\(built-in\\)"));
+  EXPECT_THAT(plain, testing::Not(HasSubstr("warning")));
+  EXPECT_THAT(check(alertmanager + "rules: {builtin: false}"),
+              HasSubstr("warning: Alertmanagers are configured but no alerting rules are loaded"));
+  EXPECT_THAT(check("rules: {builtin: false}"), testing::Not(HasSubstr("warning")));
+  folder.write(
+      "copy.yml",
+      "groups: [{name: g, rules: [{alert: QuorumwatchSplitBrain, expr: up, labels: {severity: critical}}]}]");
+  EXPECT_THAT(check("rules: {files: [copy.yml], builtin: true}"),
+              testing::AllOf(HasSubstr("warning: duplicate rule QuorumwatchSplitBrain"),
+                             HasSubstr("builtin/leadership.rules.yml:")));
+}
+
+TEST_F(EffectiveRules, OverridesChangeOnlyTheNamedAlerts) {
+  const auto before = read("");
+  const auto after = read(
+      "rules:\n  overrides:\n    QuorumwatchReplicationLag: {for: 0s, labels: {severity: critical, team: "
+      "db}}\n"
+      "    QuorumwatchClockUnproved: {enabled: false}\n");
+  ASSERT_TRUE(after.problems.empty());
+  EXPECT_EQ(count_rules(after.rules), count_rules(before.rules) - 1);
+  EXPECT_EQ(rule(after, "QuorumwatchClockUnproved"), nullptr);
+  const auto lag = rule(after, "QuorumwatchReplicationLag");
+  ASSERT_NE(lag, nullptr);
+  EXPECT_EQ(lag->hold, 0);
+  EXPECT_EQ(rules::print_labels_of(*lag), "severity=critical,team=db");
+  ASSERT_EQ(after.rules.size(), before.rules.size());
+  int changed = 0;
+  for (std::size_t i = 0; i < after.rules.size(); ++i)
+    changed += after.rules[i].fingerprint != before.rules[i].fingerprint ? 1 : 0;
+  EXPECT_EQ(changed, 2) << "a reload must replace exactly the two changed groups";
+  EXPECT_TRUE(read("rules: {files: [own.yml], overrides: {Own: {enabled: false}}}").rules.empty());
+}
+
+TEST_F(EffectiveRules, InvalidOverridesAreErrorsWithTheirLine) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"ClockUnproved: {enabled: false}", "did you mean 'QuorumwatchClockUnproved'?"},
+      {"QuorumwatchSplitBrian: {for: 1m}", "did you mean 'QuorumwatchSplitBrain'?"},
+      {"QuorumwatchXyzzy: {for: 1m}", "`quorumwatch rules` prints"},
+      {"QuorumwatchWatchdog: {enabled: false}", "alerting.watchdog"},
+      {"QuorumwatchSplitBrain: {enable: false}", "did you mean 'enabled'?"},
+      {"QuorumwatchSplitBrain: false", "expected a mapping"},
+      {"QuorumwatchSplitBrain: {for: soon}", "QuorumwatchSplitBrain.for"},
+      {"QuorumwatchSplitBrain: {labels: {target: x}}", "'target' is reserved"},
+      {"QuorumwatchSplitBrain: {labels: {a-b: x}}", "not a valid label name"},
+      {"QuorumwatchSplitBrain: {labels: {team: '{{ if'}}", "invalid template"}};
+  for (const auto& [entry, expected] : cases) {
+    EXPECT_THAT(problems("rules:\n  overrides:\n    " + entry),
+                testing::AllOf(HasSubstr("q.yml:4:"), HasSubstr(expected)));
+  }
+  EXPECT_THAT(problems("rules: {builtin: false, overrides: {A: {for: 1m}}}"), HasSubstr("no alerting rules"));
+}
+
+TEST_F(EffectiveRules, AWrittenRuleFileReadsBackUnchanged) {
+  const auto odd = rules::read_rule_file(R"(groups:
+  - {name: empty, rules: []}
+  - name: "it's: #1"
+    interval: 90s
+    query_offset: 5s
+    limit: 3
+    rules:
+      - {record: "a:b", expr: "sum(up) # why\n\n  + 1", labels: {kept: "no"}}
+      - alert: A
+        expr: up{a="'"}
+        for: 1d
+        keep_firing_for: 1500ms
+        annotations: {text: "it's \"x\" \\ é\n\ttab"}
+)",
+                                         "odd.yml");
+  ASSERT_TRUE(odd.problems.empty());
+  auto twice = odd.groups;
+  twice.push_back(twice.back());
+  const auto again = rules::read_rule_file(rules::write_rule_file(twice), "again.yml");
+  ASSERT_TRUE(again.problems.empty()) << again.problems.front().print();
+  ASSERT_EQ(again.groups.size(), 3U);
+  for (std::size_t i = 0; i < twice.size(); ++i) EXPECT_EQ(again.groups[i].fingerprint, twice[i].fingerprint);
+  EXPECT_EQ(again.groups.back().name, "it's: #1-2");
+}
+
+TEST_F(EffectiveRules, ExplainSaysThatAnAlertIsDisabled) {
+  test::Child daemon(
+      {"run", "--config.file=" + config("rules: {overrides: {QuorumwatchNoLeader: {enabled: false}}}"),
+       "--web.listen-address=127.0.0.1:0"});
+  EXPECT_THAT(test::http(daemon.address(), "GET", "/api/v1/explain?alert=QuorumwatchNoLeader").body,
+              HasSubstr("disabled in rules.overrides"));
+}
+
+}  // namespace
+}  // namespace qw
