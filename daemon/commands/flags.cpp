@@ -23,7 +23,7 @@ struct CommandWord {
   std::string_view doc;
 };
 
-constexpr std::array<CommandWord, 15> kCommands{{
+constexpr std::array<CommandWord, 17> kCommands{{
     {"run", Command::run, "", "run the daemon and monitor the configured targets"},
     {"check", Command::check, " [FILE]", "validate the configuration and report all errors"},
     {"once", Command::once, " [TARGET]",
@@ -31,6 +31,10 @@ constexpr std::array<CommandWord, 15> kCommands{{
     {"check-rules", Command::check_rules, " FILE...",
      "validate rule files and report rules that can never match"},
     {"test-rules", Command::test_rules, " FILE...", "run rule unit tests in promtool's format"},
+    {"rules", Command::rules, "",
+     "print the effective rules, with overrides applied, as a rule file for Prometheus"},
+    {"test-alert", Command::test_alert, " TARGET",
+     "send a test alert with the target's labels to every Alertmanager"},
     {"explain", Command::explain, " ALERT",
      "show why an alert is or is not firing in the daemon at $QUORUMWATCH_URL (default: this host)"},
     {"report", Command::report, " [TARGET]",
@@ -167,6 +171,29 @@ Result<void> set_anonymous(Flags& flags, const std::string& /*value*/) {
   return {};
 }
 
+Result<void> set_severity_name(std::string& into, const std::string& value) {
+  if (value != "warning" && value != "critical")
+    return bad(fmt::format("expected warning or critical, got '{}'", value));
+  into = value;
+  return {};
+}
+Result<void> set_fail_on(Flags& flags, const std::string& value) {
+  return set_severity_name(flags.fail_on, value);
+}
+Result<void> set_severity(Flags& flags, const std::string& value) {
+  return set_severity_name(flags.severity, value);
+}
+Result<void> add_label(Flags& flags, const std::string& value) {
+  const auto equals = value.find('=');
+  const auto name = value.substr(0, equals);
+  if (equals == std::string::npos || equals + 1 == value.size() || !is_label_name(name) ||
+      !is_valid_utf8(value))
+    return bad(fmt::format("expected NAME=VALUE, got '{}'", sanitize(value)));
+  if (name == "alertname") return bad("the name of the test alert cannot be changed");
+  flags.labels[name] = value.substr(equals + 1);
+  return {};
+}
+
 const std::vector<Flag>& all_flags() {
   static const std::vector<Flag> kFlags{
       {"config.file",
@@ -174,7 +201,8 @@ const std::vector<Flag>& all_flags() {
        "configuration file (see quorumwatch reference); without it, only this host is monitored",
        false,
        set_config,
-       {Command::run, Command::check, Command::once, Command::record, Command::replay}},
+       {Command::run, Command::check, Command::once, Command::rules, Command::test_alert, Command::record,
+        Command::replay}},
       {"web.listen-address",
        "ADDR:PORT",
        "HTTP listen address; repeatable (default: 127.0.0.1:10979)",
@@ -264,6 +292,26 @@ const std::vector<Flag>& all_flags() {
        set_output,
        {Command::once},
        {"text", "json"}},
+      {"fail-on",
+       "SEVERITY",
+       "warning or critical; exit with code 3 if a problem is at least this severe",
+       false,
+       set_fail_on,
+       {Command::once},
+       {"warning", "critical"}},
+      {"severity",
+       "SEVERITY",
+       "severity of the test alert: warning or critical (default: warning)",
+       false,
+       set_severity,
+       {Command::test_alert},
+       {"warning", "critical"}},
+      {"label",
+       "NAME=VALUE",
+       "add or replace a label of the test alert; repeatable",
+       true,
+       add_label,
+       {Command::test_alert}},
   };
   return kFlags;
 }
@@ -366,8 +414,9 @@ class Parser {
 
   bool takes_a_name() const {
     return command_ &&
-           (*command_ == Command::once || *command_ == Command::explain || *command_ == Command::report ||
-            *command_ == Command::replay || *command_ == Command::completion || *command_ == Command::probes);
+           (*command_ == Command::once || *command_ == Command::test_alert || *command_ == Command::explain ||
+            *command_ == Command::report || *command_ == Command::replay ||
+            *command_ == Command::completion || *command_ == Command::probes);
   }
 
   Result<Flags> finish() {
@@ -378,6 +427,8 @@ class Parser {
       return fail(ErrorKind::config, fmt::format("{} needs a file", word_of(*command_)));
     if (*command_ == Command::explain && flags_.target.empty())
       return fail(ErrorKind::config, "explain needs the name of an alert");
+    if (*command_ == Command::test_alert && flags_.target.empty())
+      return fail(ErrorKind::config, "test-alert needs the name of a target");
     if (*command_ == Command::completion && std::ranges::find(kShells, flags_.target) == kShells.end())
       return fail(ErrorKind::config, "completion needs a shell: bash, zsh or fish");
     for (const auto name : given_) {
@@ -466,7 +517,8 @@ std::string help_text(std::optional<Command> of) {
   if (!of) out += fmt::format("  {:<34} {}\n", "--version", "print the version");
   out += fmt::format("  {:<34} {}\n", "--help", "print this text");
   out +=
-      "\nexit codes: 0 success, 1 runtime error (once: a probe failed), 2 invalid usage or configuration\n";
+      "\nexit codes: 0 success, 1 runtime error (once: a probe failed), 2 invalid usage or configuration,\n"
+      "3 problems found (--fail-on, --lint=fatal)\n";
   return out;
 }
 

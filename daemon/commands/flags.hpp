@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -18,6 +19,8 @@ enum class Command {
   once,
   check_rules,
   test_rules,
+  rules,
+  test_alert,
   explain,
   report,
   record,
@@ -55,6 +58,9 @@ struct Flags {
   std::string storage_path;  ///< empty: $STATE_DIRECTORY, or nowhere
   std::string root = "/";    ///< of the host that `discover` looks at
   bool json = false;
+  std::string fail_on;                        ///< of once: "warning", "critical" or empty
+  std::string severity = "warning";           ///< of test-alert
+  std::map<std::string, std::string> labels;  ///< of test-alert
 };
 
 /// `args` without the program's name. Errors: ErrorKind::config, with the nearest known word.

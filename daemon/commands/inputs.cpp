@@ -1,5 +1,7 @@
 #include "daemon/commands/inputs.hpp"
 
+#include <fmt/format.h>
+
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
@@ -27,6 +29,22 @@ bool read_inputs(const Flags& flags, Inputs& into) {
                 << ": leading or trailing whitespace is treated as part of the secret\n";
   }
   return into.problems.empty();
+}
+
+Result<std::vector<config::TargetConfig>> choose_targets(const config::Config& config,
+                                                         const std::string& wanted) {
+  if (wanted.empty()) return config.targets;
+  std::vector<config::TargetConfig> chosen;
+  std::vector<std::string_view> names;
+  for (const auto& target : config.targets) {
+    const auto& common = target.common;
+    if (common.name == wanted || common.system + "/" + common.name == wanted) chosen.push_back(target);
+    names.push_back(common.name);
+  }
+  if (!chosen.empty()) return chosen;
+  const auto near = nearest(wanted, names);
+  return fail(ErrorKind::config, fmt::format("unknown target '{}'{}", wanted,
+                                             near ? fmt::format("; did you mean '{}'?", *near) : ""));
 }
 
 }  // namespace qw

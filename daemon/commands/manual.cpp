@@ -40,6 +40,12 @@ the probe of a target failed.
 .TP
 .B 2
 Invalid usage or configuration.
+.TP
+.B 3
+.B once \-\-fail\-on
+found a problem, or
+.B check\-rules \-\-lint=fatal
+found a warning.
 .SH SIGNALS
 .TP
 .B SIGHUP

@@ -8,27 +8,14 @@
 
 #include "daemon/app/target_plan.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/commands/fail_on.hpp"
 #include "daemon/commands/find_members.hpp"
+#include "daemon/commands/inputs.hpp"
 #include "daemon/commands/round_table.hpp"
 #include "daemon/export/site.hpp"
 
 namespace qw {
 namespace {
-
-Result<std::vector<config::TargetConfig>> choose(const config::Config& config, const std::string& wanted) {
-  if (wanted.empty()) return config.targets;
-  std::vector<config::TargetConfig> chosen;
-  std::vector<std::string_view> names;
-  for (const auto& target : config.targets) {
-    const auto& common = target.common;
-    if (common.name == wanted || common.system + "/" + common.name == wanted) chosen.push_back(target);
-    names.push_back(common.name);
-  }
-  if (!chosen.empty()) return chosen;
-  const auto near = nearest(wanted, names);
-  return fail(ErrorKind::config, fmt::format("unknown target '{}'{}", wanted,
-                                             near ? fmt::format("; did you mean '{}'?", *near) : ""));
-}
 
 Task<void> measure_into(probes::Target& target, Nanoseconds timeout, Round& into) {
   into = co_await target.measure(std::chrono::steady_clock::now() + timeout);
@@ -90,11 +77,25 @@ std::string silent_ones(const std::vector<Round>& rounds) {
                      count > kMost ? fmt::format(" and {} more", count - kMost) : "");
 }
 
+/// Prints the problems that reach the severity of --fail-on, and returns whether there are any.
+bool report_failures(const std::vector<Round>& rounds, std::string_view fail_on, std::ostream& err) {
+  const auto least = journal::severity(fail_on);
+  if (!least) return false;
+  bool any = false;
+  for (const auto& round : rounds) {
+    for (const auto& line : failing_conditions(round, *least)) {
+      err << "quorumwatch: " << line << '\n';
+      any = true;
+    }
+  }
+  return any;
+}
+
 }  // namespace
 
 int run_once(const Flags& flags, const config::Config& config, std::ostream& out, std::ostream& err,
              bool color) {
-  auto chosen = choose(config, flags.target);
+  auto chosen = choose_targets(config, flags.target);
   if (!chosen) {
     err << "quorumwatch: " << chosen.error().message() << '\n';
     return 2;
@@ -118,6 +119,7 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
     if (many && !silent.empty()) out << '\n' << silent << '\n';
   }
   out.flush();
+  if (report_failures(*rounds, flags.fail_on, err)) return 3;
   return silent.empty() ? 0 : 1;
 }
 

@@ -22,6 +22,7 @@
 #include "daemon/commands/report.hpp"
 #include "daemon/commands/rules.hpp"
 #include "daemon/commands/run.hpp"
+#include "daemon/commands/test_alert.hpp"
 
 namespace qw {
 namespace {
@@ -65,6 +66,10 @@ int program(std::span<const std::string_view> args) {
       return check_rules_command(*flags, std::cout, std::cerr);
     case Command::test_rules:
       return test_rules_command(*flags, std::cout, std::cerr);
+    case Command::rules:
+      return print_rules_command(*flags, std::cout, std::cerr);
+    case Command::test_alert:
+      return test_alert_command(*flags, std::cout, std::cerr);
     case Command::explain:
       return explain_command(*flags, std::cout, std::cerr);
     case Command::report:

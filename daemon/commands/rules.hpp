@@ -13,4 +13,7 @@ inline constexpr auto kMostKept = std::chrono::hours(24 * 7);
 int check_rules_command(const Flags& flags, std::ostream& out, std::ostream& err);
 int test_rules_command(const Flags& flags, std::ostream& out, std::ostream& err);
 
+/// `quorumwatch rules`: prints the effective rules as one rule file for Prometheus.
+int print_rules_command(const Flags& flags, std::ostream& out, std::ostream& err);
+
 }  // namespace qw

@@ -1,11 +1,12 @@
-// Any bytes as what a Prometheus says of its rules and of its Alertmanagers: no crash, and the same each
-// time.
+// Any bytes as what a Prometheus says of its rules and of its Alertmanagers, and as an Alertmanager's list of
+// alerts: no crash, and the same each time.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
 #include "daemon/notify/prometheus_watch.hpp"
+#include "daemon/notify/test_alert.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view body(reinterpret_cast<const char*>(data), size);
@@ -14,5 +15,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto again = qw::notify::read_rules_reply(body, now);
   if (names.has_value() != again.has_value() || (names && **names != **again)) std::abort();
   static_cast<void>(qw::notify::read_alertmanagers_reply(body));
+  static_cast<void>(qw::notify::read_receivers(body, {{"alertname", "A"}}));
   return 0;
 }
