@@ -5,6 +5,7 @@ import subprocess
 from pathlib import Path
 
 from . import ask, conda
+from .command import run
 from .process import ALL_OR_NONE
 
 PORT = 3306
@@ -59,8 +60,9 @@ def up(keeper, options):
 
 
 def _small(options, folder):
-    return ["--no-defaults", "--user=root", f"--datadir={folder}/data", "--innodb-buffer-pool-size=32M", "--innodb-flush-log-at-trx-commit=0",
-            "--innodb-redo-log-capacity=8M" if options.version else "--innodb-log-file-size=8M"]
+    # A server that starts deletes all temporary tables in its tmpdir, including those of another lab's server.
+    return ["--no-defaults", "--user=root", f"--datadir={folder}/data", f"--tmpdir={folder}", "--innodb-buffer-pool-size=32M",
+            "--innodb-flush-log-at-trx-commit=0", "--innodb-redo-log-capacity=8M" if options.version else "--innodb-log-file-size=8M"]
 
 
 def _install(keeper, options, names):
@@ -68,7 +70,7 @@ def _install(keeper, options, names):
     first, *others = (Path(keeper.data_folder(name)) for name in names)
     small = _small(options, first)
     install = [options.binary, *small, "--initialize-insecure"] if options.version else ["mariadb-install-db", *small, "--skip-test-db", "--skip-name-resolve"]
-    subprocess.run(install, check=True, capture_output=True)
+    run(install)
     for folder in others:
         shutil.copytree(first / "data", folder / "data", ignore=shutil.ignore_patterns("auto.cnf"))  # It holds MySQL's server_uuid.
 
