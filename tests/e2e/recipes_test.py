@@ -54,7 +54,9 @@ class Recipes(Pasting):
     def test_spring(self):
         leader, other = ({"leaderElection": {"leaderId": "billing-1", "role": "leader", "isLeader": leads}} for leads in (True, False))
         self.assertEqual(sorted(self.ask("spring", "/actuator/info", leader, other).values("leader_claim")), [0, 1])
-        self.assertEqual(self.ask("spring", "/actuator/info", {"leaderElection": {"leaderId": "Unknown"}}, other).values("leaders"), [])
+        self.assertEqual(self.ask("spring", "/actuator/info", {"leaderElection": {"leaderId": "Unknown"}}, other).values("leaders"), [0])
+        leaderless = self.ask("spring", "/actuator/info", *[{"leaderElection": {"leaderId": "Unknown"}}] * 2)
+        self.assertEqual((leaderless.values("leaders"), leaderless.warned("")), ([0], set()))
 
     def test_camunda(self):
         leader, follower = {"role": "LEADER", "exportedPosition": 52}, {"role": "FOLLOWER", "exportedPosition": None}
@@ -70,10 +72,18 @@ class Recipes(Pasting):
         used_up = self.ask("patroni", "/patroni", recorded("patroni-primary", state="unknown"), replica)
         self.assertEqual((used_up.values("leaders"), used_up.values("leader_absent_seconds")), ([], [0]))
         self.assertEqual(self.ask("patroni", "/patroni", recorded("patroni-primary", role="replica"), replica).values("leaders"), [0])
+        failed = recorded("patroni-replica", state="start failed", replication_state=None)
+        self.assertEqual(sorted(self.ask("patroni", "/patroni", recorded("patroni-primary"), failed).values("member_serving")), [0, 1])
+        self.assertEqual(self.ask("patroni", "/patroni", failed | recorded("patroni-primary", state="start failed"), failed).values("leaders"), [0])
 
     def test_vault(self):
-        self.assertEqual(sorted(self.ask("vault", "/v1/sys/leader", recorded("vault-active"), recorded("vault-standby")).values("leader_claim")), [0, 1])
-        self.assertIn("Vault is sealed", self.ask("vault", "/v1/sys/leader", recorded("vault-active"), recorded("vault-sealed")).reasons)
+        def probe(*states):
+            one = self.ask("vault", "/v1/sys/health", *(recorded(f"vault-{state}") for state in states))
+            return one.values("leaders"), sorted(one.values("member_serving"))
+
+        self.assertEqual(probe("active", "standby"), ([1], [1, 1]))
+        self.assertEqual(probe("standalone", "sealed"), ([1], [0, 1]))
+        self.assertEqual(probe("sealed", "sealed"), ([0], [0, 0]))
 
     def test_kubernetes_and_client_go(self):
         nodes = self.up("kubernetes", "--schedulers", "1", skip="Kubernetes cannot be had here")

@@ -88,6 +88,8 @@ struct Leadership::State {
   /// do not hear from it then says nothing about whether it leads.
   bool led_elsewhere = false;
   bool led_by_stranger = false;
+  /// A role has been known, so unknown claims are not just a mistake in the configuration.
+  bool roles_were_known = false;
 
   void note_where_it_is_led(const Standing& standing);
   void report_leader(const Standing& standing, SteadyTime now, ScopeSamples& out);
@@ -119,6 +121,7 @@ void Leadership::observe(const Facts& facts) {
 
 void Leadership::resume_absence(SteadyTime since) {
   state_->last_led = since;
+  state_->roles_were_known = true;
 }
 
 void Leadership::keep_only(const MemberNames& members) {
@@ -175,8 +178,11 @@ void Leadership::State::report_leader(const Standing& standing, SteadyTime now, 
   for (const auto& member : roster.members()) {
     if (member.reign) last_led = std::max(*last_led, member.reign->last.sent);
   }
+  roles_were_known = roles_were_known || standing.anybody;
+  const bool no_report = traits.leader_reports_itself && roles_were_known &&
+                         std::ranges::any_of(roster.members(), &Member::answered);
   const bool knows = standing.led || !led_elsewhere;
-  if (standing.anybody && knows)
+  if ((standing.anybody || no_report) && knows)
     absence.report(standing.led ? Nanoseconds{} : now - *last_led, traits.failover_time, out);
 }
 

@@ -8,7 +8,9 @@
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "probes/common/certificate_watch.hpp"
+#include "probes/common/member_metrics.hpp"
 #include "probes/common/member_probe.hpp"
+#include "probes/common/readings.hpp"
 #include "probes/common/same_server.hpp"
 #include "probes/systems/application/application_lock.hpp"
 
@@ -106,7 +108,8 @@ class Application final : public MemberProbe<HttpMember, Said> {
                     .settling = options_.settling,
                     .shared_epochs = true,
                     .failover_time = options_.failover_time,
-                    .shows_causes = false};
+                    .shows_causes = false,
+                    .leader_reports_itself = true};
     for (const auto& answer : answers) {
       if (const auto instance = answer.said.value(Part::instance)) {
         same_.hear(answer.member, *instance);
@@ -114,24 +117,61 @@ class Application final : public MemberProbe<HttpMember, Said> {
       }
       options_.all_active ? add_activity(answer, facts) : add_claims(answer, facts);
     }
-    const auto says_nothing = [](const Answer<Said>& one) {
-      return !one.said.parts.empty() && one.said.parts[Part::leader].empty();
+    for (const auto& answer : answers) add_serving(answer, facts);
+    const auto says_nothing = [this](const Answer<Said>& one) {
+      return claim_in(one.said, "") == Claim::unknown && one.said.parts[Part::leader].empty();
     };
     const auto& wanted = options_.selectors[Part::leader];
     if (!wanted.empty() && !answers.empty() && std::ranges::all_of(answers, says_nothing))
-      facts.warnings.push_back(gap(GapPart::leadership, GapReason::missing,
-                                   fmt::format("no response has a value for {}{}: check 'path' and 'leader'",
-                                               wanted.pointer, wanted.metric)));
+      facts.warnings.push_back(
+          gap(GapPart::leadership, GapReason::missing,
+              fmt::format("no response has a value for {}{}: check 'path' and 'leader', or set 'not_leader' "
+                          "if instances omit the value while there is no leader",
+                          wanted.pointer, wanted.metric)));
     return facts;
   }
 
   Claim claim_in(const Said& said, std::string_view key) const {
     if (said.parts.empty()) return Claim::not_leader;
+    if (is_among(said.value(Part::not_leader, key), options_.not_leader_values)) return Claim::not_leader;
     const auto value = said.value(Part::leader, key);
-    const bool believed = options_.selectors[Part::only_if].empty() ||
-                          is_among(said.value(Part::only_if, key), options_.only_if_values);
-    if (!value || !believed) return Claim::unknown;
+    if (!value || !meets_only_if(said, key)) return Claim::unknown;
     return is_among(value, options_.leader_values) ? Claim::leader : Claim::not_leader;
+  }
+
+  bool meets_only_if(const Said& said, std::string_view key) const {
+    return options_.selectors[Part::only_if].empty() ||
+           is_among(said.value(Part::only_if, key), options_.only_if_values);
+  }
+
+  /// Why the instance is out of service for the scope under `key`; empty if it is in service.
+  std::string find_fault(const Said& said, const std::string& key, const Facts& facts) const {
+    const auto describe = [&](std::string_view option, Part part) {
+      const auto& selector = options_.selectors[part];
+      const auto value = said.value(part, key);
+      return fmt::format("'{}' is not met: {}{} is {}", option, selector.pointer, selector.metric,
+                         value ? "'" + sanitize(*value, 60) + "'" : "missing");
+    };
+    if (!meets_only_if(said, key)) return describe("only_if", Part::only_if);
+    if (options_.selectors[Part::follower].empty() || claim_in(said, key) != Claim::not_leader ||
+        is_among(said.value(Part::follower, key), options_.follower_values))
+      return {};
+    const auto scope = options_.selectors[Part::scope].empty() ? key : said.value(Part::scope, key);
+    const bool has_leader = std::ranges::any_of(facts.claims, [&](const LeadershipClaim& claim) {
+      return claim.claim == Claim::leader && claim.scope == scope;
+    });
+    return has_leader ? describe("follower", Part::follower) : "";
+  }
+
+  void add_serving(const Answer<Said>& answer, Facts& facts) const {
+    const auto& said = answer.said;
+    const auto& selectors = options_.selectors;
+    if (said.parts.empty() || (selectors[Part::only_if].empty() && selectors[Part::follower].empty())) return;
+    auto fault = selectors[Part::leader].stars() == 0 ? find_fault(said, "", facts) : "";
+    for (const auto& [key, value] : said.parts[Part::leader]) {
+      if (fault.empty()) fault = find_fault(said, key, facts);
+    }
+    Readings(facts).of("member", answer.member).add(kMemberServing, fault.empty(), fault);
   }
 
   void add_activity(const Answer<Said>& answer, Facts& facts) const {
@@ -169,6 +209,9 @@ class Application final : public MemberProbe<HttpMember, Said> {
   void finish(Facts& facts, bool second_look) override {
     // Web frameworks cache their Date, and its whole seconds could never prove a clock right.
     facts.clocks.clear();
+    // A confirmation probe covers one instance, so it cannot show whether another one is the leader.
+    if (second_look)
+      std::erase_if(facts.readings, [](const Reading& one) { return one.family == &kMemberServing; });
     same_.join(facts);
     // Where no claim is unknown, a follower may hear from another follower.
     if (std::ranges::find(facts.claims, Claim::unknown, &LeadershipClaim::claim) == facts.claims.end()) {
@@ -218,7 +261,7 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
-constexpr const MetricFamily* kFamilies[]{&kActive};
+constexpr const MetricFamily* kFamilies[]{&kActive, &kMemberServing};
 
 constexpr KnownProgram kApplicationPrograms[] = {
     {.program = "vault",

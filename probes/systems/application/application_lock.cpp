@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "daemon/base/ascii.hpp"
+#include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
@@ -35,10 +36,11 @@ ApplicationLock::ApplicationLock(LockReference lock, const Access& access) : loc
   }
 }
 
-std::set<std::string> ApplicationLock::members_named(std::string_view holder) const {
+std::set<std::string> ApplicationLock::members_named(const Grant& grant) const {
   std::set<std::string> out;
   for (const auto& [member, name] : names_) {
-    if (names_holder(holder, name)) out.insert(member);
+    if (names_holder(grant.holder, name) || grant.value_hash == std::to_string(stable_hash(name)))
+      out.insert(member);
   }
   return out;
 }
@@ -52,7 +54,7 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
                                              "{}/{}, and that target must be able to read {}",
                                              lock_.target.system, lock_.target.name, lock_.scope)));
   }
-  const auto holders = members_named(grant ? grant->holder : "");
+  const auto holders = grant ? members_named(*grant) : std::set<std::string>();
   names_compare_ |= !holders.empty();
   if (grant && !grant->holder.empty() && !names_compare_) {
     facts.warnings.push_back(gap(GapPart::locks, GapReason::missing,
@@ -67,7 +69,9 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
                   .asked = claim.asked,
                   .leads = claim.claim == Claim::leader};
     if (grant) {
-      if (names_compare_ || grant->holder.empty()) one.holds = holders.contains(claim.member);
+      // A key that has never been seen held may simply be the wrong key.
+      const bool free = grant->holder.empty() && grant->seen_held != false;
+      if (names_compare_ || free) one.holds = holders.contains(claim.member);
       one.lock_asked = grant->asked;
       one.holder = holders.size() == 1 ? *holders.begin() : grant->holder;
       one.ttl = grant->ttl ? grant->ttl : grant->left;

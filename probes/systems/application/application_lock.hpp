@@ -23,7 +23,7 @@ class ApplicationLock {
   void inherit(const ApplicationLock& before) { names_compare_ = before.names_compare_; }
 
  private:
-  std::set<std::string> members_named(std::string_view holder) const;
+  std::set<std::string> members_named(const Grant& grant) const;
 
   LockReference lock_;
   std::map<std::string, std::string> names_;  ///< by member: its instance, else its host

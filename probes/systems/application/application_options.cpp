@@ -66,6 +66,9 @@ void read_selectors(config::Fields& fields, ApplicationOptions& options) {
   };
   further("only_if", Part::only_if, options.only_if_values,
           "Condition under which `leader` is reliable. Otherwise the instance's role is unknown.");
+  further("not_leader", Part::not_leader, options.not_leader_values,
+          "Condition under which an instance is known not to be the leader, for example because it is "
+          "stopped. It overrides `leader` and `only_if`.");
   further("follower", Part::follower, options.follower_values,
           "Condition under which an instance is connected to a leader. It proves that a leader exists while "
           "the leader's own role is unknown.");

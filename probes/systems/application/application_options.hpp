@@ -18,7 +18,7 @@ struct LockReference {
 /// The keys of a target of the system `application`.
 struct ApplicationOptions {
   /// Places in `selectors`, and in what they select.
-  enum Part : std::size_t { leader, only_if, follower, epoch, progress, instance, scope, parts };
+  enum Part : std::size_t { leader, only_if, not_leader, follower, epoch, progress, instance, scope, parts };
 
   Access access;
   HttpMember::Token token;
@@ -26,6 +26,7 @@ struct ApplicationOptions {
   std::array<wire::Selector, parts> selectors;
   std::vector<std::string> leader_values = {"true", "1"};
   std::vector<std::string> only_if_values = {"true", "1"};
+  std::vector<std::string> not_leader_values = {"true", "1"};
   std::vector<std::string> follower_values = {"true", "1"};
   bool all_active = false;
   bool fenced = false;

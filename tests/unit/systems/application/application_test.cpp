@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "daemon/base/text.hpp"
 #include "probes/systems/application/application_lock.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
@@ -45,6 +46,56 @@ TEST(Application, ALockThatIsNotReadOrHasOtherNamesAccusesNobody) {
   look_beside_holder(jobs, "0fdf508a");
   EXPECT_THAT(jobs.warnings(), HasSubstr("matches no member"));
   EXPECT_FALSE(jobs.value("quorumwatch_leader_without_lock"));
+}
+
+TEST(Application, AKeyThatWasNeverHeldAccusesNoInstance) {
+  TextCluster jobs(kApplication, {job(1, true), job(2, true)},
+                   kByName + ", lock: {target: etcd/c, scope: l}");
+  for (const bool seen_held : {false, true}) {
+    Facts facts;
+    facts.grants.push_back(
+        {.scope = "l", .member = "keeper", .asked = {jobs.now(), jobs.now()}, .seen_held = seen_held});
+    jobs.set_other(std::move(facts));
+    jobs.look_again();
+    EXPECT_EQ(jobs.value("quorumwatch_leader_without_lock"), seen_held ? std::optional(2.0) : std::nullopt);
+  }
+}
+
+TEST(Application, RecognisesTheHolderByTheValueOfItsKey) {
+  TextCluster jobs(kApplication, {job(1, true), job(2, false)},
+                   kByName + ", lock: {target: consul/c, scope: l}");
+  Facts facts;
+  facts.grants.push_back({.scope = "l",
+                          .member = "keeper",
+                          .asked = {jobs.now(), jobs.now()},
+                          .holder = "orders-job-1@consul0",
+                          .value_hash = std::to_string(stable_hash("job-1"))});
+  jobs.set_other(std::move(facts));
+  jobs.look_again();
+  EXPECT_EQ(jobs.value("quorumwatch_leader_lock_holder", "holder", jobs.name(0)), 1);
+  EXPECT_EQ(jobs.warnings(), "");
+}
+
+TEST(Application, TheAbsenceKeepsCountingWhileAllRolesAreUnknown) {
+  TextCluster jobs(kApplication, {job(1, true), job(2, false)}, "leader: {pointer: /leads}");
+  jobs.member(0) = jobs.member(1) = page("{}");
+  jobs.look_again();
+  EXPECT_GT(jobs.value("quorumwatch_leader_absent_seconds"), 0);
+  EXPECT_FALSE(jobs.value("quorumwatch_leaders"));
+}
+
+TEST(Application, AnInstanceThatFailsAConditionIsNotServing) {
+  TextCluster jobs(kApplication,
+                   {page(R"({"leads":true,"up":true})"), page(R"({"leads":false,"up":true,"follows":true})"),
+                    page(R"({"leads":false,"up":true})"), page(R"({"leads":true,"up":false})")},
+                   "leader: {pointer: /leads}, only_if: {pointer: /up}, follower: {pointer: /follows}");
+  const auto serving = [&jobs](std::size_t i) {
+    return jobs.value("quorumwatch_member_serving", "member", jobs.name(i));
+  };
+  for (std::size_t i = 0; i < 4; ++i) EXPECT_EQ(serving(i), i < 2 ? 1 : 0) << i;
+  jobs.member(0) = page(R"({"leads":false,"up":true})");
+  jobs.look_again();
+  EXPECT_EQ(serving(2), 1) << "there is no leader to follow";
 }
 
 TEST(Application, KnowsAHolderByAWholeWord) {
