@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <set>
 
 #include "daemon/base/random.hpp"
@@ -9,6 +10,8 @@
 #include "daemon/base/typed_text.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/warnings.hpp"
+#include "probes/common/lock_history.hpp"
+#include "probes/common/readings.hpp"
 
 namespace qw::probes {
 
@@ -23,6 +26,43 @@ const MetricFamily kLockCanarySeconds{"quorumwatch_lock_canary_seconds", MetricT
                                       "Duration of the last lock canary attempt. Absent if it failed.", ""};
 const MetricFamily kLockCanaryUp{metric::kLockCanaryUp, MetricType::gauge,
                                  "1 if the last lock canary attempt succeeded.", ""};
+const MetricFamily kLockUnreadable{
+    "quorumwatch_lock_unreadable", MetricType::gauge,
+    "1 while a configured lock cannot be read, absent otherwise; reason is permission, missing, unreadable, "
+    "limit, throttled, unreachable (no route to the store's leader), timeout or unavailable (server error). "
+    "At most 200 series per target.",
+    "reason scope"};
+
+namespace {
+
+/// Only `timeout` and `unavailable` suggest that the lock's clients fail too.
+std::string_view unreadable_reason(const Error& error) {
+  if (error.kind() == ErrorKind::unreachable) return "unreachable";
+  if (error.message().contains("HTTP status 429")) return "throttled";
+  return name(gap_reason(error));
+}
+
+struct UnreadLock {
+  std::string_view name;
+  Error error;
+};
+
+void report_unread(std::span<const UnreadLock> unread, std::size_t configured, Facts& into) {
+  constexpr std::size_t kMostSeries = 200;
+  if (unread.empty()) return;
+  for (const auto& [lock, error] : unread.first(std::min(unread.size(), kMostSeries)))
+    Readings(into).of("reason", unreadable_reason(error)).of("scope", lock).add(kLockUnreadable, 1);
+  // One warning per reason, so that a missing lock does not hide a missing permission.
+  std::map<GapReason, std::vector<const UnreadLock*>> by_reason;
+  for (const auto& one : unread) by_reason[gap_reason(one.error)].push_back(&one);
+  for (const auto& [reason, locks] : by_reason) {
+    into.warnings.push_back(gap(GapPart::locks, reason,
+                                fmt::format("{} of {} locks cannot be read: {}: {}", locks.size(), configured,
+                                            locks.front()->name, locks.front()->error.message())));
+  }
+}
+
+}  // namespace
 
 void check_lock_names(config::Fields& fields, std::string_view key, const std::vector<std::string>& names) {
   constexpr std::size_t kMostLocks = 1000, kLongestName = 512;
@@ -59,6 +99,18 @@ Task<Result<void>> LockStore::take_and_release(std::string /*name*/, SteadyTime 
   co_return fail(ErrorKind::rejected, "the lock canary is not supported for this system");
 }
 
+Locks::Locks(const ProbeContext& context, LockOptions options)
+    : options_(std::move(options)),
+      history_(std::make_shared<LockHistory>(context, std::to_string(options_.database))) {}
+
+void Locks::skip(Facts& into) const {
+  std::vector<UnreadLock> unread;
+  unread.reserve(options_.names.size());
+  for (const auto& lock : options_.names)
+    unread.push_back({.name = lock, .error = Error(ErrorKind::unreachable, "no leader is reachable")});
+  report_unread(unread, unread.size(), into);
+}
+
 Task<void> Locks::ask(LockStore& store, const Clock& clock, Facts& into, SteadyTime deadline) {
   const auto now = clock.steady();
   const bool due = options_.canary_interval && now >= next_canary_;
@@ -69,6 +121,7 @@ Task<void> Locks::ask(LockStore& store, const Clock& clock, Facts& into, SteadyT
     next_canary_ = now + *options_.canary_interval / 20 * 19;
     co_await try_canary(store, clock, deadline);
   }
+  co_await history_->annotate(options_.names, into);
   if (!last_canary_) co_return;
   const auto& took = *last_canary_;
   into.readings.push_back({&kLockCanaryAttempts, {}, static_cast<double>(attempts_)});
@@ -87,26 +140,26 @@ Task<void> Locks::ask(LockStore& store, const Clock& clock, Facts& into, SteadyT
 
 Task<void> Locks::read_all(LockStore& store, Facts& into, SteadyTime deadline) {
   const auto& names = options_.names;
-  std::size_t unread = names.size();
-  std::optional<Error> failure;  // the first
+  const auto start = first_;
+  std::vector<UnreadLock> unread;
+  bool out_of_time = false;
   for (std::size_t i = 0; i < names.size(); ++i) {
-    const auto turn = (first_ + i) % names.size();
+    const auto turn = (start + i) % names.size();
+    if (out_of_time) {
+      unread.push_back({.name = names[turn], .error = unread.back().error});
+      continue;
+    }
     auto grant = co_await store.read(names[turn], deadline);
     if (grant) {
       grant->scope = names[turn];
       into.grants.push_back(std::move(*grant));
-      --unread;
       continue;
     }
-    if (!failure) failure = grant.error().within(names[turn]);
-    if (grant.error().kind() != ErrorKind::timeout) continue;
-    first_ = i == 0 ? turn + 1 : turn;
-    break;
+    unread.push_back({.name = names[turn], .error = grant.error()});
+    out_of_time = grant.error().kind() == ErrorKind::timeout;
+    if (out_of_time) first_ = i == 0 ? turn + 1 : turn;
   }
-  if (failure)
-    into.warnings.push_back(
-        gap(GapPart::locks, gap_reason(*failure),
-            fmt::format("{} of {} locks cannot be read: {}", unread, names.size(), failure->message())));
+  report_unread(unread, names.size(), into);
 }
 
 Task<void> Locks::try_canary(LockStore& store, const Clock& clock, SteadyTime deadline) {

@@ -1,4 +1,5 @@
 #pragma once
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,7 +10,10 @@
 /// What the probes of all systems that keep locks share.
 namespace qw::probes {
 
-extern const MetricFamily kLockCanaryAttempts, kLockCanaryFailures, kLockCanarySeconds, kLockCanaryUp;
+extern const MetricFamily kLockCanaryAttempts, kLockCanaryFailures, kLockCanarySeconds, kLockCanaryUp,
+    kLockUnreadable;
+
+class LockHistory;
 
 /// In bytes; a holder that is the value of a key may be anything.
 inline constexpr std::size_t kLongestHolder = 200;
@@ -18,6 +22,7 @@ struct LockOptions {
   std::vector<std::string> names;
   std::optional<Nanoseconds> canary_interval;  ///< nothing: there is no canary
   std::string canary_prefix = "quorumwatch/canary/";
+  std::uint64_t database = 0;  ///< Redis only
 };
 /// Declares `locks` and `lock_canary` and reads them. `locks`: a sentence for the reference.
 LockOptions read_lock_options(config::Fields& fields, std::string_view locks);
@@ -37,17 +42,20 @@ class LockStore {
 /// The locks of one target and its canary, from look to look.
 class Locks {
  public:
-  explicit Locks(LockOptions options) : options_(std::move(options)) {}
+  Locks(const ProbeContext& context, LockOptions options);
 
   bool any() const { return !options_.names.empty() || options_.canary_interval; }
   /// Adds a grant for each lock that can be read, a warning for the others, and the readings of the canary.
   Task<void> ask(LockStore& store, const Clock& clock, Facts& into, SteadyTime deadline);
+  /// Reports all locks as unreadable, for a probe round in which there is no leader to read them from.
+  void skip(Facts& into) const;
 
  private:
   Task<void> read_all(LockStore& store, Facts& into, SteadyTime deadline);
   Task<void> try_canary(LockStore& store, const Clock& clock, SteadyTime deadline);
 
   LockOptions options_;
+  std::shared_ptr<LockHistory> history_;  ///< shared with the probe that replaces this one
   std::size_t first_ = 0;  ///< where the time ran out in the last look: all locks have their turn
   SteadyTime next_canary_;
   std::uint64_t attempts_ = 0, failures_ = 0;

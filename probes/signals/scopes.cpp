@@ -206,6 +206,12 @@ void Scopes::report(SteadyTime now, Samples& out) {
 }
 
 void Scopes::add_gaps(std::vector<Warning>& into) const {
+  const auto is_unused = [](const auto& entry) { return entry.second.is_unused(); };
+  if (const auto unused = std::ranges::count_if(locks_, is_unused); unused > 0)
+    into.push_back(hint("no live holder has ever been seen for the lock " +
+                        std::ranges::find_if(locks_, is_unused)->first +
+                        (unused > 1 ? " and " + std::to_string(unused - 1) + " more" : "") +
+                        ": check the name, and that the application is running"));
   if (unjudged_ > 0)
     into.push_back(gap(GapPart::scopes, GapReason::limit,
                        std::to_string(unjudged_) +

@@ -69,6 +69,8 @@ class Accounts(Pasting):
         self.configure("redis-cluster", {"10.0.1.1:6379": nodes[0]})
         self.assertTrue(self.all_answered().warned("lacks +cluster|info +cluster|nodes"))
         self.paste("redis-cluster")
+        self.assertTrue(self.all_answered().warned("no live holder has ever been seen for the lock jobs:leader"))
+        self.shell(f"redis-cli -c -u redis://{nodes[0]} set jobs:leader job-1")
         full = self.all_answered()
         self.assertEqual((full.labels("leaders", "scope"), full.warned("")), ({"0-5460", "5461-10922", "10923-16383", "jobs:leader"}, set()))
 
@@ -96,7 +98,8 @@ class Accounts(Pasting):
         self.configure("consul", address)
         full = self.all_answered()
         self.assertEqual((full.values("leaders", scope=None), full.values("quorum_members")), ([1], [1]))
-        self.assertEqual((full.values("lock_held"), full.values("gossip_members", state="alive"), full.warned("")), ([0], [1], set()))
+        self.assertEqual((full.values("lock_held"), full.values("gossip_members", state="alive"), full.warned("cannot be read")), ([0], [1], set()))
+        self.assertEqual([one["text"].partition(" for ")[0] for one in full.all["facts"]["warnings"]], ["no live holder has ever been seen"])
         self.configure("consul", address, lambda text: text.replace(", token_file: consul.token", ""))
         self.assertIn("Permission denied", self.once().reasons)
 

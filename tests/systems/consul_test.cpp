@@ -119,7 +119,7 @@ TEST(ConsulServers, ALockChangesHands47TimesAndGossipParts) {
     return all_vote(now) && value(now, "quorumwatch_lock_canary_up") == 1;
   }),
                                 lab);
-  expect_quiet(target);
+  expect_quiet(target, {{"QuorumwatchLockNotInUse", "no session has acquired the lock yet"}});
   const std::array sessions{new_session(server, "a"), new_session(server, "b")};
   for (std::size_t i = 0; i < 47; ++i) {
     if (i > 0) put(server, "kv/jobs/leader?release=" + sessions[(i + 1) % 2]);

@@ -36,6 +36,8 @@ TEST(EtcdLock, IsHeldByTheOldestCandidate) {
   WatchedTarget target(kEtcd, members_of(lab, "etcd") + ", locks: jobs, lock_canary: {interval: 0s}", kPace);
   shell("etcdctl " + endpoints + " put jobs-of-others/1 nobody");
   EXPECT_EQ(value(target.round(), "quorumwatch_lock_held"), 0);
+  EXPECT_FALSE(value(expect_alert(target, "QuorumwatchLockNotInUse"), "quorumwatch_leader_absent_seconds",
+                     "scope", "jobs"));
   ASSERT_TRUE(lab.run({"run", "b", "--", "etcdctl", endpoints, "elect", "jobs", "b"}));
   until_another(target, "");
   ASSERT_TRUE(lab.run({"run", "a", "--", "etcdctl", endpoints, "elect", "jobs", "a"}));
@@ -88,6 +90,10 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
       {"QuorumwatchUnplannedElections", "QW_HANDOVERS may force three or more"}};
   expect_quiet(leases, forced);
   expect_quiet(schedulers, forced);
+
+  ASSERT_TRUE(lab.kill("apiserver-1-etcd"));
+  leases.set_timeout(2s);
+  expect_alert(leases, "QuorumwatchLocksUnavailable");
 }
 
 }  // namespace

@@ -61,6 +61,13 @@ TEST_F(ClusterOfSix, OnlyTheShardOfAKilledMasterHasAnAbsenceAndAnElection) {
   EXPECT_EQ(value(round, "quorumwatch_scopes"), 3);
   WatchedTarget later(kRedis, "members: " + replica_.endpoint(), kPace);
   EXPECT_THAT(later.round().facts.unanswered, IsEmpty()) << "a dead master without slots is not asked";
+  const auto degraded = expect_alert(later, "QuorumwatchShardWithoutReplica");
+  EXPECT_EQ(value(degraded, "quorumwatch_redis_failed_nodes"), 1);
+  EXPECT_EQ(value(degraded, "quorumwatch_redis_shard_replicas", "scope", "0-5460"), 0);
+  WatchedTarget elsewhere(kRedis, "members: " + lab_->node("redis-2").endpoint(), kPace);
+  EXPECT_EQ(
+      value(expect_alert(elsewhere, "QuorumwatchShardWithoutReplica"), "quorumwatch_redis_shard_replicas"),
+      2);
   EXPECT_THAT(cluster.on_call().fired(), IsEmpty());
   EXPECT_TRUE(cluster.on_call().raised("QuorumwatchReplicationLinkDown"));
 
@@ -82,6 +89,7 @@ TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
   EXPECT_EQ(value(alone, "quorumwatch_leader_elections_total", "scope", ""), 1)
       << "a target of one shard has no scope";
   EXPECT_EQ(alone.facts.claims.size(), 2U);
+  EXPECT_EQ(value(alone, "quorumwatch_slots_unserved"), 0);
   expect_quiet(shard);
 
   ASSERT_TRUE(lab_->cut(replica_.name));
@@ -112,7 +120,37 @@ TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
   cli(master_, "-c set a job-2 px 600000");
   EXPECT_EQ(value(cluster.round(), "quorumwatch_leader_elections_total", "cause", "planned"), 1);
   for (const auto& node : lab_->nodes()) EXPECT_FALSE(cli(node, "keys '*'").contains("canary"));
+  expect_alert(cluster, "QuorumwatchLockNotInUse");
+  cli(master_, "-c set c job-3 px 600000");
   expect_quiet(cluster);
+
+  // Nodes that were never joined, as after a restart without volumes.
+  for (const auto& node : lab_->nodes()) cli(node, "flushall");
+  for (const auto& node : lab_->nodes()) cli(node, "cluster reset hard");
+  for (const auto& members : {"members: " + master_.endpoint(), members_of(*lab_, "redis")}) {
+    WatchedTarget empty(kRedis, members, kPace);
+    round = expect_alert(empty, "QuorumwatchSlotsUnserved");
+    EXPECT_EQ(value(round, "quorumwatch_slots_unserved"), 16384);
+    EXPECT_FALSE(value(round, "quorumwatch_leaders"));
+    ASSERT_EQ(round.facts.warnings.size(), 1U);
+    EXPECT_TRUE(round.facts.warnings[0].text.starts_with("no hash slots are assigned"));
+  }
+}
+
+TEST(RedisLock, IsReadFromItsDatabaseBesideStreamsInDatabaseZero) {
+  QW_NEED_LAB();
+  lab::Lab lab;
+  QW_UP(lab, "redis", "--replicas", "0", "--sentinels", "0");
+  const auto node = lab.node("redis-1");
+  cli(node, "-n 1 set beat job-1 px 600000");
+  cli(node, "xgroup create jobs workers 0 mkstream");
+  WatchedTarget target(
+      kRedis, "members: " + node.endpoint() + ", locks: beat, locks_database: 1, streams: jobs", kPace);
+  const auto round = target.round();
+  EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "job-1"), 1);
+  EXPECT_THAT(round.facts.warnings, IsEmpty());
+  cli(node, "acl setuser default -select");
+  EXPECT_EQ(value(target.round(), "quorumwatch_lock_unreadable", "reason", "permission"), 1);
 }
 
 }  // namespace

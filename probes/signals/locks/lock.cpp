@@ -13,10 +13,11 @@ constexpr MetricFamily kLockHeld{metric::kLockHeld, gauge,
                                  "1 if the lock is held. Absent if the lock cannot be read.", "scope"};
 constexpr MetricFamily kLockHolder{
     metric::kLockHolder, gauge, "The lock's current holder, in the holder label. Always 1.", "holder scope"};
-constexpr MetricFamily kLockInUse{metric::kLockInUse, gauge,
-                                  "1 if the lock is expected to have a holder; 0 for a Lease that had been "
-                                  "expired for over an hour when first read, until it changes.",
-                                  "scope"};
+constexpr MetricFamily kLockInUse{
+    metric::kLockInUse, gauge,
+    "1 if the lock is expected to have a holder; 0 if it has never been seen held, or is a Lease that had "
+    "been expired for over an hour when first read.",
+    "scope"};
 constexpr MetricFamily kLockDelayed{metric::kLockDelayed, gauge,
                                     "1 if the holder's session has ended and the lock delay is still "
                                     "running. Absent if the store has no lock delay.",
@@ -42,6 +43,13 @@ constexpr Nanoseconds kAbandonedAfter = std::chrono::hours(1);
 // The shortest of so many is the way there, and not one slow answer.
 constexpr std::size_t kRoundTripsKept = 5;
 
+bool shows_use(const Grant& grant) {
+  if (grant.seen_held == true) return true;
+  if (grant.age) return *grant.age <= kAbandonedAfter + grant.ttl.value_or(Nanoseconds{});
+  // Without a history, as in older recordings, every key counts as used.
+  return !grant.seen_held || !grant.holder.empty() || (grant.token_counts && grant.token > 0U);
+}
+
 }  // namespace
 
 Nanoseconds Lock::Hold::unrenewed() const {
@@ -49,10 +57,8 @@ Nanoseconds Lock::Hold::unrenewed() const {
 }
 
 void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
-  if (!last_) {
-    first_asked_ = grant.asked.sent;
-    in_use_ = !grant.age || *grant.age <= kAbandonedAfter + grant.ttl.value_or(Nanoseconds{});
-  } else {
+  if (!in_use_) first_asked_ = grant.asked.sent;
+  if (last_) {
     if (const auto changes = count_changes(grant); changes > 0) {
       elections_.add(explain(grant), 1, grant.asked.received);
       elections_.add(ElectionCause::unknown, changes - 1, grant.asked.received);
@@ -60,12 +66,20 @@ void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
     }
     in_use_ = in_use_ || grant.renewed != last_->renewed || grant.tenure != last_->tenure;
   }
+  in_use_ = in_use_ || shows_use(grant);
   follow_hold(grant);
   if (round_trips_.size() == kRoundTripsKept) round_trips_.erase(round_trips_.begin());
   round_trips_.push_back(grant.asked.received - grant.asked.sent);
   clock_error_ = clock_error;
   last_ = grant;
   heard_ = true;
+}
+
+// The lock was in use before the restart, however long it has been without a holder since.
+void Lock::resume_absence(SteadyTime since) {
+  first_asked_ = since;
+  in_use_ = true;
+  if (hold_ && hold_->expired()) hold_->renewed_by = std::min(hold_->renewed_by, since - *hold_->ttl);
 }
 
 // A token that counts tells of the changes between two looks, too. One that falls was reset, which a plain
@@ -143,7 +157,10 @@ void Lock::report(SteadyTime now, ScopeSamples& out) {
   out.add(kLockInUse, in_use_ ? 1 : 0);
   out.add(kLockHeld, held ? 1 : 0);
   elections_.report(now, out);
-  if (!in_use_) return;
+  if (!in_use_) {
+    out.note(Trouble::unsettled);
+    return;
+  }
 
   if (held) out.add(kLockHolder, 1, {"holder", last_->holder});
   out.add(kLeaders, held ? 1 : 0);

@@ -16,8 +16,10 @@ class Lock {
   /// `clock_error`: how far the clocks of the keepers are proven to be off at least.
   void observe(const Grant& grant, Nanoseconds clock_error);
   /// As Judgement::resume_absence().
-  void resume_absence(SteadyTime since) { first_asked_ = since; }
+  void resume_absence(SteadyTime since);
   void report(SteadyTime now, ScopeSamples& out);
+  /// The lock was read in this round, and there is no evidence that anything uses it.
+  bool is_unused() const { return heard_ && !in_use_; }
 
   static std::span<const MetricFamily* const> families();
 
@@ -46,7 +48,7 @@ class Lock {
   std::optional<Grant> last_;
   std::optional<Hold> hold_;
   bool heard_ = false;  ///< `last_` is of this round
-  bool in_use_ = true;
+  bool in_use_ = false;
   bool token_counts_ = true;  ///< false: it was seen to rise within one hold
   SteadyTime first_asked_;
   std::vector<Nanoseconds> round_trips_;  ///< of the last few questions

@@ -42,11 +42,11 @@ struct Said {
 
 class Consul final : public MemberProbe<HttpMember, Said> {
  public:
-  Consul(const Clock& clock, std::deque<HttpMember> members, const Options& options)
-      : MemberProbe(clock, std::move(members)),
+  Consul(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
+      : MemberProbe(context.clock, std::move(members)),
         clock_profile_(options.clock_profile),
         same_(options.access),
-        locks_(options.locks) {}
+        locks_(context, options.locks) {}
 
   void inherit(Probe& before) override {
     auto* const other = dynamic_cast<Consul*>(&before);
@@ -86,6 +86,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
   bool asks_cluster() const override { return locks_.any(); }
   Task<void> ask_cluster(std::span<const Answer<Said>> answers, Facts& into, SteadyTime deadline) override {
     const auto* const keeper = find_keeper(into);
+    if (!keeper) locks_.skip(into);
     if (!keeper || several_datacenters()) co_return;
     ConsulLocks store(client_of(*std::ranges::find(answers, keeper->member, &Answer<Said>::member)), holders_,
                       into.warnings);
@@ -227,13 +228,14 @@ ProbeMaker read(config::Fields& fields) {
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, {"X-Consul-Token", options.token.value});
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Consul>(context.clock, std::move(*members), options);
+    return std::make_unique<Consul>(context, std::move(*members), options);
   };
   return with_certificates(options.access.tls, make);
 }
 
 constexpr const MetricFamily* kFamilies[]{&kGossipMembers,      &kGossipDisputed,    &kLockCanaryAttempts,
-                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
+                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp,
+                                          &kLockUnreadable};
 
 constexpr KnownProgram kConsulPrograms[] = {
     {.program = "consul",

@@ -2,6 +2,7 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
+#include "daemon/net/base64.hpp"
 #include "daemon/net/url.hpp"
 
 namespace qw::probes {
@@ -33,6 +34,10 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
   if (reply->status != 200 && reply->status != 404) co_return std::unexpected(keeper_.refusal_in(*reply));
   const auto key = reply->status == 200 ? wire::parse_consul_key(reply->body) : wire::ConsulKey();
   if (!key) co_return std::unexpected(key.error());
+  if (key->semaphore)
+    co_return fail(
+        ErrorKind::protocol,
+        "the key is a semaphore (`consul lock -n`), which is not supported: remove it from 'locks'");
   Grant grant{
       .scope = {}, .member = keeper_.name(), .asked = {reply->sent, reply->received}, .token_counts = true};
   if (reply->status == 200) {
@@ -51,6 +56,11 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
                               "cannot read lock holders and lock delays: the token lacks session:read"));
   }
   if (!holder.id.empty()) name_holder(holder, grant);
+  // Patroni writes the holder's name as the value. Other clients may write anything, so it is never shown.
+  if (!holder.id.empty() && key->value.size() <= 2 * kLongestHolder) {
+    if (const auto value = net::from_base64(key->value); value && !value->empty())
+      grant.value_hash = std::to_string(stable_hash(*value));
+  }
   if (before.session) {
     // A session that lives on has given the key back.
     const auto session = co_await read_session(before.id, deadline);

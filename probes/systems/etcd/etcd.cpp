@@ -66,7 +66,7 @@ class Etcd final : public Probe {
         username_(options.username),
         password_(options.password_file.value),
         cluster_(members, options.access.found, options.times, options.clock_profile),
-        locks_(options.locks) {
+        locks_(context, options.locks) {
     // Status 401 only means that the token has expired; log_in() has its own pause.
     const BackoffHttpClient::Rejections rejections{std::bind_front(&Etcd::refusal_in, this)};
     for (auto& member : members) {
@@ -113,6 +113,7 @@ class Etcd final : public Probe {
  private:
   Task<void> ask_for_locks(Facts& facts, SteadyTime deadline) {
     const auto* const keeper = find_keeper(facts);
+    if (!keeper && !facts.claims.empty()) locks_.skip(facts);
     for (std::size_t i = 0; keeper && i < cluster_.size(); ++i) {
       if (cluster_.name(i) != keeper->member) continue;
       EtcdLocks store(keeper->member, std::bind_front(&Etcd::post_as_user, this, i));
@@ -373,7 +374,8 @@ ProbeMaker read(config::Fields& fields) {
 }
 
 constexpr const MetricFamily* kFamilies[]{&kAlarmActive,        &kMemberInfo,        &kLockCanaryAttempts,
-                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
+                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp,
+                                          &kLockUnreadable};
 
 void add_etcd_variables(RunbookVariables& variables) {
   const std::string scheme = variables.has_key("tls") ? "https://" : "http://";

@@ -68,8 +68,12 @@ class Leases final : public LockStore {
 /// What an API server says of itself is its version.
 class Kubernetes final : public MemberProbe<HttpMember, std::string> {
  public:
-  Kubernetes(const Clock& clock, std::deque<HttpMember> members, LockOptions leases)
-      : MemberProbe(clock, std::move(members)), leases_(std::move(leases)) {}
+  Kubernetes(const ProbeContext& context, std::deque<HttpMember> members, LockOptions leases)
+      : MemberProbe(context.clock, std::move(members)), leases_(context, std::move(leases)) {}
+
+  void inherit(Probe& before) override {
+    if (const auto* const other = dynamic_cast<Kubernetes*>(&before)) leases_ = other->leases_;
+  }
 
  private:
   Task<Result<Answer<std::string>>> ask_member(HttpMember& member, bool /*second_look*/,
@@ -143,10 +147,12 @@ ProbeMaker read(config::Fields& fields) {
   const auto make = [access, token, leases](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, access, HttpMember::Token::bearer(token.value));
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Kubernetes>(context.clock, std::move(*members), leases);
+    return std::make_unique<Kubernetes>(context, std::move(*members), leases);
   };
   return with_certificates(access.tls, make);
 }
+
+constexpr const MetricFamily* kKubernetesFamilies[]{&kLockUnreadable};
 
 constexpr KnownProgram kKubernetesPrograms[] = {
     {.program = "kube-apiserver",
@@ -170,7 +176,7 @@ const ProbeKind kKubernetes{
     .cannot_see =
         "Whether a former holder is still working (use an `application` target). Locks in ConfigMaps. The "
         "cause of a holder change, if the interval is more than a third of the Lease duration.",
-    .metrics = {},
+    .metrics = kKubernetesFamilies,
     .read = read,
     .programs = kKubernetesPrograms,
 };

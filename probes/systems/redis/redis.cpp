@@ -93,7 +93,7 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
       sentinel_master_(options.sentinel_master.value_or("")),
       group_(group_of(options)),
       cluster_(cluster_of(options)),
-      locks_(options.locks) {
+      locks_(context, options.locks) {
   for (const auto& address : options.nodes) add_node(address);
   for (const auto& key : options.streams) streams_.emplace_back(key, options.queues);
   for (const auto& one : options.events) events_.emplace_back(context, one);
@@ -134,7 +134,7 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
 }
 
 Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
-  RedisLocks store([&](std::string_view key) { return master_of(key, facts); });
+  RedisLocks store([&](std::string_view key) { return master_of(key, facts); }, options_.locks.database);
   if (locks_.any()) co_await locks_.ask(store, clock_, facts, deadline);
   for (auto& stream : streams_) {
     const auto master = master_of(stream.key(), facts);
@@ -299,7 +299,8 @@ std::span<const MetricFamily* const> redis_families() {
   static const auto kAll = [] {
     std::vector<const MetricFamily*> all{&kSentinelTilt,       &kSentinelQuorum,    &kSentinelQuorumReachable,
                                          &kSentinelMasterDown, &kSlotsUnserved,     &kLockCanaryAttempts,
-                                         &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp};
+                                         &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp,
+                                         &kLockUnreadable,     &kRedisFailedNodes,  &kRedisShardReplicas};
     all.insert(all.end(), event_families().begin(), event_families().end());
     return all;
   }();

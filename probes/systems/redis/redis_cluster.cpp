@@ -6,6 +6,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/warnings.hpp"
+#include "probes/common/readings.hpp"
 
 namespace qw::probes {
 
@@ -13,6 +14,12 @@ const MetricFamily kSlotsUnserved{metric::kSlotsUnserved, MetricType::gauge,
                                   "Redis Cluster hash slots whose master is missing or unreachable, "
                                   "according to at least half of the responding nodes.",
                                   ""};
+const MetricFamily kRedisFailedNodes{"quorumwatch_redis_failed_nodes", MetricType::gauge,
+                                     "Number of Redis Cluster nodes that CLUSTER NODES flags as failed.", ""};
+const MetricFamily kRedisShardReplicas{"quorumwatch_redis_shard_replicas", MetricType::gauge,
+                                       "Number of the shard's replicas that are not flagged as failed. "
+                                       "Absent while the shard's master is flagged as failed.",
+                                       "scope"};
 
 namespace {
 
@@ -38,9 +45,11 @@ Task<Result<std::string>> ask_cluster_for(std::string_view what, RedisConnection
 }  // namespace
 
 Task<void> RedisCluster::ask(RedisConnection& connection, RedisNodeSaid& said, SteadyTime deadline) {
+  if (const auto known = words_.find(said.member); known != words_.end()) known->second.current = false;
   if (!said.info.clustered || said.loading || shards_ == Shards::given) co_return;
   if (!whole_ && said.informed.sent < next_try_) co_return;
   const auto told = co_await ask_node(connection, said, deadline);
+  if (told) words_.at(said.member).current = true;
   if (!told && told.error().kind() == ErrorKind::rejected) {
     refusal_ = told.error().message();
     next_try_ = said.informed.received + kTryRefusedAgain;
@@ -110,7 +119,10 @@ void RedisCluster::learn(std::span<const RedisSaid> said, SteadyTime now) {
   }
   slots_.learn(nodes, now);
   find_members(nodes);
-  whole_ = whole_ || shards_ == Shards::all || !is_one_shard();
+  count_replicas(nodes);
+  stays_whole_ = stays_whole_ || shards_ == Shards::all || !is_one_shard();
+  // Without slots there are no shards, so the members are not one shard and none of them is a leader.
+  whole_ = stays_whole_ || !slots_.any_assigned();
   if (!whole_) found_.clear();
   std::erase_if(words_, [this](const auto& word) {
     return !ids_.contains(word.first) && !given_.contains(word.first);
@@ -139,6 +151,20 @@ void RedisCluster::find_members(const RedisSlots::Nodes& nodes) {
   }
 }
 
+void RedisCluster::count_replicas(const RedisSlots::Nodes& nodes) {
+  // A node never flags itself as failed, so the flag comes from the directory.
+  const auto is_live = [this](const auto& id) { return !directory_.at(id).failed; };
+  replicas_.clear();
+  for (const auto& [id, node] : nodes) {
+    if (!node.replica && is_live(id) && !slots_.is_deposed(id)) replicas_.emplace(slots_.shard_of(id), 0);
+  }
+  replicas_.erase("");
+  for (const auto& [id, node] : nodes) {
+    const auto shard = replicas_.find(slots_.shard_of(id));
+    if (node.replica && is_live(id) && shard != replicas_.end()) ++shard->second;
+  }
+}
+
 /// A single member is a way into the cluster, unless it is all that its shard has.
 bool RedisCluster::is_one_shard() const {
   std::set<std::string> shards;
@@ -163,9 +189,54 @@ void RedisCluster::amend(Facts& facts, bool second_look) const {
   if (!refusal_.empty() && (whole_ || shards_ == Shards::all))
     facts.warnings.push_back(
         gap(GapPart::scopes, GapReason::permission, "shards cannot be monitored: " + refusal_));
-  if (!whole_) return;
-  facts.traits.shared_epochs = true;
+  if (!second_look && add_unserved_slots(facts)) add_redundancy(facts);
+  if (whole_) assign_shards(facts);
+}
+
+bool RedisCluster::add_unserved_slots(Facts& facts) const {
   std::vector<std::uint64_t> served;
+  for (const auto& claim : facts.claims) {
+    const auto known = words_.find(claim.member);
+    if (known == words_.end() || claim.claim == Claim::unknown) continue;
+    const auto& word = known->second;
+    if (word.current && directory_.contains(word.self.id)) served.push_back(word.info.slots_ok);
+  }
+  if (served.empty()) return false;
+  std::ranges::sort(served);
+  Readings(facts).add(kSlotsUnserved, wire::kRedisSlots - served[(served.size() - 1) / 2]);
+  if (!slots_.any_assigned())
+    facts.warnings.push_back(
+        hint("no hash slots are assigned: create the cluster with `redis-cli --cluster create`"));
+  return true;
+}
+
+void RedisCluster::add_redundancy(Facts& facts) const {
+  for (const auto& [shard, replicas] : replicas_) {
+    const auto is_in_shard = [&](const auto& member) { return shard_of(member) == shard; };
+    if (whole_ || std::ranges::any_of(given_, is_in_shard))
+      Readings(facts).of("scope", shard).add(kRedisShardReplicas, replicas);
+  }
+  std::size_t failed = 0;
+  std::vector<std::string> unprobed;
+  for (const auto& [id, node] : directory_) {
+    if (!node.failed) continue;
+    ++failed;
+    if (slots_.shard_of(id).empty())
+      unprobed.push_back(node.host.empty() ? id : net::HostPort{node.host, node.port}.print());
+  }
+  Readings(facts).add(kRedisFailedNodes, failed);
+  if (!unprobed.empty())
+    facts.warnings.push_back(hint("the cluster lists failed nodes that belong to no shard (" +
+                                  name_some(unprobed) +
+                                  "): restart them, or remove them with CLUSTER FORGET"));
+}
+
+void RedisCluster::assign_shards(Facts& facts) const {
+  facts.traits.shared_epochs = true;
+  if (!slots_.any_assigned()) {
+    facts.claims.clear();
+    facts.positions.clear();
+  }
   for (auto& claim : facts.claims) {
     claim.scope = shard_of(claim.member);
     const auto known = words_.find(claim.member);
@@ -178,7 +249,6 @@ void RedisCluster::amend(Facts& facts, bool second_look) const {
                claim.member));
       continue;
     }
-    served.push_back(word.info.slots_ok);
     if (claim.claim != Claim::leader) continue;
     // A master that is cut off keeps its role, but refuses every write after cluster-node-timeout.
     if (!word.info.serves && slots_.is_deposed(word.self.id)) {
@@ -192,10 +262,6 @@ void RedisCluster::amend(Facts& facts, bool second_look) const {
   const auto in_no_shard = [](const auto& fact) { return fact.scope.empty(); };
   std::erase_if(facts.claims, in_no_shard);
   std::erase_if(facts.positions, in_no_shard);
-  if (second_look || served.empty()) return;
-  std::ranges::sort(served);
-  facts.readings.push_back(
-      {&kSlotsUnserved, {}, static_cast<double>(wire::kRedisSlots - served[(served.size() - 1) / 2])});
 }
 
 void RedisCluster::inherit(const RedisCluster& before) {

@@ -11,7 +11,7 @@
 
 namespace qw::probes {
 
-extern const MetricFamily kSlotsUnserved;
+extern const MetricFamily kSlotsUnserved, kRedisFailedNodes, kRedisShardReplicas;
 
 /// A Redis Cluster as one target: which nodes it has beyond the members given, and which shard each is in.
 class RedisCluster {
@@ -26,7 +26,7 @@ class RedisCluster {
   /// Puts together what the nodes of a look have said.
   void learn(std::span<const RedisSaid> said, SteadyTime now);
 
-  /// Whether its shards are scopes. It stays so.
+  /// Whether its shards are scopes. It stays so, unless the only reason is that no slots are assigned.
   bool is_whole() const { return whole_; }
   /// The nodes to ask beside the members given.
   const std::set<net::HostPort>& found() const { return found_; }
@@ -46,21 +46,29 @@ class RedisCluster {
     wire::RedisClusterInfo info;
     std::string history;  ///< changes when it restarts or follows another master
     SteadyTime listed;    ///< when it last listed all nodes
+    bool current = true;  ///< `info` was confirmed the last time that the member responded
   };
   Task<Result<void>> ask_node(RedisConnection& connection, const RedisNodeSaid& said, SteadyTime deadline);
   void hear_list(const std::string& member, Word word, std::vector<wire::RedisClusterNode> nodes);
   void find_members(const RedisSlots::Nodes& nodes);
+  void count_replicas(const RedisSlots::Nodes& nodes);
+  void assign_shards(Facts& facts) const;
+  /// False if no node reported on the cluster in this probe round.
+  bool add_unserved_slots(Facts& facts) const;
+  void add_redundancy(Facts& facts) const;
   bool is_one_shard() const;
   std::string shard_of(const std::string& member) const;
 
   std::set<std::string> given_;
   Shards shards_;
   bool whole_ = false;
+  bool stays_whole_ = false;
   std::map<std::string, Word> words_;  ///< by member
   RedisSlots::Nodes directory_;        ///< all nodes, as `informant_` listed them
   Word informant_;
   RedisSlots slots_;
-  std::map<std::string, std::string> ids_;  ///< by member, of the silent ones too
+  std::map<std::string, std::string> ids_;    ///< by member, of the silent ones too
+  std::map<std::string, unsigned> replicas_;  ///< live replicas, by shard with a live master
   std::set<net::HostPort> found_;
   std::set<std::string> entrances_;
   std::string refusal_;  ///< why the nodes do not tell, with its cure

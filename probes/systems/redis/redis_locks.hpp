@@ -12,14 +12,15 @@ class RedisLocks final : public LockStore {
     std::string name;
     RedisConnection* connection = nullptr;  ///< null: nobody, or more than one, leads for the key
   };
-  explicit RedisLocks(std::function<Master(std::string_view key)> master_of)
-      : master_of_(std::move(master_of)) {}
+  RedisLocks(std::function<Master(std::string_view key)> master_of, std::uint64_t database)
+      : master_of_(std::move(master_of)), database_(database) {}
 
   Task<Result<Grant>> read(std::string name, SteadyTime deadline) override;
   Task<Result<void>> take_and_release(std::string name, SteadyTime deadline) override;
 
  private:
   std::function<Master(std::string_view)> master_of_;
+  std::uint64_t database_;
 };
 
 }  // namespace qw::probes

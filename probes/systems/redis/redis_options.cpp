@@ -35,6 +35,8 @@ void declare(config::Fields& fields, RedisOptions& options) {
   options.locks = read_lock_options(fields,
                                     "Lock keys that a leader holds continuously. Each key is a scope, and "
                                     "its value is shown as the holder.");
+  fields.optional("locks_database", &options.locks.database,
+                  "Number of the database that holds `locks`. Any other than 0 needs +select.");
   fields.optional("streams", &options.streams,
                   "Stream keys in database 0 whose consumer groups are monitored.");
   options.queues = read_queue_options(fields);

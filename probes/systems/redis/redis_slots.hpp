@@ -22,6 +22,7 @@ class RedisSlots {
   bool is_deposed(const std::string& id) const;
   /// The id of the slot's master; empty: it has none.
   std::string master_of(std::uint16_t slot) const;
+  bool any_assigned() const { return !runs_.empty(); }
 
  private:
   struct Run {

@@ -97,6 +97,45 @@ TEST_F(LockTest, ALeaseOfLastMonthIsNotInUseUntilItMoves) {
   EXPECT_EQ(of("lock_held"), 1);
 }
 
+TEST_F(LockTest, AKeyThatWasNeverSeenHeldIsAWarningAndNoAbsence) {
+  auto free = held_by("", std::nullopt);
+  free.seen_held = false;
+  for (const int second : {0, 600}) see(second, free);
+  EXPECT_EQ(of("lock_in_use"), 0);
+  EXPECT_FALSE(of("leader_absent_seconds"));
+  std::vector<Warning> warnings;
+  story_.judgement().add_gaps(warnings);
+  ASSERT_EQ(warnings.size(), 1U);
+  EXPECT_TRUE(warnings[0].text.contains("ever been seen for the lock l:")) << warnings[0].text;
+
+  free.token = 1;  // Consul counted a holder between two probes
+  for (const int second : {605, 610}) see(second, free);
+  EXPECT_NEAR(of("leader_absent_seconds").value_or(0), 5, 0.01);
+}
+
+TEST_F(LockTest, AFreeKeyInARecordingWithoutHistoryIsAnAbsence) {
+  for (const int second : {0, 60}) see(second, held_by("", std::nullopt));
+  EXPECT_NEAR(of("leader_absent_seconds").value_or(0), 60, 0.01);
+}
+
+TEST_F(LockTest, ALeaseThatAnEarlierRunSawHeldStaysInUse) {
+  auto old = lease("a", 3, 100);
+  old.age = 19h;
+  old.seen_held = true;
+  for (const int second : {0, 60}) see(second, old);
+  EXPECT_GT(of("leader_absent_seconds"), of("leader_absent_limit_seconds"));
+}
+
+TEST_F(LockTest, TheAbsenceOfAnOldLeaseContinuesAfterARestart) {
+  auto old = lease("a", 3, 100);
+  old.age = 2h;
+  old.seen_held = false;
+  see(7000, old);
+  story_.judgement().resume_absence("l", at(0));
+  see(7005, old);
+  EXPECT_NEAR(of("leader_absent_seconds").value_or(0), 7005, 0.01);
+}
+
 TEST_F(LockTest, ALeaseThatExpiredBeforeWeStartedIsAbsentFromTheFirstLook) {
   auto old = lease("a", 3, 100);
   old.age = 10min;

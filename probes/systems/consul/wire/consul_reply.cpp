@@ -73,7 +73,11 @@ Result<ConsulKey> parse_consul_key(std::string_view body) {
   auto keys = root.list("");
   if (keys.size() != 1) return root.good() ? malformed("expected one key") : root.error();
   auto& key = keys.front();
-  return root.finish(ConsulKey{key.name("Session"), key.plain("LockIndex"), key.plain("CreateIndex")});
+  constexpr std::uint64_t kSemaphoreFlags = 0xe0f69a2baa414de0;  // SemaphoreFlagValue in Consul's Go client
+  ConsulKey out{key.name("Session"), key.plain("LockIndex"), key.plain("CreateIndex")};
+  out.value = key.text("Value");
+  out.semaphore = out.session.empty() && key.maybe_plain("Flags") == kSemaphoreFlags;
+  return root.finish(std::move(out));
 }
 
 Result<std::optional<ConsulSession>> parse_consul_session(std::string_view body) {

@@ -45,11 +45,13 @@ struct GossipNode {
 /// In the order of `name_hash`.
 Result<std::vector<GossipNode>> parse_consul_gossip(std::string_view body);
 
-/// GET /v1/kv/KEY. Its value is not read: it keeps the last holder's name after a release.
+/// GET /v1/kv/KEY. The value keeps the last holder's name after a release.
 struct ConsulKey {
   std::string session;  ///< empty: nobody holds it
   std::uint64_t lock_index = 0;
   std::uint64_t create_index = 0;
+  std::string value = {};  ///< in base64
+  bool semaphore = false;  ///< the key coordinates a semaphore, and no session ever holds it
 };
 Result<ConsulKey> parse_consul_key(std::string_view body);
 

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "daemon/base/text.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
@@ -160,6 +161,18 @@ TEST(Consul, SaysWhatItsTokenHides) {
   EXPECT_FALSE(one.value("quorumwatch_lock_held", "scope", "closed"));
   EXPECT_EQ(one.value("quorumwatch_lock_holder", "holder", "session 0fdf508a"), 1);
   EXPECT_EQ(one.value("quorumwatch_lock_canary_failures_total"), 0);
+}
+
+TEST(Consul, RejectsASemaphoreAndHashesTheValueOfALock) {
+  auto words = says(http(self({.state = "Leader"})));
+  words["GET /v1/kv/pool HTTP/1.1"] =
+      http(R"([{"Flags":16210313421097356768,"LockIndex":0,"CreateIndex":9}])");
+  words["GET /v1/kv/leader HTTP/1.1"] =
+      http(R"([{"Session":"0f","Value":"cGcw","LockIndex":4,"CreateIndex":9}])");
+  const TextCluster one(kConsul, {words}, "locks: [pool, leader]");
+  EXPECT_THAT(one.warnings(), HasSubstr("pool: the key is a semaphore"));
+  ASSERT_EQ(one.round().facts.grants.size(), 1U);
+  EXPECT_EQ(one.round().facts.grants[0].value_hash, std::to_string(stable_hash("pg0")));
 }
 
 TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {

@@ -57,6 +57,17 @@ TEST(Kubernetes, SaysWhatIsWrongWithALease) {
   EXPECT_THAT(problem_with(kKubernetes, "leases: [a/b, a/b]"), HasSubstr("twice"));
 }
 
+TEST(Kubernetes, EachUnreadableLeaseHasItsOwnReason) {
+  auto words = api_server(http("", "404 No"));
+  words["GET /apis/coordination.k8s.io/v1/namespaces/jobs/leases/two HTTP/1.1"] = http("", "403 No");
+  words["GET /apis/coordination.k8s.io/v1/namespaces/jobs/leases/three HTTP/1.1"] = http("", "429 Wait");
+  const TextCluster api(kKubernetes, {words}, "leases: [jobs/one, jobs/two, jobs/three]");
+  for (const auto* reason : {"missing", "permission", "throttled"})
+    EXPECT_EQ(api.value("quorumwatch_lock_unreadable", "reason", reason), 1) << reason;
+  EXPECT_EQ(api.value("quorumwatch_lock_unreadable", "scope", "jobs/two"), 1);
+  EXPECT_EQ(api.value("quorumwatch_target_incomplete", "reason", "permission"), 1);
+}
+
 TEST(Kubernetes, AnUnreadableLeaseIsAGapWithItsReason) {
   for (const auto& [status, reason] : std::map<std::string, std::string>{{"403 No", "permission"},
                                                                          {"404 No", "missing"},
@@ -65,6 +76,7 @@ TEST(Kubernetes, AnUnreadableLeaseIsAGapWithItsReason) {
     const TextCluster api(kKubernetes, {api_server(http("etcd", status))}, "leases: jobs/one");
     EXPECT_EQ(api.value("quorumwatch_target_incomplete", "reason", reason), 1) << status;
     EXPECT_EQ(api.value("quorumwatch_target_incomplete", "part", "locks"), 1) << status;
+    EXPECT_EQ(api.value("quorumwatch_lock_unreadable", "reason", reason), 1) << status;
     EXPECT_EQ(api.value("quorumwatch_member_up", "host", "127.0.0.1"), 1);
   }
 }
