@@ -171,6 +171,19 @@ groups:
             written.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
+      # 10 minutes leave time to restart a node, or to add the replica of a new shard.
+      - alert: QuorumwatchShardWithoutReplica
+        expr: >-
+          quorumwatch_redis_shard_replicas == 0
+          and ignoring (scope) (quorumwatch_redis_shard_replicas > 0 or quorumwatch_redis_failed_nodes > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A Redis Cluster shard has no replica.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: the shard with slots {{ $labels.scope }} has no live replica and cannot fail over.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
+
       # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
       - alert: QuorumwatchGossipViewsDiffer
         expr: max without (member) (quorumwatch_gossip_disputed_members) > 0
@@ -193,6 +206,34 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader but does not hold the lock
             {{ $labels.scope }}. Stop this instance, because its work may be done twice.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
+
+      # Locks usually have a TTL of 15 to 30 s, so after 1 minute every holder has lost its lock.
+      - alert: QuorumwatchLocksUnavailable
+        expr: >-
+          count without (scope, reason) (quorumwatch_lock_unreadable{reason=~"timeout|unavailable"})
+          unless ignoring (scope) quorumwatch_lock_in_use
+          unless ignoring (scope) (quorumwatch_leader_absent_seconds > 0 or quorumwatch_quorum_failures_tolerated < 0)
+          unless quorumwatch_slots_unserved > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The lock store responds but cannot serve its locks.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: no lock has been readable for more than 1 minute because of timeouts or server
+            errors. Holders probably cannot renew their locks.{{ if eq $labels.system "kubernetes" }} Check the API servers' etcd.{{ end }}
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
+
+      # Only a warning, because a wrong name looks the same as an application that is down.
+      - alert: QuorumwatchLockNotInUse
+        expr: max without (instance, node, pod) (quorumwatch_lock_in_use) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A configured lock has never been seen held.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: no live holder has ever been seen for the lock {{ $labels.scope }}. Either its
+            application is down or the name is wrong.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse
 
       # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
       - alert: QuorumwatchLeaderStalled

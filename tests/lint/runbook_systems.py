@@ -48,6 +48,7 @@ _BY_SIGNALS = {
     "ConsumerPoisoned": _QUEUES,
     "MessagesLost": {"kafka", "redis"},
     "ElectionMarginLow": {"etcd", "consul", "kafka", "redis"},
+    "LockNotInUse": {"consul", "etcd", "kubernetes", "redis"},
     "HeartbeatMarginLow": {"etcd"},
     "UnplannedElections": _RAFT | {"redis", "postgres", "kubernetes", "application"},
     **dict.fromkeys(("NoLeader", "ElectionStorm"), _LEADERS | {"kubernetes"}),

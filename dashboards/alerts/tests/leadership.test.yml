@@ -271,6 +271,76 @@ tests:
               description: "application broken: a reports that it is the leader but does not hold the lock jobs. Stop this instance, because its work may be done twice."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
               summary: "An instance is acting as leader without holding its lock."
+  - name: QuorumwatchShardWithoutReplica
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_redis_shard_replicas{system="redis",scope="0-9",target="uneven"}', values: "0x20"}
+      - {series: 'quorumwatch_redis_shard_replicas{system="redis",scope="10-16383",target="uneven"}', values: "1x20"}
+      - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="uneven"}', values: "0x20"}
+      - {series: 'quorumwatch_redis_shard_replicas{system="redis",scope="0-16383",target="broken"}', values: "0x20"}
+      - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_redis_shard_replicas{system="redis",scope="0-16383",target="fine"}', values: "1x20"}
+      - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="fine"}', values: "1x20"}
+      - {series: 'quorumwatch_redis_shard_replicas{system="redis",scope="0-16383",target="by-design"}', values: "0x20"}
+      - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="by-design"}', values: "0x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchShardWithoutReplica
+        eval_time: 9m
+        exp_alerts: []
+      - alertname: QuorumwatchShardWithoutReplica
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "uneven", system: "redis", scope: "0-9"}
+            exp_annotations:
+              description: "redis uneven: the shard with slots 0-9 has no live replica and cannot fail over."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
+              summary: "A Redis Cluster shard has no replica."
+          - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "0-16383"}
+            exp_annotations:
+              description: "redis broken: the shard with slots 0-16383 has no live replica and cannot fail over."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
+              summary: "A Redis Cluster shard has no replica."
+  - name: QuorumwatchLocksUnavailable
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_lock_unreadable{system="kubernetes",reason="timeout",scope="a/b",target="broken"}', values: "1 stale 1"}
+      - {series: 'quorumwatch_lock_unreadable{system="kubernetes",reason="unavailable",scope="a/b",target="broken"}', values: "_ 1 stale"}
+      - {series: 'quorumwatch_lock_unreadable{system="kubernetes",reason="permission",scope="a/b",target="forbidden"}', values: "1x20"}
+      - {series: 'quorumwatch_lock_unreadable{system="kubernetes",reason="timeout",scope="a/b",target="fine"}', values: "1x20"}
+      - {series: 'quorumwatch_lock_in_use{system="kubernetes",scope="a/c",target="fine"}', values: "1x20"}
+      - {series: 'quorumwatch_lock_unreadable{system="etcd",reason="timeout",scope="a/b",target="no-leader"}', values: "1x20"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="etcd",target="no-leader"}', values: "60x20"}
+      - {series: 'quorumwatch_lock_unreadable{system="kubernetes",reason="timeout",scope="a/b",target="unknown"}', values: "1 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchLocksUnavailable
+        eval_time: 0m
+        exp_alerts: []
+      - alertname: QuorumwatchLocksUnavailable
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: "critical", target: "broken", system: "kubernetes"}
+            exp_annotations:
+              description: "kubernetes broken: no lock has been readable for more than 1 minute because of timeouts or server errors. Holders probably cannot renew their locks. Check the API servers' etcd."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable"
+              summary: "The lock store responds but cannot serve its locks."
+  - name: QuorumwatchLockNotInUse
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_lock_in_use{system="redis",scope="jobs",target="broken"}', values: "0x20"}
+      - {series: 'quorumwatch_lock_in_use{system="redis",scope="jobs",target="fine"}', values: "1x20"}
+      - {series: 'quorumwatch_lock_in_use{system="redis",scope="jobs",target="unknown"}', values: "0 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchLockNotInUse
+        eval_time: 4m
+        exp_alerts: []
+      - alertname: QuorumwatchLockNotInUse
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "jobs"}
+            exp_annotations:
+              description: "redis broken: no live holder has ever been seen for the lock jobs. Either its application is down or the name is wrong."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse"
+              summary: "A configured lock has never been seen held."
   - name: QuorumwatchLeaderStalled
     interval: 1m
     input_series:
