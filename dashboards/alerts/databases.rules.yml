@@ -4,7 +4,9 @@ groups:
     rules:
       # A starting node syncs within seconds. A Mnesia partition never heals by itself.
       - alert: QuorumwatchMetadataSplit
-        expr: max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
+        expr: >-
+          max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
+          unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -19,6 +21,8 @@ groups:
         expr: >-
           max without (instance, node, pod, member) (quorumwatch_members_unseen) > 0
           unless on (system, target) quorumwatch_rabbitmq_metadata_split == 1
+          unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
+          unless on (system, target) quorumwatch_pacemaker_quorate == 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -43,7 +47,10 @@ groups:
 
       # Draining and joining take less than 5 minutes. A Galera donor counts as serving.
       - alert: QuorumwatchMemberNotServing
-        expr: min without (instance, node, pod) (quorumwatch_member_serving) == 0
+        expr: >-
+          min without (instance, node, pod) (quorumwatch_member_serving) == 0
+          unless on (system, target) quorumwatch_quorum_failures_tolerated{scope=""} < 0
+          unless on (system, target, member) quorumwatch_replication_link_up{system="zookeeper"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -55,19 +62,25 @@ groups:
 
       # Galera takes 5 s to detect a network partition, and a few more to form a new view.
       - alert: QuorumwatchNoMajority
-        expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
+          unless on (system, target) quorumwatch_quorum_failures_tolerated{scope=""} < 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: MySQL cluster has lost quorum (no primary component).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: no partition of the cluster has a majority, so all writes fail.
+            {{ $labels.system }} {{ $labels.target }}: no reachable node is in a partition with a majority, so writes to these
+            nodes fail. Unreachable nodes may still be serving.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
-      # Members briefly report different views at every membership change.
+      # Members briefly report different views at every membership change. QuorumwatchSplitBrain needs two probe rounds and 20 s, and
+      # must fire first.
       - alert: QuorumwatchGroupSplit
-        expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
-        for: 30s
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
+          unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
+        for: 90s
         labels: {severity: critical}
         annotations:
           summary: MySQL cluster has several primary components (split brain).
@@ -138,7 +151,9 @@ groups:
 
       # A lease moves within 10 s.
       - alert: QuorumwatchRangesUnavailable
-        expr: max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
+        expr: >-
+          max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
+          unless on (system, target) quorumwatch_quorum_failures_tolerated{scope=""} < 0
         for: 2m
         labels: {severity: critical}
         annotations:

@@ -10,8 +10,8 @@ groups:
         annotations:
           summary: Two leaders are accepting writes at the same time (split brain).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to be leader at the
-            same instant, and the older leader is not fenced. Writes accepted by one of them will be lost.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to accept writes
+            independently of each other, and neither is fenced. Writes accepted by one of them will be lost.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
       # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
@@ -76,9 +76,12 @@ groups:
             minute. Check the members' network and disk latency first.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
-      # Planned elections (leadership transfer, switchover) do not count. A single crash does not cause 3 elections in 15 minutes.
+      # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
+      # also a failed one. Planned elections (leadership transfer, switchover) do not count.
       - alert: QuorumwatchUnplannedElections
-        expr: sum without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unplanned|failed"}[15m])) > 2.5
+        expr: >-
+          sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
+          + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
         labels: {severity: warning}
         annotations:
           summary: Cluster has repeated unplanned leader elections.
@@ -106,7 +109,8 @@ groups:
           summary: Cluster has lost quorum.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer than a majority of the voters are up
-            and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over.
+            and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over. Members that quorumwatch cannot
+            reach may still be serving.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
       # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one.
@@ -148,15 +152,19 @@ groups:
             may be healthy, but it will not be replaced if it fails.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
-      # No `for`, because etcd raises the alarm itself and rejects writes until an operator acts.
+      # No `for`, because writes are already being rejected.
       - alert: QuorumwatchAlarmActive
         expr: max without (member) (quorumwatch_alarm_active) == 1
         labels: {severity: critical}
         annotations:
-          summary: etcd has an active alarm and rejects writes.
+          summary: Cluster has an active alarm and rejects writes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active. NOSPACE means that the database has reached
-            its quota, and CORRUPT that members hold different data. Writes fail until the alarm is disarmed.
+            {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active.
+            {{ if eq $labels.alarm "NOSPACE" }}The database has reached its quota, and writes fail until the alarm is disarmed.
+            {{- else if eq $labels.alarm "CORRUPT" }}Members hold different data, and writes fail until the alarm is disarmed.
+            {{- else if eq $labels.system "rabbitmq" }}A node has reached its {{ $labels.alarm }} limit, so all publishers are blocked.
+            {{- else if eq $labels.alarm "stream_full" }}A stream has reached its limit and rejects new messages.
+            {{- else }}A server has reached its {{ $labels.alarm }} limit and rejects writes.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
       # Slots count as unserved once their master is suspected (PFAIL). A replica takes over within seconds, and retries after 1 minute.
@@ -186,7 +194,9 @@ groups:
 
       # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
       - alert: QuorumwatchGossipViewsDiffer
-        expr: max without (member) (quorumwatch_gossip_disputed_members) > 0
+        expr: >-
+          max without (member) (quorumwatch_gossip_disputed_members) > 0
+          unless on (system, target) quorumwatch_members_unseen > 0
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -14,7 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: {kind: "unfenced", severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: two members are proven to be leader at the same instant, and the older leader is not fenced. Writes accepted by one of them will be lost."
+              description: "etcd broken: two members are proven to accept writes independently of each other, and neither is fenced. Writes accepted by one of them will be lost."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
               summary: "Two leaders are accepting writes at the same time (split brain)."
   - name: QuorumwatchClusterIdentitySplit
@@ -84,6 +84,11 @@ tests:
       - {series: 'quorumwatch_leader_elections_total{system="etcd",target="fine",cause="unplanned"}', values: "0x4 1x20"}
       - {series: 'quorumwatch_leader_elections_total{system="etcd",target="unknown",cause="unplanned"}', values: "4 stale"}
       - {series: 'quorumwatch_leader_elections_total{system="etcd",target="rolled",cause="planned"}', values: "0+1x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="etcd",target="broken",cause="unknown"}', values: "0x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="etcd",target="fine",cause="unknown"}', values: "0x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="nats",target="flapping",cause="unplanned"}', values: "0x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="nats",target="flapping",cause="unknown"}', values: "0x4 1 2 3x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="nats",target="flapping",cause="failed"}', values: "0x4 5x20"}
     alert_rule_test:
       - alertname: QuorumwatchUnplannedElections
         eval_time: 15m
@@ -91,6 +96,11 @@ tests:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
               description: "etcd broken: about 4 unplanned leader elections in the last 15 minutes."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
+              summary: "Cluster has repeated unplanned leader elections."
+          - exp_labels: {severity: "warning", system: "nats", target: "flapping"}
+            exp_annotations:
+              description: "nats flapping: about 3 unplanned leader elections in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               summary: "Cluster has repeated unplanned leader elections."
   - name: QuorumwatchEpochRegression
@@ -120,7 +130,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: fewer than a majority of the voters are up and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over."
+              description: "etcd broken: fewer than a majority of the voters are up and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over. Members that quorumwatch cannot reach may still be serving."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost"
               summary: "Cluster has lost quorum."
   - name: QuorumwatchQuorumAtRisk
@@ -212,20 +222,38 @@ tests:
       - {series: 'quorumwatch_alarm_active{system="etcd",target="corrupt",member="b",alarm="CORRUPT"}', values: "1x10"}
       - {series: 'quorumwatch_alarm_active{system="etcd",target="fine",member="a",alarm="NOSPACE"}', values: "0x10"}
       - {series: 'quorumwatch_alarm_active{system="etcd",target="unknown",member="a",alarm="NOSPACE"}', values: "1 stale"}
+      - {series: 'quorumwatch_alarm_active{system="rabbitmq",target="full",member="a",alarm="disk"}', values: "1x10"}
+      - {series: 'quorumwatch_alarm_active{system="nats",target="full",member="a",alarm="storage"}', values: "1x10"}
+      - {series: 'quorumwatch_alarm_active{system="nats",target="full",member="a",alarm="stream_full"}', values: "1x10"}
     alert_rule_test:
       - alertname: QuorumwatchAlarmActive
         eval_time: 1m
         exp_alerts:
           - exp_labels: {alarm: "NOSPACE", severity: "critical", system: "etcd", target: "full"}
             exp_annotations:
-              description: "etcd full: the NOSPACE alarm is active. NOSPACE means that the database has reached its quota, and CORRUPT that members hold different data. Writes fail until the alarm is disarmed."
+              description: "etcd full: the NOSPACE alarm is active. The database has reached its quota, and writes fail until the alarm is disarmed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "etcd has an active alarm and rejects writes."
+              summary: "Cluster has an active alarm and rejects writes."
           - exp_labels: {alarm: "CORRUPT", severity: "critical", system: "etcd", target: "corrupt"}
             exp_annotations:
-              description: "etcd corrupt: the CORRUPT alarm is active. NOSPACE means that the database has reached its quota, and CORRUPT that members hold different data. Writes fail until the alarm is disarmed."
+              description: "etcd corrupt: the CORRUPT alarm is active. Members hold different data, and writes fail until the alarm is disarmed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "etcd has an active alarm and rejects writes."
+              summary: "Cluster has an active alarm and rejects writes."
+          - exp_labels: {alarm: "disk", severity: "critical", system: "rabbitmq", target: "full"}
+            exp_annotations:
+              description: "rabbitmq full: the disk alarm is active. A node has reached its disk limit, so all publishers are blocked."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
+              summary: "Cluster has an active alarm and rejects writes."
+          - exp_labels: {alarm: "storage", severity: "critical", system: "nats", target: "full"}
+            exp_annotations:
+              description: "nats full: the storage alarm is active. A server has reached its storage limit and rejects writes."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
+              summary: "Cluster has an active alarm and rejects writes."
+          - exp_labels: {alarm: "stream_full", severity: "critical", system: "nats", target: "full"}
+            exp_annotations:
+              description: "nats full: the stream_full alarm is active. A stream has reached its limit and rejects new messages."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
+              summary: "Cluster has an active alarm and rejects writes."
   - name: QuorumwatchSlotsUnserved
     interval: 1m
     input_series:
@@ -390,3 +418,23 @@ tests:
               description: "consul t quick: there has been no known leader for 30s, so the leader's work is not being done."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
               summary: "Cluster has no leader."
+  - name: QuorumwatchViewsDiffer covers a gossip partition
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_gossip_disputed_members{system="consul",target="cut",member="n1"}', values: "1x20"}
+      - {series: 'quorumwatch_members_unseen{system="consul",target="cut",member="n1"}', values: "1x20"}
+    alert_rule_test:
+      - {alertname: QuorumwatchGossipViewsDiffer, eval_time: 15m, exp_alerts: []}
+  - name: Skipped epochs are not lost leaders
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_leader_elections_total{system="consul",target="rolled",cause="planned"}', values: "0 1 2 3x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="consul",target="rolled",cause="unplanned"}', values: "0x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="consul",target="rolled",cause="unknown"}', values: "0x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="consul",target="rolled",cause="failed"}', values: "0 1 2 3x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="consul",target="crashed",cause="planned"}', values: "0x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="consul",target="crashed",cause="unplanned"}', values: "0 1x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="consul",target="crashed",cause="unknown"}', values: "0x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="consul",target="crashed",cause="failed"}', values: "0 4x20"}
+    alert_rule_test:
+      - {alertname: QuorumwatchUnplannedElections, eval_time: 15m, exp_alerts: []}
