@@ -38,6 +38,26 @@ class Chart(unittest.TestCase):
         self.assertEqual([[account]] * 2, [binding["subjects"] for binding in r.of_kind(documents, "RoleBinding")])
         self.assertIs(True, r.pod_spec(documents)["automountServiceAccountToken"])
 
+    def test_overrides_apply_to_the_daemon_and_the_prometheus_rules(self):
+        overrides = {"QuorumwatchReplicationLag": {"for": "5m", "labels": {"severity": "critical", "tier": 1}},
+                     "QuorumwatchClockUnproved": {"enabled": False}}
+
+        def render(*more):
+            done = r.helm("default", "--set", "prometheusRule.enabled=true", *more)
+            self.assertEqual(0, done.returncode, done.stderr)
+            documents = r.objects(done.stdout)
+            rules = [rule for one in r.of_kind(documents, "PrometheusRule") for group in one["spec"]["groups"] for rule in group["rules"]]
+            return rules, yaml.safe_load(r.configuration(documents))["rules"]
+
+        expected = [rule for rule in render()[0] if rule.get("alert") != "QuorumwatchClockUnproved"]
+        (lag,) = [rule for rule in expected if rule.get("alert") == "QuorumwatchReplicationLag"]
+        lag.update({"for": "5m", "labels": {"severity": "critical", "tier": "1"}})
+        given = ["--set-json", "config.rules.overrides=" + json.dumps(overrides)]
+        self.assertEqual((expected, {"files": ["/etc/quorumwatch/rules/*.rules.yml"], "overrides": overrides}), render(*given))
+        self.assertEqual((expected, {"builtin": False}), render(*given, "--set", "rules.enabled=false"))
+        self.assertEqual({"builtin": True}, render("--set", "config.rules.builtin=true")[1])
+        self.assertIn("unknown alert ClockUnproved", r.helm("default", "--set", "config.rules.overrides.ClockUnproved.enabled=false").stderr)
+
     def test_the_platform_may_hand_out_the_user(self):
         done = r.helm("minimal", "--set", "runAsUser=null")
         self.assertEqual(0, done.returncode, done.stderr)

@@ -19,6 +19,10 @@ fullnameOverride: ""
 config:
   targets:
     - {system: host, name: host}
+  # Overrides apply to the daemons and to the PrometheusRules.
+  # rules:
+  #   overrides:
+  #     QuorumwatchClockUnproved: {enabled: false}
   # alertmanagers:
   #   - url: http://alertmanager-0.alertmanager-operated.monitoring.svc:9093
   #   - url: http://alertmanager-1.alertmanager-operated.monitoring.svc:9093
@@ -38,6 +42,7 @@ mesh:
 # endpoint, instance, node), so that Alertmanager deduplicates the alerts. Also add the external labels of Prometheus, for example
 # config.alerting.external_labels: {prometheus: NAMESPACE/NAME}.
 rules:
+  # If false, the daemons evaluate neither the shipped files nor their built-in copy.
   enabled: true
   # Prefix of the alert name in runbook_url, for the daemons and the PrometheusRules. Defaults to the prefix in the shipped files.
   runbookUrl: ""

@@ -1,6 +1,8 @@
 apiVersion: v1
 data:
   quorumwatch.yml: |
+    rules:
+      builtin: false
     targets:
     - members:
       - 10.0.0.1:2379
@@ -38,7 +40,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/config: bd4545b0a5db8cdb1cfd52fe95489be5c4587c79c05843bd29d7b055190ebab4
+        checksum/config: a74bb931ae98b75bff35aea356dc8048659d6d0e6181f2ca5e62fea5476a45c8
         kubectl.kubernetes.io/default-container: quorumwatch
       labels:
         app.kubernetes.io/instance: quorumwatch

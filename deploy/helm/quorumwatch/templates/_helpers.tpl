@@ -84,12 +84,18 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $pages := printf "_http-metrics._tcp.%s.%s.svc.%s" (include "quorumwatch.fullname" .) .Release.Namespace .Values.mesh.clusterDomain -}}
 {{- $_ := set $config "placement" (mustMergeOverwrite (dict "peers" (list $pages)) ($config.placement | default dict)) -}}
 {{- end -}}
+{{- include "quorumwatch.checkOverrides" . -}}
+{{- $own := $config.rules | default dict -}}
 {{- if .Values.rules.enabled -}}
-{{- $rules := dict "files" (list "/etc/quorumwatch/rules/*.rules.yml") -}}
+{{- /* The mounted files are the built-in rules with rules.runbookUrl applied. Loading both would duplicate every alert. */ -}}
+{{- $rules := hasKey $own "builtin" | ternary dict (dict "files" (list "/etc/quorumwatch/rules/*.rules.yml")) -}}
 {{- if and .Values.podMonitor.enabled .Values.prometheusRule.enabled -}}
 {{- $_ := set $rules "scrape_labels" (include "quorumwatch.scrapeLabels" . | fromYaml) -}}
 {{- end -}}
-{{- $_ := set $config "rules" (mustMergeOverwrite $rules ($config.rules | default dict)) -}}
+{{- $_ := set $config "rules" (mustMergeOverwrite $rules $own) -}}
+{{- else if not (or $own.files $own.builtin) -}}
+{{- /* The daemon has no rules, so overrides apply only to the PrometheusRules. */ -}}
+{{- $_ := set $config "rules" (set (omit $own "overrides") "builtin" false) -}}
 {{- end -}}
 {{- $_ := set $config "targets" $targets -}}
 {{- toYaml $config -}}
@@ -102,6 +108,45 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $text = replace "http://quorumwatch:10979/runbooks" (trimSuffix "/" .) $text -}}
 {{- end -}}
 {{- $text | trimSuffix "\n" -}}
+{{- end -}}
+
+{{/* Fails on an override that names no shipped alert. If `config` has its own rule files, only the daemon can check the names. */}}
+{{- define "quorumwatch.checkOverrides" -}}
+{{- $own := .Values.config.rules | default dict -}}
+{{- if and $own.overrides (not $own.files) -}}
+{{- $known := list -}}
+{{- range $file, $_ := .Files.Glob "files/rules/*.rules.yml" -}}
+{{- range ($.Files.Get $file | fromYaml).groups }}{{ range .rules }}{{ $known = append $known .alert }}{{ end }}{{ end -}}
+{{- end -}}
+{{- range $name, $_ := $own.overrides -}}
+{{- if not (has $name $known) -}}
+{{- fail (printf "config.rules.overrides: unknown alert %s; `quorumwatch rules` prints the shipped alerts" $name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A shipped rule file with config.rules.overrides applied, as the daemon applies them. Call with (dict "root" $ "file" PATH). */}}
+{{- define "quorumwatch.overriddenRuleFile" -}}
+{{- $text := include "quorumwatch.ruleFile" . -}}
+{{- $overrides := (.root.Values.config.rules | default dict).overrides -}}
+{{- if $overrides -}}
+{{- $groups := list -}}
+{{- range $group := (fromYaml $text).groups -}}
+{{- $rules := list -}}
+{{- range $rule := $group.rules -}}
+{{- $override := get $overrides ($rule.alert | default "") | default dict -}}
+{{- with $override.for }}{{ $_ := set $rule "for" . }}{{ end -}}
+{{- range $name, $value := $override.labels -}}
+{{- $_ := set $rule "labels" (set ($rule.labels | default dict) $name (toString $value)) -}}
+{{- end -}}
+{{- if dig "enabled" true $override }}{{ $rules = append $rules $rule }}{{ end -}}
+{{- end -}}
+{{- if $rules }}{{ $groups = append $groups (set $group "rules" $rules) }}{{ end -}}
+{{- end -}}
+{{- $text = toYaml (dict "groups" $groups) -}}
+{{- end -}}
+{{- $text -}}
 {{- end -}}
 
 {{/* "leadership" of files/rules/leadership.rules.yml, as a part of an object's name. */}}

@@ -12,6 +12,6 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- include "quorumwatch.ruleFile" (dict "root" $ "file" $file) | nindent 2 }}
+  {{- include "quorumwatch.overriddenRuleFile" (dict "root" $ "file" $file) | nindent 2 }}
 {{- end }}
 {{- end }}
