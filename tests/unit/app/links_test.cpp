@@ -144,7 +144,8 @@ TEST(Links, AllLeadSomewhere) {
   const auto& told = alertmanager.wait_for("\"summary\":\"down\"");
   EXPECT_THAT(told, HasSubstr("\"generatorURL\":\"http://" + address + "/alert/QuorumwatchTargetDown\""));
   EXPECT_GE(walk.follow_text("an alert", told), 4U);
-  const auto journal = wait_for(address, "/api/v1/journal", "runbook_url");
+  // Delivery events name the Alertmanager's URL, which is not a page of the daemon.
+  const auto journal = wait_for(address, "/api/v1/journal?kind=alert", "runbook_url");
   EXPECT_GE(walk.follow_text("the journal", journal), 1U);
   // Those of all shipped rules.
   EXPECT_GE(walk.follow_text("a rule", wait_for(address, "/api/v1/rules", "runbook_url")), 40U);
