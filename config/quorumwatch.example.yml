@@ -88,9 +88,11 @@ reflector:
 placement:
   peers: [10.0.0.1, 10.0.0.2, 10.0.0.3]
 
-# The shipped rules. The same files work in Prometheus.
+# The built-in rules are evaluated by default. To add your own, list them in `files` and set `builtin: true`.
 rules:
-  files: ["../dashboards/alerts/*.rules.yml"]
+  overrides:
+    QuorumwatchReplicationLag: {for: 5m, labels: {team: database}}
+    QuorumwatchClockUnproved: {enabled: false}
   # The labels that Prometheus adds when it scrapes this daemon, so that Alertmanager deduplicates their alerts. `env:NAME` reads
   # an environment variable.
   scrape_labels: {job: quorumwatch, instance: "10.0.0.9:10979"}

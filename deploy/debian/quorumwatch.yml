@@ -11,9 +11,10 @@ targets:
   - system: host
     name: localhost
 
-# Keep this key: without it, no rules are loaded. Upgrades replace the shipped rules, so put your own next to this file.
-rules:
-  files: ["/usr/share/quorumwatch/rules/*.rules.yml"]
+# The built-in alerting rules are evaluated by default. To change or disable one:
+# rules:
+#   overrides:
+#     QuorumwatchClockUnproved: {enabled: false}
 
 # List every Alertmanager by its own address. Without one, alerts appear on the status page but are not sent.
 # alertmanagers:

@@ -1,5 +1,6 @@
 """Alertmanager in the demo: the daemon and Prometheus both load the shipped rules and both send to it; a receiver prints each page."""
 import os
+import re
 
 import demo
 
@@ -13,26 +14,22 @@ INSTANCE = "quorumwatch"
 RULES = os.path.join(demo.ROOT, "dashboards", "alerts", "*.rules.yml")
 
 
+def alertmanager_config(receiver: str) -> str:
+    """The shipped configuration, changed to send each alert to `receiver` separately and immediately."""
+    with open(os.path.join(demo.ROOT, "deploy", "alertmanager.yml"), encoding="utf-8") as file:
+        text = file.read().replace("https://hooks.example", receiver)
+    for key, value in (("group_by", '["..."]'), ("group_wait", "0s"), ("group_interval", "1s")):
+        text = re.sub(rf"(?m)^  {key}: .*", f"  {key}: {value}", text)
+    return text
+
+
 def start():
     """Before the daemon and Prometheus, which are told where it is."""
     demo.lab("run", "pages", "--", os.path.join(demo.ROOT, "deploy", "demo", "receiver"), str(PAGES_PORT))
     pages = demo.lab("show")["nodes"]["pages"]["address"]
     path = os.path.join(demo.FOLDER, "alertmanager.yml")
-    # One page an alert and at once: this is to watch, not to be woken by.
     with open(path, "w", encoding="utf-8") as file:
-        file.write(f"""\
-route:
-  receiver: pages
-  group_by: ["..."]
-  group_wait: 0s
-  group_interval: 1s
-  repeat_interval: 1h
-  routes: [{{receiver: nobody, matchers: ['severity="none"']}}]
-receivers:
-  - {{name: nobody}}
-  - name: pages
-    webhook_configs: [{{url: "http://{pages}:{PAGES_PORT}/", send_resolved: true}}]
-""")
+        file.write(alertmanager_config(f"http://{pages}:{PAGES_PORT}"))
     demo.lab("run", "alertmanager", "--", "prometheus-alertmanager", f"--config.file={path}",
              f"--storage.path={demo.FOLDER}/alertmanager", "--cluster.listen-address=", "--log.level=warn",
              f"--web.listen-address=0.0.0.0:{PORT}")
