@@ -162,7 +162,7 @@ class HostileTargets(unittest.TestCase):
         self.addCleanup(self.mute.close)
 
     def config(self, bad):
-        lines = ["defaults: {interval: 1s, timeout: 500ms}", "targets:"]
+        lines = ["defaults: {interval: 1s, timeout: 500ms}", "rules: {builtin: false}", "targets:"]
         for i in range(HEALTHY):
             lines.append(f'  - {{system: redis, name: healthy-{i}, members: ["127.0.0.1:{self.redis_port}"]}}')
         for name, member in bad.items():
