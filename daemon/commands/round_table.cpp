@@ -188,7 +188,9 @@ class Printer {
       const auto subject = condition.subject.empty() ? "" : shown(condition.subject) + ": ";
       const auto heading =
           condition.kind == Kind::split_brain ? fmt::format("SPLIT BRAIN ({}): ", condition.what) : "";
-      out += fmt::format("  {}\n", paint(heading + subject + condition.text, Tone::bad, color_));
+      constexpr std::string_view kInHeading = "split brain: ";
+      const auto text = condition.text.substr(condition.text.starts_with(kInHeading) ? kInHeading.size() : 0);
+      out += fmt::format("  {}\n", paint(heading + subject + text, Tone::bad, color_));
     }
     if (out.empty() && claimants_ > 1) {
       const auto leaders = judged_.find(metric::kLeaders);

@@ -141,7 +141,7 @@ TEST_F(TableTest, NodesHaveTheWayToEachAndNoColumnsOfLeaders) {
   EXPECT_THAT(text, HasSubstr("120 us +- 4 us"));
   EXPECT_THAT(text, HasSubstr("0 of 50"));
   EXPECT_THAT(text, HasSubstr("1 of 50"));
-  EXPECT_THAT(text, HasSubstr("no answer"));
+  EXPECT_THAT(text, HasSubstr("no response"));
   const auto table = text.substr(text.find("PEER"));
   EXPECT_LT(table.find("10.0.0.3"), table.find("10.0.0.1")) << "those in trouble first\n" << text;
 }
@@ -172,7 +172,7 @@ TEST_F(TableTest, AProvenOverlapIsASplitBrain) {
   }
   facts = std::move(first);
   const auto text = print();
-  EXPECT_THAT(text, HasSubstr("SPLIT BRAIN (unfenced): a:1 and b:1 lead at the same instant, and each takes "
+  EXPECT_THAT(text, HasSubstr("SPLIT BRAIN (unfenced): a:1 and b:1 are leaders at the same time and accept "
                               "writes, for at least"))
       << text;
   EXPECT_THAT(text, HasSubstr("leader: a:1, epoch 7"));
@@ -204,7 +204,7 @@ TEST_F(TableTest, WhatTheSystemItselfComplainsOfIsThere) {
   static constexpr MetricFamily kAlarm{"quorumwatch_alarm_active", MetricType::gauge, "x", "member alarm"};
   claim("a:1", Claim::leader);
   readings.push_back({.family = &kAlarm, .labels = {{"member", "a:1"}, {"alarm", "NOSPACE"}}, .value = 1});
-  EXPECT_THAT(print(), HasSubstr("a:1 NOSPACE: the system itself has raised this alarm"));
+  EXPECT_THAT(print(), HasSubstr("a:1 NOSPACE: the cluster has raised this alarm"));
 }
 
 TEST_F(TableTest, WhatAPersonShouldPutRightIsThereWithItsCure) {
@@ -247,9 +247,9 @@ TEST_F(TableTest, ConsumersAreListedTheWorstFirstWithTheReason) {
   const auto text = print();
   EXPECT_THAT(text, HasSubstr("audit"));
   EXPECT_LT(text.find("audit"), text.find("billing"));
-  EXPECT_THAT(text, HasSubstr("60 messages were deleted before it read them: retention has overtaken it"));
+  EXPECT_THAT(text, HasSubstr("60 messages were deleted by retention before being consumed"));
   EXPECT_THAT(text, HasSubstr("400"));
-  EXPECT_THAT(text, HasSubstr("it has read everything"));
+  EXPECT_THAT(text, HasSubstr("no backlog"));
   EXPECT_THAT(text, HasSubstr("?       the group has no members")) << "who comes later one round cannot see";
 }
 
@@ -292,9 +292,8 @@ TEST_F(TableTest, AClockHasItsBoundItsSourceAndItsState) {
   EXPECT_THAT(text, HasSubstr("-4.0 ms +- 1.1 ms by ntp, in sync"));
   EXPECT_THAT(text, HasSubstr("+9.00 s +- 1.1 ms by ntp, SKEWED"));
   EXPECT_THAT(text, HasSubstr("+- 700.1 ms by ntp, ?"));
-  EXPECT_THAT(text,
-              HasSubstr("c:1: its clock is proved to be out of step with every majority of the members"));
-  EXPECT_THAT(text, Not(HasSubstr("OUR OWN CLOCK")));
+  EXPECT_THAT(text, HasSubstr("c:1: clock disagrees with the majority of members"));
+  EXPECT_THAT(text, Not(HasSubstr("host's clock disagrees")));
 }
 
 TEST_F(TableTest, AClaimAboutAClockIsShownAsOne) {
