@@ -40,7 +40,7 @@ void section(Fields& fields, PlacementOptions& options) {
   fields.optional("self", &options.self,
                   "This daemon's entry in `peers`. Defaults to the peer that has an address of this host.");
   fields.optional("port", &options.port, "HTTP port for peers that are listed without one.");
-  fields.check("port", options.port >= 1 && options.port <= kMostPort, "must be 1 to 65535");
+  fields.check("port", options.port >= 1 && options.port <= kMostPort, "must be between 1 and 65535");
   fields.optional("interval", &options.interval,
                   "How often this daemon queries higher-ranked peers for the targets that they probe.");
   fields.check(

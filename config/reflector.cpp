@@ -54,9 +54,9 @@ void section(Fields& fields, ReflectorOptions& options) {
                   "Rate limit for replies per source address.");
   const auto sensible = [](std::uint64_t packets) { return packets >= 1 && packets <= kMostPackets; };
   fields.check("packets_per_second", sensible(options.packets_per_second),
-               fmt::format("must be 1 to {}", kMostPackets));
+               fmt::format("must be between 1 and {}", kMostPackets));
   fields.check("packets_per_second_and_source", sensible(options.packets_per_second_and_source),
-               fmt::format("must be 1 to {}", kMostPackets));
+               fmt::format("must be between 1 and {}", kMostPackets));
 }
 
 }  // namespace

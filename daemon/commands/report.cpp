@@ -55,7 +55,7 @@ int report_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     return 1;
   }
   if (!read->last_alive) {
-    err << fmt::format("quorumwatch: there is no journal in {}\n", journal);
+    err << fmt::format("quorumwatch: no journal found in {}\n", journal);
     return 1;
   }
   if (!flags.target.empty()) say_what_is_meant(flags.target, known, err);

@@ -43,7 +43,7 @@ std::string describe_change(const std::vector<std::string>& all, const std::vect
   std::vector<std::string> changes;
   if (!added.empty()) changes.push_back(is_or_are(added, "new"));
   if (!gone.empty()) changes.push_back(is_or_are(gone, "gone"));
-  const auto list = all.empty() ? "nobody" : join(all, kMaxNamed, ", ");
+  const auto list = all.empty() ? "none" : join(all, kMaxNamed, ", ");
   return changes.empty() ? list : fmt::format("{} ({})", list, fmt::join(changes, ", "));
 }
 

@@ -22,21 +22,21 @@ WRONG = [
     ("targets:\n  - {system: redsi, name: a, members: [b]}\n", 2, "redis"),
     ("targets:\n  - {sytem: redis, name: a, members: [b]}\n", 2, "did you mean 'system'?"),
     (f"targets:\n{TARGET}, intervall: 5s}}\n", 2, "did you mean 'interval'?"),
-    (f"targets:\n{TARGET}, nonsense: 5s}}\n", 2, "known here: "),
-    ("targets:\n  - system: redis\n    name: a\n    members:[b]\n    interval: 1s\n", 4, "a blank is missing after 'members:'"),
-    ("targets:\n\t- {system: redis, name: a, members: [b]}\n", 2, "a tab in the indentation"),
+    (f"targets:\n{TARGET}, nonsense: 5s}}\n", 2, "valid keys: "),
+    ("targets:\n  - system: redis\n    name: a\n    members:[b]\n    interval: 1s\n", 4, "a space is missing after 'members:'"),
+    ("targets:\n\t- {system: redis, name: a, members: [b]}\n", 2, "tab in the indentation"),
     ("targets:\n  - system: redis\n   name: a\n", 3, "not YAML"),
     ("targets:\n  - {system: redis, name: a, members: [b}\n", 2, "not YAML"),
-    ("targets:\n  - {system: redis, name: 'a, members: [b]}\n", 0, "a quote is still open"),
-    ("targets:\n  - system: redis\n  \u00a0- name: a\n", 3, "type it anew"),
-    ("targets: []\ntargets: []\n", 2, "duplicate key 'targets'; the first one is in line 1"),
-    ("targets: []\n---\ntargets: []\n", 2, "one file is one document"),
+    ("targets:\n  - {system: redis, name: 'a, members: [b]}\n", 0, "unclosed quote"),
+    ("targets:\n  - system: redis\n  \u00a0- name: a\n", 3, "replace it with a regular space"),
+    ("targets: []\ntargets: []\n", 2, "duplicate key 'targets'; first defined on line 1"),
+    ("targets: []\n---\ntargets: []\n", 2, "must contain a single YAML document"),
     # Missing and empty things.
-    ("", 0, "no targets are 'targets: []'"),
+    ("", 0, "write 'targets: []' to run without targets"),
     ("rules: {files: []}\n", 1, "missing key 'targets'"),
     ("targets:\n  - {system: redis, members: [b]}\n", 2, "missing key 'name'"),
     ("targets:\n  - {system: redis, name: a}\n", 2, "missing key 'members'"),
-    ("targets:\n  - {system: redis, name: a, members: []}\n", 2, "must name at least one data node"),
+    ("targets:\n  - {system: redis, name: a, members: []}\n", 2, "must list at least one data node"),
     ("targets:\n  - {system: redis, name: '', members: [b]}\n", 2, "must be 1 to 128"),
     ("targets:\n  - {system: redis, name: a b, members: [c]}\n", 2, "must be 1 to 128"),
     # Values.
@@ -46,49 +46,49 @@ WRONG = [
     (f"targets:\n{TARGET}, interval: 1s, timeout: 2s}}\n", 2, "must not be longer than interval (1s)"),
     (f"defaults: {{interval: soon}}\ntargets:\n{TARGET}}}\n{TARGET[:-1].replace('name: a', 'name: b')}]}}\n", 1, "expected a duration"),
     (f"targets:\n{TARGET}, placement: two_nodes}}\n", 2, "expected one of"),
-    ("targets:\n  - {system: kafka, name: a, bootstrap: [b], series_limit: many}\n", 2, "expected a whole number"),
+    ("targets:\n  - {system: kafka, name: a, bootstrap: [b], series_limit: many}\n", 2, "expected an integer"),
     (f"targets:\n{TARGET}, tls: {{insecure_skip_verify: maybe}}}}\n", 2, "expected true or false"),
     # Addresses.
-    ("targets:\n  - {system: redis, name: a, members: ['b:0']}\n", 2, "the port must be within 1 and 65535"),
+    ("targets:\n  - {system: redis, name: a, members: ['b:0']}\n", 2, "the port must be between 1 and 65535"),
     ("targets:\n  - {system: redis, name: a, members: ['b:http']}\n", 2, "expected a port number"),
     ("targets:\n  - {system: redis, name: a, members: ['redis://b']}\n", 2, "without a scheme"),
-    ("targets:\n  - {system: redis, name: a, members: ['10.0.0.300']}\n", 2, "not an IPv4 address"),
+    ("targets:\n  - {system: redis, name: a, members: ['10.0.0.300']}\n", 2, "invalid IPv4 address"),
     ("targets:\n  - {system: redis, name: a, members: ['::1:6379x']}\n", 2, "[IPv6 address]:port"),
-    ("targets:\n  - {system: redis, name: a, members: [b, b]}\n", 2, "is there twice"),
-    ("targets:\n  - {system: redis, name: a, members: [b]}\n  - {system: redis, name: a, members: [c]}\n", 3, "of this name in line 2"),
+    ("targets:\n  - {system: redis, name: a, members: [b, b]}\n", 2, "is listed twice"),
+    ("targets:\n  - {system: redis, name: a, members: [b]}\n  - {system: redis, name: a, members: [c]}\n", 3, "with this name is defined on line 2"),
     ("targets:\n  - {system: clocks, name: a, members: ['chrony:///run/chrony/chronyd.sock']}\n", 2, "cmdport 323"),
     ("targets:\n  - {system: host, name: a, chrony: /run/chrony/chronyd.sock}\n", 2, "cmdport 323"),
-    ("targets:\n  - {system: clocks, name: a, members: ['10.0.0.1']}\n", 2, "must begin with ntp://"),
+    ("targets:\n  - {system: clocks, name: a, members: ['10.0.0.1']}\n", 2, "must start with ntp://"),
     ("targets:\n  - {system: etcd, name: a, members: {files: [m.txt]}}\n", 2, "ends in .json, .yml or .yaml"),
     # Files and secrets.
-    (f"targets:\n{TARGET}, password_file: no.password}}\n", 2, "there is no such file"),
+    (f"targets:\n{TARGET}, password_file: no.password}}\n", 2, "no such file (the value is not shown"),
     (f"targets:\n{TARGET}, password_file: /}}\n", 2, "not a regular file"),
     (f"targets:\n{TARGET}, password_file: empty}}\n", 2, "is empty"),
-    (f"targets:\n{TARGET}, password_file: 'env:QW_NOT_SET'}}\n", 2, "the environment has no variable 'QW_NOT_SET'"),
+    (f"targets:\n{TARGET}, password_file: 'env:QW_NOT_SET'}}\n", 2, "environment variable 'QW_NOT_SET' is not set"),
     (f"targets:\n{TARGET}, password_file: 'credential:redis'}}\n", 2, "LoadCredential="),
-    (f"targets:\n{TARGET}, password: {SECRET}}}\n", 2, "'password_file' names a file that holds it"),
-    (f"targets:\n{TARGET}, password_file: {SECRET}}}\n", 2, "there is no such file"),
-    (f"targets:\n  - {{system: redis, name: a, members: ['monitor:{SECRET}@b:6379']}}\n", 2, "do not belong into an address"),
+    (f"targets:\n{TARGET}, password: {SECRET}}}\n", 2, "'password_file' takes the path of a file that contains the value"),
+    (f"targets:\n{TARGET}, password_file: {SECRET}}}\n", 2, "no such file (the value is not shown"),
+    (f"targets:\n  - {{system: redis, name: a, members: ['monitor:{SECRET}@b:6379']}}\n", 2, "must not contain a username or password"),
     (f"targets:\n  - {{system: postgres, name: a, username: monitor, members: ['postgres://monitor:{SECRET}@b/postgres']}}\n", 2, "without a scheme"),
-    (f"targets:\n  - {{system: redis, name: a, members: {{dns: ['monitor:{SECRET}@b']}}}}\n", 2, "do not belong into an address"),
+    (f"targets:\n  - {{system: redis, name: a, members: {{dns: ['monitor:{SECRET}@b']}}}}\n", 2, "must not contain a username or password"),
     (f"targets: []\nalertmanagers: [{{url: 'monitor:{SECRET}@b:9093'}}]\n", 2, "expected an address such as http://host:port"),
-    (f"targets: []\nalertmanagers: [{{url: 'http://monitor:{SECRET}@b:9093'}}]\n", 2, "do not belong into an address"),
-    (f"targets: []\nplacement: {{peers: ['monitor:{SECRET}@b']}}\n", 2, "expected an address, a name or a service"),
-    (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem}}}}\n", 2, "needs key_file beside it"),
-    (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem, key_file: other.pem}}}}\n", 2, "fit"),
-    (f"targets:\n{TARGET}, tls: {{ca_file: empty}}}}\n", 2, "holds no certificate"),
+    (f"targets: []\nalertmanagers: [{{url: 'http://monitor:{SECRET}@b:9093'}}]\n", 2, "must not contain a username or password"),
+    (f"targets: []\nplacement: {{peers: ['monitor:{SECRET}@b']}}\n", 2, "expected an address, a DNS name or an SRV name"),
+    (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem}}}}\n", 2, "requires key_file"),
+    (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem, key_file: other.pem}}}}\n", 2, "match"),
+    (f"targets:\n{TARGET}, tls: {{ca_file: empty}}}}\n", 2, "contains no PEM certificate"),
     (f"targets:\n{TARGET}, tls: {{ca_file: no.pem}}}}\n", 2, "no such file"),
     # Rules and alerts.
-    ("targets: []\nalertmanagers:\n  - http://a\n  - http://b:99999\n", 4, "the port must be within"),
+    ("targets: []\nalertmanagers:\n  - http://a\n  - http://b:99999\n", 4, "the port must be between"),
     ("targets: []\nrules:\n  files: [missing.rules.yml]\n", 3, "no such file"),
-    ("targets: []\nrules:\n  files: ['alerts/*.rules.yml']\n", 3, "no rule is loaded by"),
-    ("targets: []\nrules:\n  files: [none.rules.yml]\n", 3, "no rule is loaded by"),
+    ("targets: []\nrules:\n  files: ['alerts/*.rules.yml']\n", 3, "no rules found in"),
+    ("targets: []\nrules:\n  files: [none.rules.yml]\n", 3, "no rules found in"),
     ("targets: []\nrules: {files: [wrong.rules.yml]}\n", 4, "could not parse expression"),
     ("targets: []\nrules: {external_url: quorumwatch}\n", 2, "expected an address such as http://host:port"),
     ("targets: []\nalerting: {mode: shadow}\n", 2, "shadow needs alerting.prometheus"),
     ("targets: []\nalerting: {relabel: [{action: replace}]}\n", 2, "replace needs target_label"),
     ("targets: []\nalertmanagers: [{url: 'http://b', username: a, bearer_token_file: token}]\n", 2, "not both"),
-    ("targets: []\nalertmanagers: [{url: 'http://b', tls: {}}]\n", 2, "the url does not say https"),
+    ("targets: []\nalertmanagers: [{url: 'http://b', tls: {}}]\n", 2, "requires an https:// url"),
 ]
 
 
@@ -152,7 +152,7 @@ class WrongConfigurations(Folder):
         self.write("blank", SECRET + " \n")
         file = self.write("q.yml", f"targets:\n{TARGET}, password_file: blank}}\nalertmanagers: http://b:9093\n")
         done = subprocess.run([DAEMON, "check", file], capture_output=True, text=True, timeout=20, check=True)
-        self.assertIn("is part of the secret", done.stderr)
+        self.assertIn("is treated as part of the secret", done.stderr)
         self.assertNotIn(SECRET, done.stdout + done.stderr)
 
 
@@ -186,32 +186,32 @@ class Refusals(Folder):
 
     def test_tls_on_a_plain_port(self):
         port = self.redis()
-        self.assertIn("perhaps it speaks no TLS at this port", self.refusal(f"system: redis, members: ['127.0.0.1:{port}'], tls: {{}}"))
+        self.assertIn("may not use TLS on this port", self.refusal(f"system: redis, members: ['127.0.0.1:{port}'], tls: {{}}"))
 
     def test_plain_on_a_tls_port(self):
         port = free_port()
         self.serve(port, "openssl", "s_server", "-quiet", "-accept", str(port), "-cert", "cert.crt", "-key", "cert.key")
         for system in ("etcd", "redis"):
-            self.assertIn("perhaps it wants TLS", self.refusal(f"system: {system}, members: ['127.0.0.1:{port}']"))
+            self.assertIn("may require TLS", self.refusal(f"system: {system}, members: ['127.0.0.1:{port}']"))
 
     def test_certificates(self):
         port = free_port()
         self.serve(port, "openssl", "s_server", "-quiet", "-accept", str(port), "-cert", "cert.crt", "-key", "cert.key", "-Verify", "1",
                    "-verify_return_error", "-CAfile", "cert.crt")
         member = f"system: etcd, members: ['127.0.0.1:{port}']"
-        self.assertIn("name the authority that signed it in ca_file", self.refusal(f"{member}, tls: {{}}"))
-        self.assertIn("none is configured: cert_file and key_file", self.refusal(f"{member}, tls: {{ca_file: cert.crt}}"))
+        self.assertIn("set ca_file to the issuing CA", self.refusal(f"{member}, tls: {{}}"))
+        self.assertIn("none is configured: set cert_file and key_file", self.refusal(f"{member}, tls: {{ca_file: cert.crt}}"))
 
     def test_a_watched_file_that_is_no_certificate(self):
-        self.assertIn("no certificate in PEM form", self.refusal("system: certificates, files: [token]"))
+        self.assertIn("no PEM certificate", self.refusal("system: certificates, files: [token]"))
 
     def test_another_service_at_the_port(self):
         port = self.redis()
-        self.assertIn("perhaps", self.refusal(f"system: etcd, members: ['127.0.0.1:{port}']"))
+        self.assertIn("another service uses this port", self.refusal(f"system: etcd, members: ['127.0.0.1:{port}']"))
 
     def test_a_sentinel_among_the_data_nodes(self):
         port = self.redis(self.write("sentinel.conf", ""), "--sentinel")
-        self.assertIn("it is a Sentinel and belongs under 'sentinels'", self.refusal(f"system: redis, members: ['127.0.0.1:{port}']"))
+        self.assertIn("this server is a Sentinel: move it to 'sentinels'", self.refusal(f"system: redis, members: ['127.0.0.1:{port}']"))
 
 
 if __name__ == "__main__":

@@ -46,7 +46,7 @@ Result<ClockAddress> ClockAddress::parse(std::string_view text) {
   const auto scheme =
       std::ranges::find_if(kSchemes, [&](const Scheme& one) { return text.starts_with(one.prefix); });
   if (scheme == kSchemes.end())
-    return fail(ErrorKind::config, "must begin with ntp://, chrony://, http:// or https://");
+    return fail(ErrorKind::config, "must start with ntp://, chrony://, http:// or https://");
   const auto rest = text.substr(scheme->prefix.size());
   const auto slash = std::min(rest.find('/'), rest.size());
   auto at = net::HostPort::parse(rest.substr(0, slash), scheme->port);

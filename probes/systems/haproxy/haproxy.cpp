@@ -193,7 +193,7 @@ ProbeMaker read_haproxy(config::Fields& fields) {
   fields.check("members", found || !options.members.empty(), "needs at least one address");
   fields.optional("path", &options.path, "The `stats uri`, for members that do not specify a path.");
   fields.check("path", options.path.starts_with('/') && check_proxy("host" + options.path),
-               "must begin with a slash and contain no spaces");
+               "must start with '/' and contain no spaces");
   config::tls_fields(fields, options.tls);
   for (const auto& member : options.members) {
     if (const auto good = check_proxy(member); !good)

@@ -289,7 +289,7 @@ Error MysqlConnection::login_failed(Handle& handle) {
 }
 
 Task<Result<void>> MysqlConnection::finish_statement(Handle& handle, SteadyTime deadline) {
-  const auto done = co_await finish_call(handle, deadline, "reading the answer");
+  const auto done = co_await finish_call(handle, deadline, "reading the reply");
   if (done || done.error().kind() != ErrorKind::timeout) co_return done;
   const auto timeout = done.error().within(mysql_statement_name(handle.text));
   limit_->abandon(duplicate_socket(mysql_get_socket(handle.mysql)), handle.text, timeout);

@@ -222,7 +222,7 @@ ProbeMaker read_nats(config::Fields& fields) {
   options.access =
       read_http_access(fields, 8222, "Monitoring address of every JetStream server (default port 8222).");
   fields.optional("path", &options.path, "The servers' http_base_path, if set.");
-  fields.check("path", options.path.empty() || options.path.starts_with('/'), "must begin with a slash");
+  fields.check("path", options.path.empty() || options.path.starts_with('/'), "must start with '/'");
   options.path = net::encode_path(options.path.substr(0, options.path.find_last_not_of('/') + 1));
   options.wanted = read_name_filter(
       fields, "streams",

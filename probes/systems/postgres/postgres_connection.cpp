@@ -323,7 +323,7 @@ Task<Result<void>> PostgresConnection::read_answers(std::size_t wanted, Postgres
   bool at_end = false;  // of what belongs to one statement
   while (true) {
     const auto ready =
-        co_await wait_for(descriptor, stream_descriptor::wait_read, deadline, "reading the answer");
+        co_await wait_for(descriptor, stream_descriptor::wait_read, deadline, "reading the reply");
     if (!ready) co_return std::unexpected(ready.error());
     if (bytes_received(descriptor) - before > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("the reply is larger than {} bytes", kMostBytes));
@@ -357,7 +357,7 @@ Task<Result<PostgresTable>> PostgresConnection::command(std::string text, Steady
   }
   while (PQisBusy(conn) == 1) {
     const auto ready =
-        co_await wait_for(PQsocket(conn), stream_descriptor::wait_read, deadline, "reading the answer");
+        co_await wait_for(PQsocket(conn), stream_descriptor::wait_read, deadline, "reading the reply");
     if (!ready) co_return std::unexpected(ready.error());
     if (bytes_received(PQsocket(conn)) - before > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("the reply is larger than {} bytes", kMostBytes));

@@ -201,7 +201,7 @@ std::vector<std::string> postgres_statements(int server_version) {
 Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExchange& exchange) {
   const auto& answers = exchange.answers;
   if (answers.size() != parts && answers.size() != senders) {
-    return fail(ErrorKind::protocol, fmt::format("{} answers", answers.size()));
+    return fail(ErrorKind::protocol, fmt::format("unexpected number of query results: {}", answers.size()));
   }
   const auto& its_role = answers[role];
   const auto& its_log = answers[log];

@@ -49,7 +49,7 @@ void declare(config::Fields& fields, RedisOptions& options) {
 
 void check(config::Fields& fields, RedisOptions& options) {
   fields.check("members", options.finds_members || !options.members.empty(),
-               "must name at least one data node");
+               "must list at least one data node");
   std::set<net::HostPort> seen;
   options.nodes = read_members(fields, {.default_port = kRedisPort}, options.members, seen);
   options.sentinel_nodes =

@@ -34,7 +34,7 @@ TEST(Report, TellsWhatTheDaemonSawAfterItHasEnded) {
         {"run", "--config.file=" + config, "--web.listen-address=127.0.0.1:0", "--storage.path=" + state});
     const auto address = daemon.address();
     ASSERT_NE(address, "") << daemon.output();
-    EXPECT_TRUE(comes_to_say(address, "/api/v1/journal?target=redis/nobody", "nobody answers"));
+    EXPECT_TRUE(comes_to_say(address, "/api/v1/journal?target=redis/nobody", "all probes failed"));
     EXPECT_TRUE(comes_to_say(address, "/api/v1/journal?kind=daemon", "the daemon has started"));
     EXPECT_TRUE(comes_to_say(address, "/metrics", "\nquorumwatch_journal_write_errors_total 0\n"));
     EXPECT_EQ(http(address, "GET", "/api/v1/journal?limit=x").status, 400);
@@ -47,9 +47,9 @@ TEST(Report, TellsWhatTheDaemonSawAfterItHasEnded) {
   Child report({"report", "--storage.path=" + state, "nobody"});
   EXPECT_EQ(report.wait_exit(), 0) << report.output();
   EXPECT_THAT(report.output(), HasSubstr("# Incident report"));
-  EXPECT_THAT(report.output(), HasSubstr("**redis nobody**: nobody answers"));
-  EXPECT_THAT(report.output(), HasSubstr("it was stopped"));
-  EXPECT_THAT(report.output(), HasSubstr("not known: the daemon is down"));
+  EXPECT_THAT(report.output(), HasSubstr("**redis nobody**: all probes failed"));
+  EXPECT_THAT(report.output(), HasSubstr(": clean shutdown"));
+  EXPECT_THAT(report.output(), HasSubstr("unknown: quorumwatch is not running"));
   Child other({"report", "--storage.path=" + state, "nobdy", "--since=2h"});
   EXPECT_EQ(other.wait_exit(), 0);
   EXPECT_THAT(other.output(), HasSubstr("did you mean 'nobody'?"));
@@ -64,7 +64,7 @@ TEST(Report, NeedsAJournal) {
   EXPECT_THAT(nowhere.output(), HasSubstr("/var/lib/quorumwatch for the systemd service"));
   Child empty({"report", "--storage.path=" + file.substr(0, file.rfind('/'))});
   EXPECT_EQ(empty.wait_exit(), 1);
-  EXPECT_THAT(empty.output(), HasSubstr("there is no journal in"));
+  EXPECT_THAT(empty.output(), HasSubstr("no journal found in"));
   const auto refused = [](const std::vector<std::string_view>& args) {
     const auto flags = parse_flags(args);
     return flags ? "" : flags.error().message();

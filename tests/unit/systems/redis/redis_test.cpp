@@ -390,11 +390,11 @@ TEST_F(RedisProbe, GivesTheWordsOfARefusal) {
       {":5\r\n", ErrorKind::protocol, "INFO: expected a string"},
       {"$0\r\n\r\n", ErrorKind::protocol, "INFO: no role"},
       {"$13\r\nrole:sentinel\r\n", ErrorKind::config, "this server is a Sentinel: move it to 'sentinels'"},
-      {"HTTP/1.1 400\r\n", ErrorKind::protocol, "not RESP: no reply starts with byte 0x48 at offset 0"},
+      {"HTTP/1.1 400\r\n", ErrorKind::protocol, "not RESP: invalid type byte 0x48 at offset 0"},
       {"$1000000000\r\n", ErrorKind::too_large,
-       "string of 1000000000 bytes where 1048576 are allowed in a reply at offset 0"},
+       "string of 1000000000 bytes exceeds the reply limit of 1048576 at offset 0"},
       {"*221422214\r\n", ErrorKind::too_large,
-       "array of 221422214 where 100000 elements are allowed in a reply at offset 0"},
+       "array of 221422214 elements exceeds the reply limit of 100000 at offset 0"},
   };
   for (const auto& c : cases) {
     auto script = node(c.reply, "-ERR no\r\n");
@@ -672,7 +672,7 @@ TEST(RedisOptions, AreCheckedWhenTheyAreRead) {
     Values values;
     std::string_view problem;
   } cases[] = {
-      {{}, "members: must name at least one data node"},
+      {{}, "members: must list at least one data node"},
       {{{"members", {"a:1", "a:1"}}}, "members: a:1 is listed twice"},
       {{{"members", {"a"}}, {"sentinels", {"a:6379"}}}, "sentinels: a:6379 is listed twice"},
       {{{"members", {"a"}}, {"sentinel_master", {"m"}}}, "sentinel_master: needs 'sentinels'"},
