@@ -84,8 +84,8 @@ TEST_F(ChangeLogTest, AMemberThatIsNoneAnyMoreDoesNotAnswerAgain) {
     observe(12, true);
   });
   EXPECT_THAT(logged,
-              testing::Not(testing::Contains(testing::AllOf(HasSubstr("again"), HasSubstr("member=a")))));
-  EXPECT_THAT(logged, testing::Contains(testing::AllOf(HasSubstr("again"), HasSubstr("member=b"))));
+              testing::Not(testing::Contains(testing::AllOf(HasSubstr("recovered"), HasSubstr("member=a")))));
+  EXPECT_THAT(logged, testing::Contains(testing::AllOf(HasSubstr("recovered"), HasSubstr("member=b"))));
 }
 
 TEST_F(ChangeLogTest, WhileNobodyAnswersMembersAreNotListedOneByOne) {

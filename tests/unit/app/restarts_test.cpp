@@ -245,7 +245,7 @@ TEST_F(Restarts, NoMessageRepeatsASecretThatStandsInTheWrongPlace) {
                               "- {system: redis, name: b, members: 'a:1,b:1', tls: {key_file: hunter2}}\n")});
   EXPECT_EQ(check.wait_exit(), 2);
   EXPECT_THAT(check.output(), testing::Not(HasSubstr("hunter2")));
-  EXPECT_THAT(check.output(), HasSubstr("a blank is missing after 'password:'"));
+  EXPECT_THAT(check.output(), HasSubstr("a space is missing after 'password:'"));
   EXPECT_THAT(check.output(), HasSubstr("write a list"));
 }
 

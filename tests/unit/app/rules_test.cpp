@@ -140,7 +140,7 @@ TEST(StateStore, SetsAsideWhatIsDamaged) {
   const auto damaged = store.load();
   ASSERT_TRUE(damaged);
   EXPECT_FALSE(damaged->state);
-  EXPECT_EQ(damaged->set_aside, "no alert state of this version");
+  EXPECT_EQ(damaged->set_aside, "not an alert state file, or an unsupported version");
   rules::SavedState state;
   state.at = 7;
   ASSERT_TRUE(store.save(state));

@@ -168,7 +168,7 @@ TEST(RoundJson, HasTrainsOfPacketsAndSomeOfThePackets) {
   const auto& peer = read.at("peers").at(0);
   EXPECT_EQ(peer.at("rtt_seconds"), 0.00012);
   EXPECT_TRUE(peer.at("in_trouble").as_bool());
-  EXPECT_EQ(peer.at("cause"), "packets are lost on the way there");
+  EXPECT_EQ(peer.at("cause"), "packet loss on the forward path");
 }
 
 TEST(TargetsJson, HasEveryTargetWithItsAge) {

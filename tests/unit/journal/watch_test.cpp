@@ -247,7 +247,7 @@ TEST(Watch, AConsumersStatusBeginsChangesAndEnds) {
   consumer(rounds, "stopped");
   auto events = watch.on_round(rounds.good(1));
   ASSERT_THAT(words(events), ElementsAre("began stopped billing on orders"));
-  EXPECT_EQ(events[0].text, "stopped; nobody is in the group, and 8705 messages wait");
+  EXPECT_EQ(events[0].text, "stopped; the group has no members, and 8705 messages are pending");
   consumer(rounds, "unknown");
   EXPECT_THAT(watch.on_round(rounds.good(2)), IsEmpty());
   EXPECT_TRUE(watch.conditions().at(0).unknown_since) << "neither wrong nor over";

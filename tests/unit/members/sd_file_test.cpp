@@ -78,7 +78,7 @@ TEST(SdFile, RefusesWithPlaces) {
 
 TEST(SdFile, RefusesHalfAFile) {
   EXPECT_THAT(read("[{\"targets\": [\"a:1\", \"b:", "sd.json"),
-              ElementsAre("sd.json:2:1: not YAML: a quote is still open here, where the document ends"));
+              ElementsAre("sd.json:2:1: not YAML: unclosed quote at the end of the document"));
   EXPECT_THAT(read("[{\"targets\": [\"a:1\"]}", "sd.json"), ElementsAre(HasSubstr("sd.json:")));
 }
 

@@ -34,7 +34,7 @@ TEST(Wires, SayWhatIsWrongInWords) {
             "unavailable");
   auto silent = row("a");
   silent.seconds.reset();
-  EXPECT_EQ(describe(silent), "no answer");
+  EXPECT_EQ(describe(silent), "no response");
 }
 
 TEST(Wires, AreReadFromTheSamplesOfARound) {

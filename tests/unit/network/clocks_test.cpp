@@ -144,7 +144,7 @@ TEST(DateAim, AsksAtOnceWhenNothingIsKnownOrTimeIsShort) {
 
 TEST(ClocksKind, SaysWhatItCannotSee) {
   EXPECT_EQ(kClocks.system, "clocks");
-  EXPECT_NE(kClocks.cannot_see.find("one way"), std::string_view::npos);
+  EXPECT_NE(kClocks.cannot_see.find("Asymmetric network delay"), std::string_view::npos);
 }
 
 }  // namespace

@@ -130,7 +130,7 @@ TEST(Recording, SaysWhatCannotBeRead) {
   const auto odd = read_text(good.substr(0, good.size() - 4) +
                              "claim member=a colour=red\nclaim member=a asked=never\nzebra\n");
   EXPECT_EQ(odd.outcome.skipped, 3U);
-  EXPECT_THAT(odd.outcome.problem, HasSubstr("'colour' is unknown"));
+  EXPECT_THAT(odd.outcome.problem, HasSubstr("unknown field 'colour'"));
   EXPECT_EQ(odd.all.size(), 1U);
 }
 

@@ -118,7 +118,7 @@ TEST(RuleFile, FindsDuplicates) {
       "r.yml");
   const auto found = find_duplicate_rules(file.groups);
   ASSERT_EQ(found.size(), 1U);
-  EXPECT_EQ(found[0].print(), "r.yml:5:5: duplicate rule a: the one in line 4 has the same labels");
+  EXPECT_EQ(found[0].print(), "r.yml:5:5: duplicate rule a: the rule in line 4 has the same labels");
 }
 
 TEST(RuleFile, AgreesWithPromtoolOnItsOwnFiles) {

@@ -363,7 +363,7 @@ TEST_F(Steady, TheRowsForPeopleSayWhy) {
   ASSERT_EQ(rows.size(), 1U);
   EXPECT_EQ(rows[0].group, "g");
   EXPECT_EQ(rows[0].status, ConsumerStatus::stopped);
-  EXPECT_EQ(describe(rows[0]), "nobody is in the group, and 150 messages wait");
+  EXPECT_EQ(describe(rows[0]), "the group has no members, and 150 messages are pending");
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ TEST(PostgresConfiguration, RefusesWhatContradictsItself) {
     GivenFields::Values values;
     std::string problem;
   } cases[]{{{{"members", {}}}, "members: needs at least one address"},
-            {{{"members", {"a:1", "a:1"}}}, "members: a:1 is there twice"},
+            {{{"members", {"a:1", "a:1"}}}, "members: a:1 is listed twice"},
             {{{"members", {"a b"}}}, "members: 'a b'"},
             {{{"username", {""}}}, "username: must not be empty"},
             {{{"database", {""}}}, "database: must not be empty"},

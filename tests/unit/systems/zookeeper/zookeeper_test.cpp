@@ -128,9 +128,9 @@ TEST(Zookeeper, SaysWhyItGetsNoAnswer) {
   Ensemble three(
       {{}, says("srvr is not executed because it is not in the whitelist.\n"), says("HTTP/1.1 400\n")});
   EXPECT_FALSE(three.round().success);
-  EXPECT_THAT(three.round().reason, HasSubstr("perhaps it wants TLS"));
+  EXPECT_THAT(three.round().reason, HasSubstr("may require TLS"));
   EXPECT_THAT(three.round().reason, HasSubstr("add it to 4lw.commands.whitelist"));
-  EXPECT_THAT(three.round().reason, HasSubstr("not ZooKeeper?"));
+  EXPECT_THAT(three.round().reason, HasSubstr("check that this is a ZooKeeper client port"));
 }
 
 TEST(Zookeeper, AMemberThatIsDownFromTheStartIsAVoterThatFailed) {
