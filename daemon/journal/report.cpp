@@ -16,6 +16,7 @@
 #include "daemon/journal/excerpt.hpp"
 #include "daemon/journal/incidents.hpp"
 #include "daemon/journal/open_events.hpp"
+#include "daemon/journal/timeline_entry.hpp"
 
 namespace qw::journal {
 namespace {
@@ -54,7 +55,8 @@ std::string whom(const Event& event) {
   return out.empty() ? "quorumwatch" : out;
 }
 std::string sentence(const Event& event) {
-  return whom(event) + ": " + escape_markdown(event.text);
+  const auto text = timeline_entry(event).text;
+  return text.empty() ? whom(event) : whom(event) + ": " + escape_markdown(text);
 }
 
 std::string evidence_of(const Event& event) {
@@ -78,6 +80,7 @@ class Report {
     if (!std::ranges::is_sorted(events_, {}, &Event::at)) sort_stably(events_, &Event::at);
     for (const auto& event : events_) {
       if (event.kind == Kind::delivery && event.what == "acknowledged") acknowledged_.push_back(&event);
+      if (!shown_.empty() && is_superseded(*shown_.back(), event)) shown_.pop_back();
       const bool within = event.at >= options.from && event.at <= options.to;
       if (within && (event.kind == Kind::daemon || is_about(event.target, options.target)))
         shown_.push_back(&event);
@@ -260,7 +263,8 @@ class Report {
         line("{}### {}\n", day.empty() ? "" : "\n", today);
         day = today;
       }
-      const auto change = event->change == Change::happened ? "" : fmt::format(" *{}*", name(event->change));
+      const auto label = timeline_entry(*event).label;
+      const auto change = label.empty() ? "" : fmt::format(" *{}*", label);
       line("* **{}** {}{} {}", time_of_day(event->at), name(event->severity), change, sentence(*event));
       if (const auto evidence = evidence_of(*event); !evidence.empty()) line("  ({})", evidence);
     }

@@ -20,6 +20,11 @@ void write_state(Html& html, const AlertView& alert, WallTime now) {
   html.leaf("span", {{"class", alert.firing ? "bad" : "part"}}, alert.firing ? "firing" : "pending");
   html.text(" since ");
   write_time(html, alert.since, now);
+  if (alert.active_since) {
+    const auto active = html.in("p", {{"class", "soft"}});
+    html.text("active since ");
+    write_time(html, *alert.active_since, now);
+  }
   if (alert.silenced) html.leaf("p", {{"class", "soft"}}, "silenced in Alertmanager");
   if (!alert.unknown_since) return;
   const auto note = html.in("p", {{"class", "unknown"}});

@@ -33,7 +33,9 @@ AlertView copy(const ActiveAlert& alert, Nanoseconds offset) {
     if (!is_shown_elsewhere(name)) out.labels.set(name, value);
   }
   out.value = alert.value;
-  out.since = wall(alert.active_at);
+  const auto since = out.firing ? alert.fired_at.value_or(alert.active_at) : alert.active_at;
+  out.since = wall(since);
+  if (since != alert.active_at) out.active_since = wall(alert.active_at);
   if (alert.unknown_since) out.unknown_since = wall(*alert.unknown_since);
   out.summary = alert.annotations.get("summary");
   out.description = alert.annotations.get("description");

@@ -22,7 +22,8 @@ struct AlertView {
   TargetId target;        ///< empty where its labels name none
   Labels labels;          ///< besides those that name the alert, its target and this daemon
   double value = 0;
-  WallTime since;
+  WallTime since;                         ///< of its current state, pending or firing
+  std::optional<WallTime> active_since;   ///< of a firing alert that was pending first
   std::optional<WallTime> unknown_since;  ///< since when its target does not answer
   std::string summary, description, runbook_url;
 };

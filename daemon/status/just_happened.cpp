@@ -4,6 +4,7 @@
 #include <iterator>
 #include <vector>
 
+#include "daemon/journal/timeline_entry.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/status/words.hpp"
 
@@ -56,12 +57,8 @@ std::string words_of(const Line& line) {
   const auto& event = *line.event;
   std::string out;
   if (!event.subject.empty()) out += event.subject + ": ";
-  if (event.change == Change::ended) {
-    auto what = event.what;
-    std::ranges::replace(what, '_', ' ');
-    out += fmt::format("{} ended: ", what);
-  }
-  out += event.text;
+  const auto entry = journal::timeline_entry(event);
+  out += entry.label + (entry.label.empty() || entry.text.empty() ? "" : ": ") + entry.text;
   if (line.times > 1) out += fmt::format(" ({} times in 5 min)", line.times);
   return out;
 }

@@ -1,25 +1,12 @@
 #include <fmt/format.h>
 
-#include <algorithm>
-
+#include "daemon/journal/timeline_entry.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/status/words.hpp"
 
 namespace qw::status {
 namespace {
-
-std::string_view words_of(journal::Change change) {
-  switch (change) {
-    case journal::Change::began:
-      return "began";
-    case journal::Change::ended:
-      return "ended";
-    case journal::Change::happened:
-      break;
-  }
-  return "";
-}
 
 void write_event(Html& html, const journal::Event& event, bool with_target, WallTime now) {
   const auto severity = event.change == journal::Change::ended ? "info" : class_of(event.severity);
@@ -30,19 +17,15 @@ void write_event(Html& html, const journal::Event& event, bool with_target, Wall
     write_target(html, event.target);
     html.text(" ");
   }
-  const auto change = words_of(event.change);
-  if (!change.empty()) {
-    html.leaf("b", change);
-    html.text(": ");
+  const auto entry = journal::timeline_entry(event);
+  if (!entry.label.empty()) html.leaf("b", entry.label);
+  bool first = entry.label.empty();
+  for (const auto* part : {&event.subject, &entry.text}) {
+    if (part->empty()) continue;
+    if (!first) html.text(": ");
+    html.text(*part);
+    first = false;
   }
-  if (!event.subject.empty()) html.text(event.subject + ": ");
-  // What ends has often no more to say than that it ended: of what?
-  if (event.change == journal::Change::ended && !event.what.empty() && event.kind != journal::Kind::alert) {
-    auto what = event.what;
-    std::ranges::replace(what, '_', ' ');
-    html.text(what + ": ");
-  }
-  html.text(event.text.empty() ? event.what : event.text);
 }
 
 /// The page has the newest; the journal goes back for days.
@@ -68,6 +51,7 @@ void write_events(const View& view, const TargetId* target, std::size_t most, st
     const auto list = html.in("ol", {{"class", "events"}});
     for (auto event = view.events->rbegin(); event != view.events->rend(); ++event) {
       if (target && event->target != *target) continue;
+      if (event != view.events->rbegin() && journal::is_superseded(*event, *(event - 1))) continue;
       ++all;
       rows.add([&](Html& row) { write_event(row, *event, target == nullptr, view.wall); });
     }

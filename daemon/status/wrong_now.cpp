@@ -89,7 +89,7 @@ void write_alert(Html& html, const AlertView& alert, bool alone, WallTime now, s
   html.text("Alert ");
   html.leaf("b", alert.name);
   const auto since = html.in("span", {{"class", "since"}});
-  html.text(" since ");
+  html.text(" firing since ");
   write_time(html, alert.since, now);
   if (others > 0) html.text(fmt::format(", and {} more with this name", others));
   write_unknown(html, alert.unknown_since, now);

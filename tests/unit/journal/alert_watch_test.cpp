@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "daemon/journal/timeline_entry.hpp"
 #include "daemon/rules/rule_file.hpp"
 #include "daemon/rules/scripted_source.hpp"
 #include "tests/unit/journal/rounds.hpp"
@@ -71,6 +72,7 @@ TEST_F(AlertWatchTest, AnAlertIsPendingFiresAndEnds) {
   ASSERT_THAT(words(events), ElementsAre("ended pending Slow member=b", "began firing Slow member=b",
                                          "began pending Slow member=c"));
   EXPECT_EQ(events[1].severity, Severity::critical);
+  EXPECT_TRUE(is_superseded(events[0], events[1]));
   EXPECT_EQ(events[1].text, "firing: It is 11 behind.");
   EXPECT_THAT(
       events[1].evidence,
@@ -134,6 +136,7 @@ TEST_F(AlertWatchTest, AnAlertThatIsHandedOverHasNotEnded) {
   ASSERT_EQ(events.size(), 1U);
   EXPECT_EQ(events[0].change, Change::ended);
   EXPECT_EQ(events[0].text, "another daemon now probes the target and sends its alerts");
+  EXPECT_EQ(timeline_entry(events[0]).label, "handed over");
 }
 
 }  // namespace

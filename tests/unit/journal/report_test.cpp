@@ -58,28 +58,36 @@ Story incident() {
   story.add(-80'000, Kind::replication, began, warning, kEtcd, "old:1", "lag", "of the day before");
   story.ends(-79'000, Kind::replication, kEtcd, "old:1", "lag", "it is 0 s behind");
   story.add(10, Kind::round_trip, began, warning, kMesh, "10.0.0.1 by stamp", "loss_forward",
-            "packets are lost on the way there: 40.0 % of 300 in the last minute",
+            "packet loss to the peer: 40.0 % of 300 packets lost in the last minute",
             {{"quorumwatch_rtt_loss_ratio", "0.4"}});
   story.add(17, Kind::target, began, warning, kEtcd, "10.0.0.1:2379", "member_silent",
-            "it does not answer: deadline exceeded", {{"reason", "timeout"}});
+            "probe failed: deadline exceeded", {{"reason", "timeout"}});
   story.add(17, Kind::election, began, warning, kEtcd, "", "no_leader",
-            "nobody has been known to lead for 1.2 s; last was 10.0.0.1:2379");
+            "no known leader for 1.2 s; last leader: 10.0.0.1:2379");
   story.add(20, Kind::election, happened, warning, kEtcd, "10.0.0.2:2379", "unplanned",
-            "leads now, after an unplanned election, epoch 8; 10.0.0.1:2379 led before",
+            "became leader after an unplanned election, epoch 8; previous leader: 10.0.0.1:2379",
             {{"quorumwatch_leader_epoch", "8"}});
-  story.ends(20, Kind::election, kEtcd, "", "no_leader", "10.0.0.2:2379 leads");
+  story.ends(20, Kind::election, kEtcd, "", "no_leader", "10.0.0.2:2379 is the leader");
+  story.add(21, Kind::alert, began, info, kEtcd, "QuorumwatchQuorumAtRisk", "pending",
+            "pending: One | more.");
+  story.ends(25, Kind::alert, kEtcd, "QuorumwatchQuorumAtRisk", "pending", "the alert is now firing");
   story.add(25, Kind::alert, began, critical, kEtcd, "QuorumwatchQuorumAtRisk", "firing",
-            "it fires: One | more.");
+            "firing: One | more.");
   story.add(26, Kind::delivery, began, critical, {}, "http://am:9093", "takes_none",
-            "it does not take alerts: 1 alert waits for it");
-  story.ends(40, Kind::delivery, {}, "http://am:9093", "takes_none", "it takes alerts again");
+            "delivery to Alertmanager is failing: 1 alert queued");
+  story.ends(40, Kind::delivery, {}, "http://am:9093", "takes_none", "Alertmanager accepts alerts again");
   story.add(40, Kind::delivery, happened, info, {}, "http://am:9093", "acknowledged",
-            "it has acknowledged what changed; the last request took 3.0 ms");
+            "Alertmanager acknowledged the alert changes; the last request took 3.0 ms");
   story.add(100, Kind::daemon, happened, info, {}, "", "started", "the daemon has started",
             {{"last_alive", print_timestamp(wall(60))}, {"targets", "2"}});
-  story.ends(101, Kind::target, kEtcd, "10.0.0.1:2379", "member_silent", "it answers again");
+  story.ends(101, Kind::target, kEtcd, "10.0.0.1:2379", "member_silent", "member is responding again");
+  // An alert as earlier releases stored it.
+  story.add(200, Kind::alert, began, info, kMesh, "PacketLoss", "pending", "it is pending: Packet loss.");
+  story.ends(210, Kind::alert, kMesh, "PacketLoss", "pending", "it fires now");
+  story.add(210, Kind::alert, began, warning, kMesh, "PacketLoss", "firing", "it fires: Packet loss.");
+  story.ends(250, Kind::alert, kMesh, "PacketLoss", "firing", "it has ended: Packet loss.");
   story.add(300, Kind::consumer, began, critical, {.system = "kafka", .name = "events"}, "billing on orders",
-            "stopped", "nobody is in the group, and 8705 messages wait");
+            "stopped", "stopped; the group has no members and a backlog of 8705 messages");
   return story;
 }
 

@@ -160,7 +160,7 @@ TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
   EXPECT_HAS(text, "3 targets are unhealthy (1 critical).");
   EXPECT_HAS(text, "10.0.0.9:6379: two leaders at once, both take writes since 09:21:34 (12 min ago)");
   EXPECT_HAS(text, "unknown since 09:30:34 (3 min ago)");
-  EXPECT_HAS(text, "Alert QuorumwatchSplitBrain since 09:22:34 (11 min ago)");
+  EXPECT_HAS(text, "Alert QuorumwatchSplitBrain firing since 09:22:34 (11 min ago)");
   EXPECT_HAS(text, "quorumwatch itself");
   EXPECT_HAS(text, "The loop stood still. Alert QuorumwatchLoopLag");
   EXPECT_HAS(text, "No further voter may fail");
@@ -232,9 +232,10 @@ TEST(WrongNow, AlertsOfOneNameAreOneLine) {
     view.alerts.shown.push_back(alert);
   }
   const auto text = text_of(section(view, "part-wrong"));
-  EXPECT_HAS(text,
-             "The clock of m3 was set. Alert QuorumwatchClockStepped since 09:32:34 (1 min ago), and 3 more "
-             "with this name");
+  EXPECT_HAS(
+      text,
+      "The clock of m3 was set. Alert QuorumwatchClockStepped firing since 09:32:34 (1 min ago), and 3 more "
+      "with this name");
   EXPECT_HAS_NOT(text, "The clock of m0");
 }
 
@@ -258,7 +259,7 @@ TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
   auto text = text_of(section(view, "part-wrong"));
   EXPECT_HAS(text, "All targets are healthy.");
   EXPECT_HAS(text, "Last 5 minuteskafka streams g: shared out again (3 times in 5 min) 09:33:06 (20 s ago)");
-  EXPECT_HAS(text, "fenced ended: both led for 1 s");
+  EXPECT_HAS(text, "ended (fenced split brain): both led for 1 s");
   EXPECT_HAS(text, "a: leads now, after a planned election");
   EXPECT_LT(text.find("shared out"), text.find("both led"));
   EXPECT_HAS_NOT(text, "this is old");
@@ -436,6 +437,24 @@ TEST(Timeline, TheNewestEventStandsFirst) {
   EXPECT_LT(text.find("ended: m99: it is off"), text.find("began: m98: it is off"));
   EXPECT_HAS(text, " more earlier events");
   EXPECT_HAS(section(view, "part-timeline"), "<a href=\"api/v1/journal?limit=100\">");
+}
+
+TEST(Timeline, ShowsOneLinePerAlertTransition) {
+  auto view = view_of({});
+  auto events = std::make_shared<std::vector<Event>>();
+  const auto add = [&](int minutes_ago, Change change, const char* what, const char* text) {
+    events->push_back(event(kNow - minutes(minutes_ago), Kind::alert, change, {}, "Down", text));
+    events->back().what = what;
+  };
+  add(3, Change::began, "pending", "pending: No reply.");
+  add(2, Change::ended, "pending", "the alert is now firing");
+  add(2, Change::began, "firing", "firing: No reply.");
+  add(1, Change::ended, "firing", "resolved: No reply.");
+  view.events = events;
+  EXPECT_HAS(text_of(section(view, "part-timeline")),
+             "Timeline09:32:34 (1 min ago) resolved: Down: No reply."
+             "09:31:34 (2 min ago) firing: Down: No reply."
+             "09:30:34 (3 min ago) pending: Down: No reply.Full journal");
 }
 
 TEST(TargetPage, ShowsItsFactsSamplesAndItsOwnTimeline) {

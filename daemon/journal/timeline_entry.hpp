@@ -1,0 +1,23 @@
+#pragma once
+#include <string>
+
+#include "daemon/journal/event.hpp"
+
+namespace qw::journal {
+
+/// How the status page and the report show an event. It is derived from the stored fields, so journals of
+/// earlier releases get the same labels.
+struct TimelineEntry {
+  /// For an alert, its new state: "pending", "firing", "resolved". For a condition, "began" or
+  /// "ended (no leader)". Empty for an instantaneous event.
+  std::string label;
+  std::string text;  ///< may be empty if the label says it all
+};
+
+TimelineEntry timeline_entry(const Event& event);
+
+/// The journal stores an alert transition as the end of one state and the start of the next. True if `event`
+/// is such an end and `next`, the event after it, already shows the transition.
+bool is_superseded(const Event& event, const Event& next);
+
+}  // namespace qw::journal
