@@ -6,6 +6,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/export/site.hpp"
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/stalled_owners.hpp"
 #include "daemon/model/wires.hpp"
 
 namespace qw::exporting {
@@ -344,10 +345,23 @@ json::array samples_of(const Round& round) {
   return out;
 }
 
+json::array owners_json(std::span<const PartitionOwner> owners) {
+  json::array out;
+  for (const auto& owner : owners) {
+    json::object one;
+    one["client_id"] = text(owner.client_id);
+    one["host"] = text(owner.host);
+    one["partitions"] = json::array(owner.partitions.begin(), owner.partitions.end());
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
 /// For people and their scripts: why each group is behind, the worst first. All numbers are in the samples.
 json::array consumers(const Round& round) {
   constexpr std::size_t kMost = 100;
   json::array out;
+  const StalledOwners stalled(round);
   for (const auto& row : consumers_of(round.samples)) {
     if (out.size() == kMost) break;
     json::object one;
@@ -355,6 +369,8 @@ json::array consumers(const Round& round) {
     one["topic"] = text(row.topic);
     one["status"] = qw::name(row.status);
     one["cause"] = describe(row);
+    if (const auto owners = stalled.of(row.group, row.topic); !owners.empty())
+      one["stalled_owners"] = owners_json(owners);
     one["lag_messages"] = row.messages ? number(*row.messages) : json::value(nullptr);
     one["lag_seconds"] = row.seconds ? number(*row.seconds) : json::value(nullptr);
     one["lag_error_seconds"] = row.error_seconds ? number(*row.error_seconds) : json::value(nullptr);

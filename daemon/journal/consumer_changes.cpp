@@ -9,6 +9,7 @@
 #include "daemon/journal/watch.hpp"
 #include "daemon/model/consumers.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/stalled_owners.hpp"
 
 namespace qw::journal {
 namespace {
@@ -88,7 +89,7 @@ std::string name_culprit(const ConsumerRow& row, const Backlog* said) {
 }
 
 /// Each status is a condition of its own: when one takes the place of another, one ends and one begins.
-void find_status(const ConsumerRow& row, const Backlog* said, Findings& out) {
+void find_status(const ConsumerRow& row, const Backlog* said, const StalledOwners& stalled, Findings& out) {
   // What cannot be asked is neither wrong nor over.
   if (row.status == ConsumerStatus::unknown) return;
   const auto subject = name_of(Pair{row.group, row.topic});
@@ -100,11 +101,13 @@ void find_status(const ConsumerRow& row, const Backlog* said, Findings& out) {
   }
   const auto severity = severity_of(row.status);
   if (!severity) return;
+  const auto owners = describe_owners(stalled.of(row.group, row.topic));
   out.holds({.kind = Kind::consumer,
              .severity = *severity,
              .what = std::string(name(row.status)),
              .subject = subject,
-             .text = fmt::format("{}; {}{}", name(row.status), describe(row), name_culprit(row, said)),
+             .text = fmt::format("{}; {}{}{}", name(row.status), describe(row), name_culprit(row, said),
+                                 owners.empty() ? "" : "; stalled " + owners),
              .evidence = evidence_of(row)});
 }
 
@@ -160,7 +163,11 @@ void find_consumers(const Round& round, const Picked& samples, Memory& memory, F
   for (const auto& one : round.facts.backlogs) {
     if (wanted.contains({one.group, one.topic})) backlogs[{one.group, one.topic}] = &one;
   }
-  for (const auto& row : rows_of(samples, wanted)) find_status(row, backlogs[{row.group, row.topic}], out);
+  if (!wanted.empty()) {
+    const StalledOwners stalled(round);
+    for (const auto& row : rows_of(samples, wanted))
+      find_status(row, backlogs[{row.group, row.topic}], stalled, out);
+  }
   find_counts(samples, memory.counters, out);
 }
 

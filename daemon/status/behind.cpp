@@ -1,11 +1,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 
 #include "daemon/model/consumers.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/replicas.hpp"
+#include "daemon/model/stalled_owners.hpp"
 #include "daemon/status/drawings.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
@@ -130,7 +132,7 @@ void write_replica(Html& html, const Replica& replica, const View& view) {
   html.leaf("span", {{"class", "bad"}}, replica.wrong);
 }
 
-void write_consumer(Html& html, const Consumer& consumer, const View& view) {
+void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& stalled, const View& view) {
   const auto& row = consumer.row;
   const auto line = html.in("tr");
   {
@@ -149,6 +151,8 @@ void write_consumer(Html& html, const Consumer& consumer, const View& view) {
   const auto cell = html.in("td", {{"data-n", "reason"}});
   html.leaf("span", {{"class", "bad"}}, name(row.status));
   html.text(": " + describe(row));
+  const auto owners = describe_owners(stalled.of(row.group, row.topic));
+  if (!owners.empty()) html.leaf("p", {{"class", "soft"}}, "Stalled " + owners);
 }
 
 }  // namespace
@@ -187,12 +191,14 @@ void write_consumers(const View& view, Html& html) {
   }
   if (found.behind.empty()) return;
   RowList rows(html, kConsumers);
+  std::map<const Round*, StalledOwners> stalled;
   {
     const auto table = html.in("table");
     write_head(html, {"group and topic", "lag", "trend", "time to catch up", "reason"});
     const auto body = html.in("tbody");
     for (const auto& consumer : found.behind) {
-      const auto write = [&](Html& row) { write_consumer(row, consumer, view); };
+      const auto& owners = stalled.try_emplace(consumer.round, *consumer.round).first->second;
+      const auto write = [&](Html& row) { write_consumer(row, consumer, owners, view); };
       if (!rows.add(write)) break;
     }
   }

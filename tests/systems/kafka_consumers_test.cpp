@@ -7,6 +7,7 @@
 #include <set>
 
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/stalled_owners.hpp"
 #include "tests/lab/lab.hpp"
 #include "tests/source_dir.hpp"
 #include "tests/systems/support.hpp"
@@ -143,6 +144,10 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
       if (rows.contains(group) && rows[group].status == status) told.insert(group);
     }
     EXPECT_TRUE(rows.contains("idle") && rows["idle"].status == ConsumerStatus::ok) << "it is merely idle";
+    if (rows.contains("stall") && rows["stall"].status == ConsumerStatus::stalled) {
+      EXPECT_THAT(describe_owners(StalledOwners(round).of("stall", "stall")),
+                  ::testing::MatchesRegex("partition 0 owned by [^ ]+ on [0-9.]+"));
+    }
     for (const auto& [group, row] : rows) {
       EXPECT_GE(row.messages.value_or(0), 0) << group;
       EXPECT_GE(row.seconds.value_or(0), 0) << group;

@@ -166,7 +166,8 @@ Result<void> KafkaGroups::take_classic(Share& share, const KafkaReply& reply) {
       // It is another client's: one that makes no sense leaves the member without partitions.
       if (!assignment) continue;
       for (const auto& topic : assignment->topics)
-        assign(group->fact, topic.topic, assignment->partitions(topic));
+        assign(group->fact, {member.client_id, member.client_host}, topic.topic,
+               assignment->partitions(topic));
     }
     if (stable) group->fact.generation = generation;
     group->subscriptions = {.told = told, .topics = names_of(wanted), .patterns = {}};
@@ -195,7 +196,7 @@ Result<void> KafkaGroups::take_modern(Share& share, const KafkaReply& reply) {
     std::set<std::string_view> patterns;
     for (const auto& member : members) {
       for (const auto& topic : read->topics(member))
-        assign(group->fact, topic.topic, read->partitions(topic));
+        assign(group->fact, {member.client_id, member.client_host}, topic.topic, read->partitions(topic));
       const auto names = read->wanted(member);
       wanted.insert(names.begin(), names.end());
       if (!member.wanted_pattern.empty()) patterns.insert(member.wanted_pattern);
@@ -223,10 +224,11 @@ Result<void> KafkaGroups::take_streams(Share& share, const KafkaReply& reply) {
     group->fact.reads_on = true;
     if (said.assignment_epoch >= 0)
       group->fact.generation = static_cast<std::uint64_t>(said.assignment_epoch);
-    std::map<std::string_view, std::set<std::int32_t>> worked_at;  // by part of the application
+    std::map<std::string_view, std::map<std::int32_t, Client>> worked_at;  // by part of the application
     for (const auto& tasks : read->tasks(said)) {
-      const auto partitions = read->partitions(tasks);
-      worked_at[tasks.part].insert(partitions.begin(), partitions.end());
+      auto& clients = worked_at[tasks.part];
+      for (const auto partition : read->partitions(tasks))
+        clients.try_emplace(partition, tasks.client_id, tasks.client_host);
     }
     std::set<std::string_view> wanted;
     for (const auto& part : read->parts(said)) {
@@ -245,21 +247,31 @@ Result<void> KafkaGroups::take_streams(Share& share, const KafkaReply& reply) {
 
 /// A task works at one partition of each source that has so many.
 void KafkaGroups::assign_sources(ConsumerGroup& group, std::string_view topic,
-                                 const std::set<std::int32_t>& tasks) {
+                                 const std::map<std::int32_t, Client>& tasks) {
   const auto* const known = cluster_.find(topic);
   if (!known) return;
   const auto end = tasks.lower_bound(static_cast<std::int32_t>(known->partitions.size()));
-  const std::vector<std::int32_t> partitions(tasks.lower_bound(0), end);
-  assign(group, topic, partitions);
+  std::map<Client, std::vector<std::int32_t>> by_client;
+  for (auto task = tasks.lower_bound(0); task != end; ++task) by_client[task->second].push_back(task->first);
+  if (by_client.empty()) assign(group, {}, topic, {});
+  for (const auto& [client, partitions] : by_client) assign(group, client, topic, partitions);
 }
 
-void KafkaGroups::assign(ConsumerGroup& group, std::string_view topic,
+void KafkaGroups::assign(ConsumerGroup& group, const Client& client, std::string_view topic,
                          std::span<const std::int32_t> partitions) {
   auto* const known = cluster_.find(topic);
   if (!known) return;
   cluster_.want(*known);
-  auto& assigned = topic_of(group, sanitize(topic, kMostNameBytes)).assigned;
-  assigned.insert(assigned.end(), partitions.begin(), partitions.end());
+  auto& into = topic_of(group, sanitize(topic, kMostNameBytes));
+  into.assigned.insert(into.assigned.end(), partitions.begin(), partitions.end());
+  // A topic cannot have more owners than partitions, whatever a client's assignment says.
+  if (partitions.empty() || into.owners.size() >= known->partitions.size()) return;
+  auto [client_id, host] = client;
+  if (host.starts_with('/')) host.remove_prefix(1);  // Java prints an address as "/10.0.0.7"
+  into.owners.push_back({.client_id = sanitize(client_id, kMostNameBytes),
+                         .host = sanitize(host, kMostNameBytes),
+                         .partitions = {partitions.begin(), partitions.end()}});
+  std::ranges::sort(into.owners.back().partitions);
 }
 
 /// Whether a coordinator told how far the group has got.

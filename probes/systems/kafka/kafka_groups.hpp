@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -115,8 +116,12 @@ class KafkaGroups {
   void add_commits(Group& group, const wire::kafka::OffsetFetchReply& reply,
                    const wire::kafka::OffsetFetchReply::Group& said);
   void note_commit(KafkaTopic* topic, std::int32_t partition, std::uint64_t committed);
-  void assign_sources(ConsumerGroup& group, std::string_view topic, const std::set<std::int32_t>& tasks);
-  void assign(ConsumerGroup& group, std::string_view topic, std::span<const std::int32_t> partitions);
+  /// A member's client ID and host, as the broker reports them.
+  using Client = std::pair<std::string_view, std::string_view>;
+  void assign_sources(ConsumerGroup& group, std::string_view topic,
+                      const std::map<std::int32_t, Client>& tasks);
+  void assign(ConsumerGroup& group, const Client& client, std::string_view topic,
+              std::span<const std::int32_t> partitions);
 
   const NameFilter& filter_;
   KafkaCluster& cluster_;

@@ -83,12 +83,12 @@ void skip_offsets(Reader& in) {
 }
 
 void read_member(Reader& in, Reply& reply) {
-  in.skip_text();        // id
-  in.int32();            // epoch
-  in.skip_text();        // static id
-  in.skip_text();        // rack
-  in.skip_text();        // client
-  in.skip_text();        // its host
+  in.skip_text();  // id
+  in.int32();      // epoch
+  in.skip_text();  // static id
+  in.skip_text();  // rack
+  const std::string_view client_id = in.text();
+  const std::string_view client_host = in.text();
   in.int32();            // epoch of the topology
   in.skip_text();        // process
   if (in.int8() >= 0) {  // an address for interactive queries, or null
@@ -99,7 +99,12 @@ void read_member(Reader& in, Reply& reply) {
   skip_pairs(in);  // tags
   skip_offsets(in);
   skip_offsets(in);
+  const std::size_t first_task = reply.all_tasks.size();
   read_assignment(in, &reply);
+  for (auto& tasks : std::span(reply.all_tasks).subspan(first_task)) {
+    tasks.client_id = client_id;
+    tasks.client_host = client_host;
+  }
   read_assignment(in, nullptr);  // what it is to have
   in.boolean();                  // whether it still speaks the classic protocol
   in.skip_tags();

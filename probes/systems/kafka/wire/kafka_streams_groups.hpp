@@ -25,6 +25,8 @@ struct StreamsGroupDescribeReply {
   struct Tasks {
     std::string_view part;
     Run partitions;
+    std::string_view client_id;  ///< of the member
+    std::string_view client_host;
   };
   struct Group {
     ErrorCode error = ErrorCode::none;  ///< then the name counts and nothing else

@@ -49,6 +49,25 @@ TEST_F(KafkaGroupsTest, TellsWhichTopicsNobodyWantsToReadAnyMore) {
   EXPECT_EQ(subscribed(ask(), "orders"), std::nullopt) << "there is nobody to want it";
 }
 
+TEST_F(KafkaGroupsTest, ReportsTheOwnersOfPartitionsInEveryProtocol) {
+  topic("orders", {1, 1, 1});
+  auto& made = group(broker(1), "shop", "orders", 40);
+  made.members = {{.id = "a", .assigned = {{"orders", {2, 0}}}}, {.id = "idle", .assigned = {}}};
+  for (const std::string type : {"classic", "consumer", "streams"}) {
+    made.type = type;
+    made.protocol_type = type == "streams" ? type : "consumer";
+    watch();
+    const Facts facts = ask();
+    const auto* shop = group_in(facts, "shop");
+    ASSERT_NE(shop, nullptr) << type;
+    const auto& owners = shop->topics.at(0).owners;
+    ASSERT_EQ(owners.size(), 1U) << type;
+    EXPECT_EQ(owners[0].client_id, "client") << type;
+    EXPECT_EQ(owners[0].host, "127.0.0.1") << type;
+    EXPECT_THAT(owners[0].partitions, ::testing::ElementsAre(0, 2)) << type;
+  }
+}
+
 TEST_F(KafkaGroupsTest, AGroupThatNobodyEverJoinedHasNoStateToTell) {
   auto& made = shop();
   made.members.clear();
