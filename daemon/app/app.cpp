@@ -145,7 +145,12 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                    refresh();
                    return self.collect_since(after, clock.steady());
                  },
-             .silenced = [this](const Labels& labels) { return notifier.is_silenced(labels); },
+             .suppression =
+                 [this](const Labels& labels) {
+                   if (notifier.is_dropped(labels)) return rules::Suppression::dropped;
+                   return notifier.is_silenced(labels) ? rules::Suppression::silenced
+                                                       : rules::Suppression::none;
+                 },
              .folder = state_folder(options.storage_path)}),
       recorder({.clock = clock,
                 .pool = pool,

@@ -63,7 +63,7 @@ RuleService::RuleService(const Parts& parts)
               StateStore(parts.folder)),
       store_(parts.store),
       own_metrics_(parts.own_metrics),
-      silenced_(parts.silenced),
+      suppression_(parts.suppression),
       tasks_(parts.executor, parts.on_bug) {
   if (parts.folder.empty()) {
     log::info("alert state will not survive a restart because --storage.path is not set");
@@ -133,11 +133,12 @@ std::vector<rules::RuleGroup> RuleService::groups() const {
 net::ServerReply RuleService::all_rules(std::string_view query) const {
   const auto wanted = exporting::parse_rules_query(query);
   if (!wanted) return net::json_reply(400, exporting::error_json("bad_data", wanted.error().message()));
-  return net::json_reply(200, exporting::rules_json(runner_.engine(), *wanted, runner_.wall_offset()));
+  return net::json_reply(
+      200, exporting::rules_json(runner_.engine(), *wanted, runner_.wall_offset(), suppression_));
 }
 
 net::ServerReply RuleService::active_alerts() const {
-  return net::json_reply(200, exporting::alerts_json(runner_.engine(), runner_.wall_offset()));
+  return net::json_reply(200, exporting::alerts_json(runner_.engine(), runner_.wall_offset(), suppression_));
 }
 
 rules::SavedState RuleService::alerts_of(const TargetId& target) const {
@@ -146,7 +147,7 @@ rules::SavedState RuleService::alerts_of(const TargetId& target) const {
 
 /// Whoever reads this page has found this daemon, perhaps by another address than alerts carry.
 status::AlertViews RuleService::alerts(std::string_view name) const {
-  auto out = status::alerts_of(runner_.engine(), runner_.wall_offset(), name, silenced_);
+  auto out = status::alerts_of(runner_.engine(), runner_.wall_offset(), name, suppression_);
   for (auto& alert : out.shown) {
     if (!own_url_.empty() && alert.runbook_url.starts_with(own_url_ + "/"))
       alert.runbook_url.erase(0, own_url_.size());
@@ -208,7 +209,8 @@ net::ServerReply RuleService::graph(std::string_view query) const {
 /// Why the alert fires or not; empty: no rule raises one of this name.
 std::string RuleService::explanation(std::string_view alert) {
   const promql::StoreSource source(index_, line_);
-  return rules::explain_alert(runner_.engine(), alert, source, promql_, runner_.now(), runner_.wall_offset());
+  return rules::explain_alert(runner_.engine(), alert, source, promql_, runner_.now(), runner_.wall_offset(),
+                              suppression_);
 }
 
 std::string RuleService::not_known(std::string_view alert) const {

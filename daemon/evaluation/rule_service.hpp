@@ -32,8 +32,7 @@ class RuleService {
     std::function<void(const rules::RuleEngine&, bool restored)> on_alerts;
     /// The daemon's own metrics, which rules see as they see those of targets.
     OwnMetrics own_metrics;
-    /// Whether nobody is told of an alert of these labels, since somebody has silenced it.
-    std::function<bool(const Labels&)> silenced;
+    rules::SuppressionOf suppression;
     std::string folder;  ///< of the state; empty: none is kept
   };
   explicit RuleService(const Parts& parts);
@@ -90,7 +89,7 @@ class RuleService {
   std::string own_url_;                ///< as alerts carry it
   store::Store& store_;
   OwnMetrics own_metrics_;
-  std::function<bool(const Labels&)> silenced_;
+  rules::SuppressionOf suppression_;
   exporting::OwnSamples own_samples_;
   Nanoseconds interval_ = std::chrono::seconds(5);
   async::TaskGroup tasks_;

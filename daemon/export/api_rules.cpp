@@ -49,7 +49,8 @@ json::value in_seconds(Millis duration) {
 
 class Writer {
  public:
-  explicit Writer(Nanoseconds offset) : offset_(offset) {}
+  Writer(Nanoseconds offset, rules::SuppressionOf suppression)
+      : offset_(offset), suppression_(std::move(suppression)) {}
 
   json::string time(Millis at) const {
     return json::string(print_shortest(WallTime(std::chrono::milliseconds(at) + offset_)));
@@ -70,6 +71,9 @@ class Writer {
       out["unknown"] = true;
       out["unknownSince"] = time(*alert.unknown_since);
     }
+    const auto suppression = suppression_ ? suppression_(alert.labels) : rules::Suppression::none;
+    if (suppression == rules::Suppression::silenced) out["silenced"] = true;
+    if (suppression == rules::Suppression::dropped) out["dropped"] = true;
     return out;
   }
 
@@ -106,6 +110,7 @@ class Writer {
 
  private:
   Nanoseconds offset_;
+  rules::SuppressionOf suppression_;
 };
 
 bool wanted(const std::vector<std::string>& list, const std::string& name) {
@@ -136,8 +141,9 @@ Result<RulesQuery> parse_rules_query(std::string_view query) {
                     .files = form.all("file[]")};
 }
 
-std::string rules_json(const rules::RuleEngine& engine, const RulesQuery& query, Nanoseconds offset) {
-  const Writer writer(offset);
+std::string rules_json(const rules::RuleEngine& engine, const RulesQuery& query, Nanoseconds offset,
+                       const rules::SuppressionOf& suppression) {
+  const Writer writer(offset, suppression);
   json::array groups;
   for (std::size_t i = 0; i < engine.size(); ++i) {
     const auto& group = engine.group(i);
@@ -169,8 +175,9 @@ std::string rules_json(const rules::RuleEngine& engine, const RulesQuery& query,
   return success(std::move(data));
 }
 
-std::string alerts_json(const rules::RuleEngine& engine, Nanoseconds offset) {
-  const Writer writer(offset);
+std::string alerts_json(const rules::RuleEngine& engine, Nanoseconds offset,
+                        const rules::SuppressionOf& suppression) {
+  const Writer writer(offset, suppression);
   json::array alerts;
   for (std::size_t i = 0; i < engine.size(); ++i) {
     for (std::size_t rule = 0; rule < engine.group(i).size(); ++rule) {

@@ -5,6 +5,7 @@
 
 #include "daemon/base/time.hpp"
 #include "daemon/rules/rule_engine.hpp"
+#include "daemon/rules/suppression.hpp"
 
 namespace qw::exporting {
 
@@ -19,9 +20,12 @@ struct RulesQuery {
 Result<RulesQuery> parse_rules_query(std::string_view query);
 
 /// The body of /api/v1/rules, as Prometheus writes it, with what it does not have: `unknown` and
-/// `unknownSince` of an alert whose target does not answer. `offset`: what makes wall time of the time line.
-std::string rules_json(const rules::RuleEngine& engine, const RulesQuery& query, Nanoseconds offset);
+/// `unknownSince` of an alert whose target does not answer, and `silenced` or `dropped`. `offset`: what makes
+/// wall time of the time line.
+std::string rules_json(const rules::RuleEngine& engine, const RulesQuery& query, Nanoseconds offset,
+                       const rules::SuppressionOf& suppression = nullptr);
 /// The body of /api/v1/alerts.
-std::string alerts_json(const rules::RuleEngine& engine, Nanoseconds offset);
+std::string alerts_json(const rules::RuleEngine& engine, Nanoseconds offset,
+                        const rules::SuppressionOf& suppression = nullptr);
 
 }  // namespace qw::exporting

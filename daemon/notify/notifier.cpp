@@ -79,6 +79,12 @@ bool Notifier::dress(Labels& labels) const {
   return relabel(options_.relabel, labels) && !labels.empty();
 }
 
+bool Notifier::is_dropped(const Labels& labels) const {
+  if (options_.relabel.empty()) return false;
+  auto sent = labels;
+  return !dress(sent);
+}
+
 bool Notifier::is_silenced(const Labels& labels) const {
   const auto any = [](const auto& one) { return !one->silenced().empty(); };
   if (!now_ || std::ranges::none_of(now_->silences, any)) return false;

@@ -50,6 +50,8 @@ class Notifier {
   const Names& alert_names() const { return options_.alert_names; }
   /// Whether somebody has silenced this alert, so that nobody is told of it. `labels` as the rules made them.
   bool is_silenced(const Labels& labels) const;
+  /// Whether relabelling drops this alert, so that it is never sent.
+  bool is_dropped(const Labels& labels) const;
   /// Whether a Prometheus speaks for us now.
   bool silent() const;
 

@@ -105,8 +105,13 @@ class Tree {
 
 class Explanation {
  public:
-  Explanation(const promql::Source& source, const promql::Options& options, Millis now, Nanoseconds offset)
-      : source_(source), options_(options), now_(now), offset_(offset) {}
+  Explanation(const promql::Source& source, const promql::Options& options, Millis now, Nanoseconds offset,
+              SuppressionOf suppression)
+      : source_(source),
+        options_(options),
+        now_(now),
+        offset_(offset),
+        suppression_(std::move(suppression)) {}
 
   std::string of(const ActiveGroup& group, std::size_t number) const {
     const auto& rule = *group.group().rules[number];
@@ -166,6 +171,8 @@ class Explanation {
       out += fmt::format("\n    the condition cleared at {}; keep_firing_for keeps the alert firing",
                          time(*alert.keep_firing_since));
     }
+    const auto note = suppression_ ? suppression_note(suppression_(alert.labels)) : "";
+    if (!note.empty()) out += fmt::format("\n    {}", note);
     return out + "\n";
   }
 
@@ -177,6 +184,7 @@ class Explanation {
   const promql::Options& options_;
   Millis now_;
   Nanoseconds offset_;
+  SuppressionOf suppression_;
 };
 
 }  // namespace
@@ -189,8 +197,9 @@ std::string explain_expression(const Expr& expr, const promql::Source& source, c
 }
 
 std::string explain_alert(const RuleEngine& engine, std::string_view alert, const promql::Source& source,
-                          const promql::Options& options, Millis now, Nanoseconds offset) {
-  const Explanation explanation(source, options, now, offset);
+                          const promql::Options& options, Millis now, Nanoseconds offset,
+                          const SuppressionOf& suppression) {
+  const Explanation explanation(source, options, now, offset, suppression);
   std::string out;
   for (std::size_t i = 0; i < engine.size(); ++i) {
     const auto& group = engine.group(i);

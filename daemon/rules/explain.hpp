@@ -4,6 +4,7 @@
 #include "daemon/base/time.hpp"
 #include "daemon/promql/evaluator.hpp"
 #include "daemon/rules/rule_engine.hpp"
+#include "daemon/rules/suppression.hpp"
 
 namespace qw::rules {
 
@@ -11,7 +12,8 @@ namespace qw::rules {
 /// alerts with their states and since when. Empty where no rule has that name. `offset` makes wall time of
 /// the time line.
 std::string explain_alert(const RuleEngine& engine, std::string_view alert, const promql::Source& source,
-                          const promql::Options& options, Millis now, Nanoseconds offset);
+                          const promql::Options& options, Millis now, Nanoseconds offset,
+                          const SuppressionOf& suppression = nullptr);
 
 /// One node a line, each with what it comes to below it.
 std::string explain_expression(const promql::Expr& expr, const promql::Source& source,

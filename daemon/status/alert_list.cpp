@@ -25,7 +25,8 @@ void write_state(Html& html, const AlertView& alert, WallTime now) {
     html.text("active since ");
     write_time(html, *alert.active_since, now);
   }
-  if (alert.silenced) html.leaf("p", {{"class", "soft"}}, "silenced in Alertmanager");
+  if (alert.suppression != rules::Suppression::none)
+    html.leaf("p", {{"class", "soft"}}, rules::suppression_note(alert.suppression));
   if (!alert.unknown_since) return;
   const auto note = html.in("p", {{"class", "unknown"}});
   html.text("unknown since ");

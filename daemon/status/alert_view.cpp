@@ -51,7 +51,7 @@ auto rank(const ActiveAlert* alert) {
 }  // namespace
 
 AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::string_view name,
-                     const std::function<bool(const Labels&)>& silenced, std::size_t most) {
+                     const rules::SuppressionOf& suppression, std::size_t most) {
   AlertViews out;
   std::vector<const ActiveAlert*> active;
   for (std::size_t group = 0; group < engine.size(); ++group) {
@@ -73,7 +73,7 @@ AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::s
   out.shown.reserve(shown);
   for (std::size_t i = 0; i < shown; ++i) {
     out.shown.push_back(copy(*active[i], offset));
-    out.shown.back().silenced = silenced && silenced(active[i]->labels);
+    if (suppression) out.shown.back().suppression = suppression(active[i]->labels);
   }
   return out;
 }

@@ -1,6 +1,5 @@
 #pragma once
 #include <cstddef>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +9,7 @@
 #include "daemon/journal/event.hpp"
 #include "daemon/model/labels.hpp"
 #include "daemon/rules/rule_engine.hpp"
+#include "daemon/rules/suppression.hpp"
 
 namespace qw::status {
 
@@ -18,9 +18,9 @@ struct AlertView {
   std::string name;
   journal::Severity severity = journal::Severity::warning;
   bool firing = false;
-  bool silenced = false;  ///< in Alertmanager, so that nobody is told
-  TargetId target;        ///< empty where its labels name none
-  Labels labels;          ///< besides those that name the alert, its target and this daemon
+  rules::Suppression suppression = rules::Suppression::none;
+  TargetId target;  ///< empty where its labels name none
+  Labels labels;    ///< besides those that name the alert, its target and this daemon
   double value = 0;
   WallTime since;                         ///< of its current state, pending or firing
   std::optional<WallTime> active_since;   ///< of a firing alert that was pending first
@@ -35,8 +35,8 @@ struct AlertViews {
 };
 
 /// Copies at most `most` of the engine's alerts. `offset` is what makes wall time of its time line; `name`:
-/// of the alerts that are wanted, empty for all. `silenced` knows an alert by its labels; null: nobody does.
+/// of the alerts that are wanted, empty for all.
 AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::string_view name = "",
-                     const std::function<bool(const Labels&)>& silenced = nullptr, std::size_t most = 200);
+                     const rules::SuppressionOf& suppression = nullptr, std::size_t most = 200);
 
 }  // namespace qw::status

@@ -93,6 +93,8 @@ void write_alert(Html& html, const AlertView& alert, bool alone, WallTime now, s
   write_time(html, alert.since, now);
   if (others > 0) html.text(fmt::format(", and {} more with this name", others));
   write_unknown(html, alert.unknown_since, now);
+  if (alert.suppression != rules::Suppression::none)
+    html.text(fmt::format(" ({})", rules::suppression_note(alert.suppression)));
 }
 
 struct SameAlerts {
@@ -100,12 +102,13 @@ struct SameAlerts {
   std::size_t count = 1;
 };
 
-/// In the order in which they are first met.
+/// In the order in which they are first met. Suppressed alerts get their own line.
 std::vector<SameAlerts> by_name(const std::vector<const AlertView*>& alerts) {
   std::vector<SameAlerts> out;
   for (const auto* alert : alerts) {
-    const auto known =
-        std::ranges::find_if(out, [&](const SameAlerts& same) { return same.newest->name == alert->name; });
+    const auto known = std::ranges::find_if(out, [&](const SameAlerts& same) {
+      return same.newest->name == alert->name && same.newest->suppression == alert->suppression;
+    });
     if (known == out.end()) {
       out.push_back({.newest = alert});
       continue;

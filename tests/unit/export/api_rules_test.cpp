@@ -82,6 +82,19 @@ TEST_F(ApiRules, AlertsAreThoseOfPrometheus) {
   EXPECT_EQ(sorted(comparable(alerts_json(engine_, {}))), sorted(comparable(read_file("alerts.json"))));
 }
 
+TEST_F(ApiRules, MarksSilencedAlerts) {
+  const auto silence = [](const Labels& labels) {
+    return labels.get("alertname") == "Always" ? rules::Suppression::silenced : rules::Suppression::none;
+  };
+  const auto body = json::parse(alerts_json(engine_, {}, silence));
+  std::vector<std::string> silenced;
+  for (const auto& alert : body.at("data").at("alerts").as_array()) {
+    if (alert.as_object().contains("silenced"))
+      silenced.emplace_back(alert.at("labels").at("alertname").as_string());
+  }
+  EXPECT_EQ(silenced, std::vector<std::string>{"Always"});
+}
+
 TEST_F(ApiRules, FiltersAsPrometheusDoes) {
   const auto names = [&](std::string_view query) {
     const auto parsed = parse_rules_query(query);
