@@ -73,9 +73,9 @@ void write_way(Html& html, const Way& way) {
   html.leaf("td", {{"data-n", "RTT"}, {"class", heat_of(row.seconds)}}, rounded_time(row.seconds));
   html.leaf("td", {{"data-n", "loss"}, {"class", heat_of_loss(row.loss_ratio)}},
             row.loss_ratio ? percent(row.loss_ratio) : "unknown");
-  html.leaf("td", {{"data-n", "outbound"}, {"class", heat_of_loss(row.loss_forward_ratio)}},
+  html.leaf("td", {{"data-n", "forward loss"}, {"class", heat_of_loss(row.loss_forward_ratio)}},
             percent(row.loss_forward_ratio));
-  html.leaf("td", {{"data-n", "inbound"}, {"class", heat_of_loss(row.loss_backward_ratio)}},
+  html.leaf("td", {{"data-n", "return loss"}, {"class", heat_of_loss(row.loss_backward_ratio)}},
             percent(row.loss_backward_ratio));
   const auto cell = html.in("td", {{"data-n", "state"}});
   const auto words = describe(row);
@@ -110,7 +110,7 @@ void write_round_trips(const View& view, Html& html) {
     {
       const auto head = html.in("thead");
       const auto line = html.in("tr");
-      for (const std::string_view name : {"peer", "RTT", "loss", "outbound", "inbound", "state"}) {
+      for (const std::string_view name : {"peer", "RTT", "loss", "forward loss", "return loss", "state"}) {
         html.leaf("th", {{"scope", "col"}}, name);
       }
     }

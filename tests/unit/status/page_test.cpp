@@ -302,7 +302,7 @@ TEST(WhoLeads, ProvenOverlapsStandThereAndTroubleStandsFirst) {
   redis.samples.add(kOverlap, 6, {{"bound", "upper"}});
   for (const std::string_view member : {"a", "b"}) redis.samples.add(kClaim, 1, {{"member", member}});
   const auto text = text_of(section(view_of({etcd(), redis.make()}), "part-leaders"));
-  EXPECT_HAS(text, "two leaders at once, both take writes");
+  EXPECT_HAS(text, "two leaders at once, both accepting writes");
   EXPECT_HAS(text, "two leaders overlapped for at least 4.2 s and at most 6 s");
   EXPECT_HAS(text, "a, b");
   EXPECT_LT(text.find("redis"), text.find("etcd"));
@@ -335,7 +335,7 @@ TEST(Behind, ShowsOnlyWhatIsBehindWithSparklineAndTimeToCatchUp) {
   EXPECT_HAS(text, "30 s behind");
   EXPECT_HAS(text, "about 1 min");
   EXPECT_HAS(html, "<svg class=\"spark\"");
-  EXPECT_HAS(html, "aria-label=\"lag over the last 1 min: now 30 s, at most 1 min\"");
+  EXPECT_HAS(html, "aria-label=\"lag over the last 1 min: now 30 s, peak 1 min\"");
   EXPECT_HAS_NOT(text, "fine");
 }
 
@@ -347,7 +347,7 @@ TEST(Behind, SaysWhyAConsumerIsBehind) {
                     {{"consumer_group", "orders"}, {"topic", "paid"}, {"status", "slow"}});
   const auto text = text_of(section(view_of({kafka.make()}), "part-consumers"));
   EXPECT_HAS(text, "orders on paid");
-  EXPECT_HAS(text, "slow: it reads, but less than comes in");
+  EXPECT_HAS(text, "slow: messages are produced faster than they are consumed");
   EXPECT_HAS(text, "about 10 min");
   EXPECT_HAS(text, "1 min 1 s");
 }
@@ -362,7 +362,7 @@ TEST(RoundTrips, SayInWordsWhatTheColoursShow) {
   nodes.samples.add(kDirection, 0, {of, by, {"direction", "backward"}});
   nodes.samples.add(kConfirmed, 1, {of, by, {"direction", "forward"}});
   const auto html = section(view_of({nodes.make()}), "part-round-trips");
-  EXPECT_HAS(text_of(html), "n1mesh, via stamp120 us2 %2 %0 %packets are lost on the way there");
+  EXPECT_HAS(text_of(html), "n1mesh, via stamp120 us2 %2 %0 %packet loss on the forward path");
   EXPECT_HAS(html, "<td data-n=\"RTT\" class=\"number heat h0\">120 us</td>");
 }
 
@@ -377,7 +377,7 @@ TEST(ClockOffsets, AreIntervalsOnOneAxisAndText) {
   }
   const auto html = section(view_of({clocks.make()}), "part-clocks");
   const auto text = text_of(html);
-  EXPECT_HAS(text, "bad confirmed skew: behind by 250 ms, give or take 2 ms");
+  EXPECT_HAS(text, "bad confirmed skew: behind by 250 ms \xC2\xB1 2 ms");
   EXPECT_HAS(text, "good in sync: ahead by 1 ms \xC2\xB1 2 ms");
   EXPECT_HAS(text, "tolerance 100 ms");
   EXPECT_EQ(std::ranges::count(read_markup(html).tags, "circle"), 2);
@@ -408,7 +408,7 @@ TEST(AlertList, LinksTheRunbookAndNothingElse) {
   EXPECT_HAS(text, "It happened.value 2, member m1");
   EXPECT_HAS(html, "href=\"https://example.org/some\"");
   EXPECT_HAS_NOT(html, "href=\"javascript");
-  EXPECT_HAS(text_of(section(view_of({}), "part-alerts")), "No rules are loaded");
+  EXPECT_HAS(text_of(section(view_of({}), "part-alerts")), "No alerting rules are loaded");
 }
 
 TEST(TargetList, FailingOnesStandFirstWithTheReason) {
@@ -475,7 +475,7 @@ TEST(TargetPage, ShowsItsFactsSamplesAndItsOwnTimeline) {
                      condition({"etcd", "other"}, Severity::critical, "not this one")};
   const auto text = text_of(target_page(view, *round));
   EXPECT_HAS(text, "Nobody leads since");
-  EXPECT_HAS(text, "m1leads18446744073709551615nobody");
+  EXPECT_HAS(text, "m1leader18446744073709551615none");
   EXPECT_HAS(target_page(view, *round), "api/v1/journal?limit=100&amp;target=etcd/a%2Fb%20c");
   EXPECT_HAS(text, "quorumwatch_leader_epoch{system=\"etcd\",target=\"a/b c\"}17");
   EXPECT_HAS(text, "mine");
