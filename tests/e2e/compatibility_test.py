@@ -93,7 +93,7 @@ class SinceRecordings(Release):
         days = int(max(time.time() - self.stored["saved_at"], 0) / 86400) + 2
         done = self.site.command("replay", "--config.file=quorumwatch.yml", "--storage.path=storage", f"--since={days}d")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
-        self.assertIn(f"{rounds} rounds of 3 targets", done.stdout)
+        self.assertIn(f"{rounds} probe rounds of 3 targets", done.stdout)
         self.assertRegex(done.stdout, r"TargetDown\b.*redis down")
         self.assertRegex(done.stdout, r"TargetDown\b.*etcd shared")
 

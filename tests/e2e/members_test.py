@@ -135,14 +135,14 @@ class Members(unittest.TestCase):
         self.until(lambda: self.values("members_discovery_failed") == {"": 1}, SEEN_WITHIN, "the failure does not show")
         self.assertEqual(self.values("members_found"), {"": 3})
         self.assertEqual(self.asked(), sorted(self.members))
-        self.assertRegex(self.log(), r"cannot be found.*etcd\.yml:1:13: \[0\]\.targets\[0\]: ")
+        self.assertRegex(self.log(), r"service discovery failed.*etcd\.yml:1:13: \[0\]\.targets\[0\]: ")
         checked = subprocess.run([DAEMON, "check", self.config], capture_output=True, text=True, check=False)
         self.assertEqual(checked.returncode, 2, checked.stdout)
         self.assertIn("etcd.yml:1:13: [0].targets[0]: 'nonsense nonsense': ", checked.stderr)
 
         # Gone: so does it.
         os.unlink(os.path.join(self.mounted, "..data"))
-        self.until(lambda: "the file is gone" in self.log() or "No such file" in self.log(), SEEN_WITHIN, "its absence does not show")
+        self.until(lambda: "the file no longer exists" in self.log() or "No such file" in self.log(), SEEN_WITHIN, "its absence does not show")
         self.assertEqual(self.asked(), sorted(self.members))
 
         # Right again, and a member less: nothing speaks of it any more.

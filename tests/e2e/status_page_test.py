@@ -212,7 +212,7 @@ def works_without_script(url):
         document = page.call("DOM.getDocument", depth=-1, pierce=True)["root"]
         text = json.dumps(document)
         assert '"META"' in text and "refresh" in text, "no refresh for those without script"
-        assert "Who leads" in text
+        assert '"Leaders"' in text
 
 
 def a_fault_is_seen_on_a_phone(url, lab_folder, shown):
@@ -243,7 +243,7 @@ def a_fault_is_seen_on_a_phone(url, lab_folder, shown):
         lab(lab_folder, "start", victim)
         gone = "![...document.querySelectorAll('#wrong .card')].some((card) => card.innerText.includes('control-plane'))"
         assert page.wait_for(gone, 30), "the healed fault is still shown:\n" + page.text("#wrong")
-        assert page.wait_for("document.querySelector('#timeline').innerText.includes('over')", 20), page.text("#timeline")
+        assert page.wait_for("document.querySelector('#timeline').innerText.includes('ended')", 20), page.text("#timeline")
         no_complaints(page)
 
 
