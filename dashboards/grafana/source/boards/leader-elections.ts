@@ -29,7 +29,7 @@ export const leaderElections = (rule: Find): Board => ({
             title: "Time without a leader", unit: "s", width: 6,
             is: "Time since a leader was last known, from its own claim or from a majority following it. The colour uses the default threshold, and the alert uses each scope's own.",
             absent: "the target is unreachable.",
-            alerts: [rule("NoLeader")], runbooks: [rule("SlotsUnserved")],
+            alerts: [rule("NoLeader")], runbooks: [rule("SlotsUnserved"), rule("ShardWithoutReplica")],
           },
           [worst(of("quorumwatch_leader_absent_seconds")), TARGET],
         ),

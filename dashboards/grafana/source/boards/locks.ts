@@ -18,8 +18,8 @@ export const locks = (rule: Find): Board => ({
           {
             title: "Holders", unit: "none",
             is: "The holder of each lock and Lease, according to the lock store. Holder changes are on the leader elections dashboard.",
-            absent: "no lock is held, or none is listed under locks or leases.",
-            runbooks: [rule("NoLeader")], more: "leader-elections",
+            absent: "no lock is held or readable, or none is listed under locks or leases.",
+            runbooks: [rule("NoLeader"), rule("LockNotInUse"), rule("LocksUnavailable")], more: "leader-elections",
           },
           ["target", "scope", "holder"],
           worst(of("quorumwatch_lock_holder"), "holder"),
