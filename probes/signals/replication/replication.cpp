@@ -15,11 +15,12 @@ using enum MetricType;
 constexpr MetricFamily kSeconds{
     metric::kReplicationLagSeconds, gauge,
     "Time since the leader passed the replica's position, from quorumwatch's history of leader positions, "
-    "minus any configured delay. Grows while the replica is disconnected or the leader is unreachable.",
+    "minus any configured delay. Grows while the replica is disconnected. While no leader is reachable, it "
+    "does not grow, and is absent if the replica has reached the leader's last known position.",
     "member scope"};
 constexpr MetricFamily kLowerBound{metric::kReplicationLagIsLowerBound, gauge,
                                    "1 if the lag in seconds is only a lower bound, because it began before "
-                                   "the recorded history or while the leader was unreachable.",
+                                   "the recorded history or the leader is or was unreachable.",
                                    "member scope"};
 constexpr MetricFamily kBytes{
     metric::kReplicationLagBytes, gauge,
@@ -32,7 +33,13 @@ constexpr MetricFamily kEntries{
 constexpr MetricFamily kLinkUp{
     metric::kReplicationLinkUp, gauge,
     "1 if the replica is connected to its leader. Absent if neither reports the link state.", "member scope"};
-constexpr const MetricFamily* kFamilies[] = {&kSeconds, &kLowerBound, &kBytes, &kEntries, &kLinkUp};
+constexpr MetricFamily kFurthest{
+    "quorumwatch_replication_furthest_ahead", gauge,
+    "1 if no other reachable replica has applied more than this one. Present only while no leader is "
+    "reachable, a link is down and the positions are comparable.",
+    "member scope"};
+constexpr const MetricFamily* kFamilies[] = {&kSeconds, &kLowerBound, &kBytes,
+                                             &kEntries, &kLinkUp,     &kFurthest};
 
 // More than the time on the way and between two looks explain.
 constexpr Nanoseconds kFarBehind = std::chrono::seconds(10);
@@ -113,12 +120,14 @@ struct Replication::State {
   std::vector<Standpoint> members;
   std::vector<History> histories;
   std::size_t next = 0;
+  bool leader_answered = false;  ///< in this round
 
   Standpoint& look_up(std::string_view member);
   History& history_of(const ReplicaPosition& leader);
   void follow_leaders();
   const History* find_history(const ReplicaPosition& replica) const;
   std::optional<Lag> measure(Standpoint& member, SteadyTime now) const;
+  void report_furthest(ScopeSamples& out) const;
 };
 
 Replication::Replication() : state_(std::make_unique<State>()) {}
@@ -164,11 +173,15 @@ void Replication::forget_leaders() {
 }
 
 void Replication::report(SteadyTime now, ScopeSamples& out) {
+  state_->leader_answered = std::ranges::any_of(state_->members, &Standpoint::leads);
   state_->follow_leaders();
+  if (!state_->leader_answered) state_->report_furthest(out);
   for (auto& member : state_->members) {
     const auto* position = member.position();
     if (!position || member.leads()) {
       member.down_since.reset();
+      // A leader may replicate from a source outside the target.
+      if (member.leads() && member.own->link == Link::down) out.add(kLinkUp, 0, {"member", member.member});
       continue;
     }
     if (const auto link = member.link(); link != Link::unknown) {
@@ -296,6 +309,12 @@ std::optional<Lag> Replication::State::measure(Standpoint& member, SteadyTime no
   }
   member.learn_completeness(history->past, passed);
   if (member.linked() && history->now) return lag;
+  if (!leader_answered) {
+    // The leader may be dead or idle, so only the lag at its last answer is known.
+    if (!passed) return std::nullopt;
+    return Lag{std::max(Nanoseconds{}, Nanoseconds(history->past.last()->at - passed->at)), true,
+               std::nullopt};
+  }
 
   // Of who was never seen complete, only that is known for which it was seen cut off or behind.
   auto since = member.complete_until;
@@ -307,6 +326,23 @@ std::optional<Lag> Replication::State::measure(Standpoint& member, SteadyTime no
     lag.at_least = !member.complete_until;
   }
   return lag;
+}
+
+void Replication::State::report_furthest(ScopeSamples& out) const {
+  const ReplicaPosition* furthest = nullptr;
+  bool link_down = false;
+  for (const auto& member : members) {
+    if (!member.own_now) continue;
+    const auto& own = *member.own;
+    if (own.lineage.empty() || (furthest != nullptr && furthest->lineage != own.lineage)) return;
+    if (furthest == nullptr || own.position > furthest->position) furthest = &own;
+    link_down = link_down || !member.linked();
+  }
+  if (!link_down) return;
+  for (const auto& member : members) {
+    if (member.own_now)
+      out.add(kFurthest, member.own->position == furthest->position ? 1 : 0, {"member", member.member});
+  }
 }
 
 std::span<const MetricFamily* const> Replication::families() {

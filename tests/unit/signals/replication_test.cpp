@@ -84,18 +84,47 @@ TEST(Replication, GrowsFromTheCutWhileTheLeaderWritesOn) {
   }
 }
 
-TEST(Replication, GrowsWhileTheLeaderCanNotBeAskedAndHasNoBytesThen) {
+TEST(Replication, StaysAtItsLastKnownValueWhileTheLeaderIsUnreachable) {
   Story story(redis());
-  // Always 100 bytes behind: it is never "caught up", and yet its lag must not jump when the leader goes.
   for (double t = 1000; t <= 60'000; t += 1000)
-    story.round({pair(t, static_cast<std::uint64_t>(t), static_cast<std::uint64_t>(t) - 100)});
-  EXPECT_NEAR(*story.value(kLag), 0.1, 1e-6);
-  story.round({Look(61'000, 61'002).stands("r", Role::replica, "x", 59'900, Link::up)});
-  EXPECT_NEAR(*story.value(kLag), 1.101, 1e-6);
-  EXPECT_EQ(story.value(kBytes), kNothing);
+    story.round({pair(t, static_cast<std::uint64_t>(t), static_cast<std::uint64_t>(t) / 4)});
+  EXPECT_NEAR(*story.value(kLag), 45, 0.01);
+  for (const double t : {61'000.0, 900'000.0}) {
+    story.round({Look(t, t + 2).stands("r", Role::replica, "x", 15'000, Link::up)});
+    EXPECT_NEAR(*story.value(kLag), 45, 0.01);
+    EXPECT_EQ(story.value(kLowerBound), 1);
+    EXPECT_EQ(story.value(kBytes), kNothing);
+  }
+  story.round({Look(901'000, 901'002).stands("r", Role::replica, "x", 60'000, Link::up)});
+  EXPECT_EQ(story.value(kLag), kNothing) << "it has everything that the leader was seen to write";
   EXPECT_EQ(story.value(kLink), 1);
-  story.round({Look(62'000, 62'002).stands("r", Role::replica, "x", 60'000, Link::up)});
-  EXPECT_NEAR(*story.value(kLag), 2.002, 1e-6) << "it has all that we saw the leader write, until 60.001 s";
+}
+
+TEST(Replication, NamesTheFurthestReplicaAndNoLagWhenTheLeaderIsDead) {
+  Story story(redis());
+  story.round({pair(0, 100, 100).stands("s", Role::replica, "x", 90, Link::up)});
+  EXPECT_EQ(story.value("replication_furthest_ahead{member=r}"), kNothing);
+  const auto dead = [](const char* lineage) {
+    return Look(700'000, 700'002)
+        .stands("r", Role::replica, "x", 100, Link::down)
+        .stands("s", Role::replica, lineage, 90, Link::down);
+  };
+  story.round({dead("x")});
+  EXPECT_EQ(story.value(kLag), kNothing);
+  EXPECT_EQ(story.value("replication_lag_seconds{member=s}"), 0);
+  EXPECT_EQ(story.value("replication_furthest_ahead{member=r}"), 1);
+  EXPECT_EQ(story.value("replication_furthest_ahead{member=s}"), 0);
+  story.round({dead("y")});
+  EXPECT_EQ(story.value("replication_furthest_ahead{member=r}"), kNothing);
+}
+
+TEST(Replication, GrowsForAReplicaThatWasLeftBehindByAFailover) {
+  Story story(redis());
+  story.round({pair(0, 100, 100)});
+  story.round({Look(60'000, 60'002)
+                   .stands("n", Role::leader, "y", 500)
+                   .stands("r", Role::replica, "x", 100, Link::down)});
+  EXPECT_NEAR(*story.value(kLag), 60, 0.01);
 }
 
 TEST(Replication, ALeaderThatIsCutOffLagsFromItsLastDayInOfficeNotFromTheStart) {
@@ -160,7 +189,7 @@ TEST(Replication, TheLowerBoundIsFromWhenItWasKnownBehindAndNotFromWhenItWasFirs
   story.round({pair(60'000, 1000, 10)});
   story.round({Look(65'000, 65'002).stands("r", Role::replica, "x", 10, Link::up)});
   EXPECT_EQ(story.value(kLowerBound), 1);
-  EXPECT_NEAR(*story.value(kLag), 5.001, 1e-6);
+  EXPECT_EQ(story.value(kLag), 0) << "as of the leader's only answer";
   story.round({pair(70'000, 1000, 10, Link::down)});
   EXPECT_EQ(story.value(kLowerBound), 1);
   EXPECT_NEAR(*story.value(kLag), 10.001, 1e-6);
@@ -364,10 +393,10 @@ TEST(Replication, IsUnknownOnceALeaderThatNobodyAsksHasTakenOver) {
                    .stands("b", Role::replica, "log", 9)});
   EXPECT_EQ(story.value("replication_lag_seconds{member=b}"), 0);
   story.round(
-      {Look(60'000, 60'002).silent("a").follows("b", "a").hearing().stands("b", Role::replica, "log", 9)});
-  EXPECT_GT(story.value("replication_lag_seconds{member=b}"), 59);
+      {Look(60'000, 60'002).silent("a").follows("b", "a").hearing().stands("b", Role::replica, "log", 8)});
+  EXPECT_EQ(story.value("replication_lag_is_lower_bound{member=b}"), 1);
   story.round(
-      {Look(65'000, 65'002).silent("a").follows("b", "z").hearing().stands("b", Role::replica, "log", 10)});
+      {Look(65'000, 65'002).silent("a").follows("b", "z").hearing().stands("b", Role::replica, "log", 8)});
   EXPECT_FALSE(story.value("replication_lag_seconds{member=b}"));
 }
 
