@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 namespace qw::signals {
 namespace {
@@ -14,6 +15,9 @@ constexpr std::uint32_t kLossBurst = 500;
 /// Enough for a median that no outlier moves.
 constexpr std::uint32_t kDelayBurst = 20;
 constexpr std::uint64_t kSilence = 3;
+/// Two probe rounds at the default interval. A single silent round can be chance on a lossy path.
+constexpr Nanoseconds kOutage = std::chrono::seconds(8);
+constexpr std::size_t kMostSilentLooks = 64;
 constexpr Nanoseconds kPatience = std::chrono::minutes(1);
 constexpr std::uint64_t kLeastOfPath = 20;
 
@@ -162,26 +166,47 @@ void RttRoute::add_to_look(const RoundTrip& trip, Nanoseconds value) {
   if (trip.held) held_.push_back(*trip.held);
 }
 
+/// A long silence is an outage of the member or its host. It is reported as such, and is no packet loss.
 void RttRoute::add(std::span<const PacketTrain* const> trains) {
-  PacketCounts look;
-  bool extra = false;
+  const bool unanswered = std::ranges::all_of(
+      trains, [](const PacketTrain* train) { return train->received + train->late == 0; });
+  Counted look;
   for (const auto* train : trains) {
-    const auto now = train->asked.received;
     asked_ = true;
-    last_asked_ = std::max(last_asked_, now);
+    last_asked_ = std::max(last_asked_, train->asked.received);
     degraded_ |= !train->degraded_from.empty();
     tells_direction_ |= train->lost_forward.has_value() && train->lost_backward.has_value();
-    extra |= train->extra;
-    look.add(*train);
-    count_path(*train, look);
+    look.extra |= train->extra;
+    look.counts.add(*train);
   }
+  auto& counts = look.counts;
+  const bool silent = unanswered && counts.sent > 0;
+  for (const auto* train : trains) count_path(*train, silent, counts);
   // The ways of one look share their fate: it is judged as one.
-  counts_.add(look);
-  minute_.at(last_asked_).add(look);
-  judge(look, places_of(trains, look.sent), extra);
+  counts_.add(counts);
+  look.at = last_asked_;
+  last_look_silent_ = counts.sent >= kSilence && counts.received == 0;
+  if (counts.sent == 0 && unanswered) return;
+  const bool outage = silent_since_ && look.at - *silent_since_ >= kOutage;
+  if (outage) silence_.clear();
+  if (silent) {
+    last_look_clean_ = false;
+    silent_since_ = silent_since_.value_or(look.at);
+    if (!outage && silence_.size() < kMostSilentLooks) silence_.push_back(look);
+    return;
+  }
+  silent_since_.reset();
+  for (const auto& earlier : std::exchange(silence_, {})) judge(earlier, {});
+  if (outage) {
+    // The first reply also reveals the direction of the packets that were sent during the outage.
+    counts.lost_forward = std::min(counts.lost_forward, counts.sent - counts.received);
+    counts.lost_backward =
+        std::min(counts.lost_backward, counts.sent - counts.received - counts.lost_forward);
+  }
+  judge(look, places_of(trains, counts.sent));
 }
 
-void RttRoute::count_path(const PacketTrain& train, PacketCounts& look) {
+void RttRoute::count_path(const PacketTrain& train, bool silent, PacketCounts& look) {
   auto* way = path(train.path, train.asked.received);
   if (way == nullptr) {
     LossDirections().add(train, look);
@@ -195,7 +220,7 @@ void RttRoute::count_path(const PacketTrain& train, PacketCounts& look) {
     way->present = {};
     way->minute = minute;
   }
-  way->present.add(train);
+  if (!silent) way->present.add(train);
   // Ways that are no longer taken (another port, another address) make room.
   std::erase_if(paths_, [&](const auto& entry) {
     return entry.second.last_asked + std::chrono::minutes(5) < train.asked.received;
@@ -203,17 +228,18 @@ void RttRoute::count_path(const PacketTrain& train, PacketCounts& look) {
 }
 
 /// Which of the lost ones were lost in which direction is not told, only how many: nearly always all in one.
-void RttRoute::judge(const PacketCounts& look, std::span<const std::uint64_t> places, bool extra) {
+void RttRoute::judge(const Counted& counted, std::span<const std::uint64_t> places) {
+  const auto& [at, look, extra] = counted;
+  minute_.at(at).add(look);
   const auto lost = look.sent - look.received;
   last_look_clean_ = lost == 0;
-  last_look_silent_ = look.sent >= kSilence && look.received == 0;
-  loss_.look({last_asked_, look.sent, lost, look.late, extra, places});
+  loss_.look({at, look.sent, lost, look.late, extra, places});
   if (tells_direction_) {
     const auto forward = places.first(std::min<std::size_t>(places.size(), look.lost_forward));
-    forward_.look({last_asked_, look.sent, look.lost_forward, 0, extra, forward});
+    forward_.look({at, look.sent, look.lost_forward, 0, extra, forward});
     const auto arrived = look.sent - std::min(look.sent, look.lost_forward);
     const auto backward = places.last(std::min<std::size_t>(places.size(), look.lost_backward));
-    backward_.look({last_asked_, arrived, look.lost_backward, 0, extra, backward});
+    backward_.look({at, arrived, look.lost_backward, 0, extra, backward});
   }
   if (!extra) return;
   shift_.settle();

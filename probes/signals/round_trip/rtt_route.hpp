@@ -123,10 +123,15 @@ class RttRoute {
     SteadyTime last_asked;
     SteadyTime told_until;  ///< trips up to here were told in earlier rounds
   };
+  struct Counted {
+    SteadyTime at;
+    PacketCounts counts;
+    bool extra = false;
+  };
   void add_to_look(const RoundTrip& trip, Nanoseconds value);
   Path* path(const std::string& name, SteadyTime now);
-  void count_path(const PacketTrain& train, PacketCounts& look);
-  void judge(const PacketCounts& look, std::span<const std::uint64_t> places, bool extra);
+  void count_path(const PacketTrain& train, bool silent, PacketCounts& look);
+  void judge(const Counted& counted, std::span<const std::uint64_t> places);
 
   bool asked_ = false, degraded_ = false, tells_direction_ = false;
   std::vector<Trip> trips_;
@@ -142,7 +147,9 @@ class RttRoute {
   DelayShift shift_;
   DelayPart wire_, peer_, self_;
   SteadyTime last_asked_;
-  SteadyTime recheck_;  ///< when a confirmed loss may be tested again
+  SteadyTime recheck_;                      ///< when a confirmed loss may be tested again
+  std::optional<SteadyTime> silent_since_;  ///< no packet has been answered since then
+  std::vector<Counted> silence_;            ///< its looks, until it turns out to be loss or an outage
   bool last_look_clean_ = false;
   bool last_look_silent_ = false;  ///< several packets and no answer at all: more would tell nothing
 };

@@ -77,7 +77,8 @@ constexpr MetricFamily kLost{
     "Packets not answered before the timeout, by the direction in which they were lost.",
     "member method direction"};
 constexpr MetricFamily kLossRatio{metric::kRttLossRatio, gauge,
-                                  "Fraction of the packets in the last minute that were never answered.",
+                                  "Fraction of the packets in the last minute that were never answered. "
+                                  "Outages (no reply at all for 8 seconds or more) are excluded.",
                                   "member method"};
 constexpr MetricFamily kLossSamples{metric::kRttLossSamples, gauge,
                                     "Number of packets on which the loss ratios are based.", "member method"};
@@ -174,13 +175,13 @@ void write_counts(const RttRoute& route, RouteWriter& out) {
 
 void write_loss(RttRoute& route, SteadyTime now, RouteWriter& out) {
   const auto counts = route.last_minute(now);
+  out.add(kLossSamples, counts.sent);
   if (counts.sent == 0) return;
   const auto ratio = [&](std::uint64_t lost) {
     return static_cast<double>(lost) / static_cast<double>(counts.sent);
   };
   const auto told = counts.lost_forward + counts.lost_backward;
   out.add(kLossRatio, ratio(counts.lost()));
-  out.add(kLossSamples, counts.sent);
   if (route.tells_direction()) {
     out.add(kLossDirection, ratio(counts.lost_forward), {"direction", "forward"});
     out.add(kLossDirection, ratio(counts.lost_backward), {"direction", "backward"});

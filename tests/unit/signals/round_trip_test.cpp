@@ -145,6 +145,38 @@ TEST(RoundTrips, ForgetLossesAfterAMinuteButNotTheCounters) {
   EXPECT_EQ(mesh.value("rtt_lost_total", "direction=unknown"), 10);
 }
 
+TEST(RoundTrips, DoNotCountARebootAsPacketLoss) {
+  Mesh mesh;
+  const auto round = [&](std::uint64_t received, std::uint64_t forward) {
+    auto train = mesh.train(20, received);
+    if (received > 0) std::tie(train.lost_forward, train.lost_backward) = std::pair(forward, 0);
+    mesh.round({train});
+    EXPECT_EQ(mesh.value("rtt_loss_ratio"), 0);
+    EXPECT_EQ(mesh.value("rtt_loss_direction_ratio", "direction=forward"), 0);
+    EXPECT_EQ(mesh.value("rtt_loss_confirmed", "direction=any"), 0);
+    EXPECT_EQ(mesh.value("rtt_loss_confirmed", "direction=forward"), 0);
+  };
+  for (int i = 0; i < 10; ++i) round(20, 0);
+  for (int i = 0; i < 30; ++i) round(0, 0);
+  round(20, 600);
+  for (int i = 0; i < 70; ++i) round(20, 0);
+  EXPECT_EQ(mesh.value("rtt_lost_total", "direction=forward"), 600);
+}
+
+TEST(RoundTrips, HaveNoLossRatioForADeadMember) {
+  Mesh mesh;
+  for (int i = 0; i < 80; ++i) mesh.round({mesh.train(20, i < 5 ? 20 : 0)});
+  EXPECT_EQ(mesh.value("rtt_loss_ratio"), -1);
+  EXPECT_EQ(mesh.value("rtt_loss_samples"), 0);
+}
+
+TEST(RoundTrips, CountShortSilencesAsPacketLoss) {
+  Mesh mesh;
+  for (int i = 1; i <= 40; ++i) mesh.round({mesh.train(20, i % 4 == 0 ? 20 : 0)});
+  EXPECT_EQ(mesh.value("rtt_loss_ratio"), 0.75);
+  EXPECT_EQ(mesh.value("rtt_loss_confirmed", "direction=any"), 1);
+}
+
 /// The reflector's count tells of the last packets of a train only with the next answer.
 TEST(RoundTrips, NameTheDirectionOfALossThatIsToldLater) {
   Mesh mesh;
