@@ -146,6 +146,7 @@ ClockOfMember Clocks::State::member_clock(const std::string& member, SteadyTime 
     // Several sources see the same step.
     clock.steps_forward = std::max(clock.steps_forward, source.steps_forward());
     clock.steps_backward = std::max(clock.steps_backward, source.steps_backward());
+    clock.recent_step = std::max(clock.recent_step, source.step_after(now - std::chrono::minutes(10)));
     clock.slewing |= source.slewing();
     const auto offset = source.offset(now);
     if (!offset) continue;

@@ -51,6 +51,10 @@ constexpr MetricFamily kSteps{
     metric::kClockStepsTotal, counter,
     "Times that the member's clock was stepped. Steps of the local clock are not counted.",
     "member direction"};
+constexpr MetricFamily kLastStep{
+    "quorumwatch_clock_last_step_seconds", gauge,
+    "Size of the last step of the member's clock, in either direction. Absent 10 minutes after the step.",
+    "member"};
 constexpr MetricFamily kSlewing{
     metric::kClockSlewing, gauge,
     "Whether the member's clock rate differs from the local clock's enough to indicate slewing.", "member"};
@@ -84,7 +88,7 @@ constexpr MetricFamily kSuspended{"quorumwatch_clock_suspended_seconds_total", c
 constexpr const MetricFamily* kFamilies[] = {
     &kOffset,     &kBound,        &kState,     &kLimit,    &kSkew,          &kSkewState,    &kOutlier,
     &kOwnOutlier, &kFalsetickers, &kSteps,     &kSlewing,  &kClaimedOffset, &kClaimedBound, &kSynchronised,
-    &kLeap,       &kStratum,      &kFrequency, &kOwnSteps, &kSuspended};
+    &kLeap,       &kStratum,      &kFrequency, &kOwnSteps, &kSuspended,     &kLastStep};
 
 constexpr std::string_view kSkewed = "proved_skewed", kInSync = "proved_in_sync", kNeither = "cannot_prove";
 constexpr std::array kStates{kSkewed, kInSync, kNeither};
@@ -116,6 +120,7 @@ void add_member(const ClockOfMember& clock, const ClockProfile& profile, Samples
   for (const auto& [direction, count] : steps) {
     out.add(kSteps, static_cast<double>(count), {{"member", clock.member}, {"direction", direction}});
   }
+  if (clock.recent_step) out.add(kLastStep, seconds(*clock.recent_step), {{"member", clock.member}});
   out.add(kSlewing, clock.slewing ? 1 : 0, {{"member", clock.member}});
 }
 

@@ -24,6 +24,7 @@ struct ClockOfMember {
   std::optional<ClockVerdict> verdict = std::nullopt;  ///< nothing: it did not show its clock in this round
   std::uint64_t steps_forward = 0, steps_backward = 0;
   bool slewing = false;
+  std::optional<Nanoseconds> recent_step = std::nullopt;
 };
 
 /// Of every member that should have shown its clock.

@@ -41,6 +41,10 @@ class ClockSource {
   /// jumps over some seconds, and beyond its goal and back.
   std::uint64_t steps_forward() const { return forward_; }
   std::uint64_t steps_backward() const { return backward_; }
+  /// The size of the last step, if it was after `since`.
+  std::optional<Nanoseconds> step_after(SteadyTime since) const {
+    return step_ && step_->at > since ? std::optional(std::chrono::abs(step_->by)) : std::nullopt;
+  }
   /// It runs so much faster or slower than ours that it must be slewed.
   bool slewing() const { return slewing_; }
 

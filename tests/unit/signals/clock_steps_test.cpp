@@ -56,6 +56,18 @@ TEST(ClockSteps, AreCountedByDirection) {
   EXPECT_EQ(watched.slewing(), 0);
 }
 
+TEST(ClockSteps, HaveTheirSizeExportedForTenMinutes) {
+  Watched watched;
+  const auto size = [&] { return watched.samples.value("clock_last_step_seconds{member=m}"); };
+  watched.rounds(3);
+  EXPECT_FALSE(size());
+  watched.clock.step(-0.25);
+  watched.rounds(2);
+  EXPECT_NEAR(size().value_or(0), 0.25, 0.005);
+  watched.rounds(121);
+  EXPECT_FALSE(size());
+}
+
 TEST(ClockSteps, OfOurOwnClockAreNotTheMembers) {
   Watched watched;
   watched.rounds(3);
