@@ -54,8 +54,14 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} cannot be shown to be in sync or skewed, because
             the error bound of the measurement is wider than the tolerance.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved
+      # A step far below the warning threshold does no harm.
       - alert: QuorumwatchClockStepped
-        expr: increase(quorumwatch_clock_steps_total[10m]) > 0
+        expr: >-
+          increase(quorumwatch_clock_steps_total[10m]) > 0
+          unless ignoring (direction) (
+          max_over_time(quorumwatch_clock_last_step_seconds[10m])
+          < ignoring (member, profile, severity) group_left () quorumwatch_clock_limit_seconds{severity="warning"} / 4
+          )
         labels: {severity: warning}
         annotations:
           summary: A member's clock was stepped (time jump).

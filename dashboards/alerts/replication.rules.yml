@@ -12,7 +12,10 @@ groups:
           summary: Replication link from a replica to its leader is down.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} has received nothing
-            from its leader for more than 1 minute. A failover to this replica would lose all writes since then.
+            from its leader for more than 1 minute.
+            {{- with printf "quorumwatch_replication_furthest_ahead{system=%q,target=%q,scope=%q} == 1" $labels.system $labels.target
+            $labels.scope | query }} No leader is reachable. No replica has applied more than
+            {{ . | sortByLabel "member" | first | label "member" }}.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
       # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
@@ -37,6 +40,7 @@ groups:
             {{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
+      # Keeps firing for 15 minutes after the split brain, by design: ending the split discards these writes, often within seconds.
       - alert: QuorumwatchDivergedWrites
         expr: max without (instance, node, pod) (quorumwatch_split_brain_diverged_bytes) > 0
         labels: {severity: critical}

@@ -110,3 +110,21 @@ tests:
               description: "clocks broken: db2:5432 has reported for 15 minutes that its clock is not synchronised (source: ntp)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
               summary: "A member reports that its clock is not synchronised."
+  - name: QuorumwatchClockStepped ignores steps far below the threshold
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_clock_limit_seconds{system="postgres",target="orders",profile="default",severity="warning"}', values: "0.1x20"}
+      - {series: 'quorumwatch_clock_limit_seconds{system="postgres",target="orders",profile="default",severity="critical"}', values: "0.5x20"}
+      - {series: 'quorumwatch_clock_steps_total{system="postgres",target="orders",member="db1:5432",direction="forward"}', values: "0 0 1x20"}
+      - {series: 'quorumwatch_clock_last_step_seconds{system="postgres",target="orders",member="db1:5432"}', values: "_ _ 0.01x9"}
+      - {series: 'quorumwatch_clock_steps_total{system="postgres",target="orders",member="db2:5432",direction="forward"}', values: "0 0 1 2x20"}
+      - {series: 'quorumwatch_clock_last_step_seconds{system="postgres",target="orders",member="db2:5432"}', values: "_ _ 0.05 0.01x9"}
+    alert_rule_test:
+      - alertname: QuorumwatchClockStepped
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "orders"}
+            exp_annotations:
+              description: "postgres orders: the clock of db2:5432 was stepped forward in the last 10 minutes."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
+              summary: "A member's clock was stepped (time jump)."

@@ -14,7 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute. A failover to this replica would lose all writes since then."
+              description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
               summary: "Replication link from a replica to its leader is down."
   - name: QuorumwatchReplicationLag
@@ -128,3 +128,18 @@ tests:
               description: "postgres broken: slot s on db1:5432 is inactive and retains 20GiB of WAL."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
               summary: "Inactive PostgreSQL replication slot is retaining WAL."
+  - name: QuorumwatchReplicationLinkDown names the replica to promote
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_replication_link_up{system="postgres",target="broken",member="db2:5432"}', values: "0x10"}
+      - {series: 'quorumwatch_replication_furthest_ahead{system="postgres",target="broken",member="db2:5432"}', values: "0x10"}
+      - {series: 'quorumwatch_replication_furthest_ahead{system="postgres",target="broken",member="db3:5432"}', values: "1x10"}
+    alert_rule_test:
+      - alertname: QuorumwatchReplicationLinkDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
+            exp_annotations:
+              description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute. No leader is reachable. No replica has applied more than db3:5432."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
+              summary: "Replication link from a replica to its leader is down."
