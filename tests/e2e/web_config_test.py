@@ -143,7 +143,7 @@ class WebConfig(unittest.TestCase):
         self.assertIn("certificate", self.explain(QUORUMWATCH_URL=f"https://{address}"))
         trusting = {"QUORUMWATCH_URL": f"https://{address}", "CURL_CA_BUNDLE": self.path("cert.pem")}
         self.assertIn("authentication required; add this line to ~/.netrc: machine 127.0.0.1 login", self.explain(**trusting))
-        for password, answer in (("wrong", "rejected the credentials in ~/.netrc"), ("first-password", "no alerting rules are loaded")):
+        for password, answer in (("wrong", "rejected the credentials in ~/.netrc"), ("first-password", "no rule defines an alert")):
             with open(self.path(".netrc"), "w") as out:
                 out.write(f"machine 127.0.0.1 login watcher password {password}\n")
             self.assertIn(answer, self.explain(**trusting))
