@@ -83,7 +83,7 @@ void alerting_section(Fields& fields, AlertingOptions& options) {
   for (const auto& [name, value] : options.external_labels) {
     fields.check("external_labels", is_label_name(name), fmt::format("'{}' is not a valid label name", name));
   }
-  fields.list("relabel", "Steps that change or drop alerts, as Prometheus' `alert_relabel_configs`.",
+  fields.list("relabel", "Steps that change or drop alerts, like `alert_relabel_configs` in Prometheus.",
               [&](Fields& inner) {
                 RelabelOptions step;
                 relabel_fields(inner, step);

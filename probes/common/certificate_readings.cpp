@@ -25,7 +25,7 @@ constexpr MetricFamily kCertificateRenewal{
     "member part"};
 constexpr MetricFamily kCertificateRefused{
     metric::kCertificateRefusedSeconds, MetricType::gauge,
-    "Minimum distance of the member's clock from the validity period of a target certificate that is valid "
+    "Lower bound on how far the member's clock is outside the validity period of a certificate that is valid "
     "by the local clock; reason is expired or not_yet_valid. Absent if no target reads the member's clock.",
     "member reason"};
 constexpr MetricFamily kCertificateStale{

@@ -11,8 +11,8 @@ constexpr MetricFamily kElectionTimeout{
     "quorumwatch_election_timeout_seconds", gauge,
     "Election timeout, as reported by the target or set in the configuration.", ""};
 constexpr MetricFamily kElectionMargin{"quorumwatch_election_timeout_margin_ratio", gauge,
-                                       "Election timeout divided by 10 times quorumwatch_rtt_p99_seconds. "
-                                       "Below 1, expect elections without any failure.",
+                                       "Election timeout divided by (10 * quorumwatch_rtt_p99_seconds). "
+                                       "Below 1, network latency alone can cause elections.",
                                        "member method"};
 constexpr MetricFamily kHeartbeat{
     "quorumwatch_heartbeat_interval_seconds", gauge,

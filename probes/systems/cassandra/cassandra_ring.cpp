@@ -14,7 +14,7 @@ const MetricFamily kCassandraSchemas{"quorumwatch_cassandra_schema_versions", Me
                                      ""};
 const MetricFamily kCassandraOddSchema{
     metric::kCassandraSchemaOdd, MetricType::gauge,
-    "1 if at least as many members of the same release have another schema version as have this member's.",
+    "1 if another schema version is at least as common as the member's, among members of the same release.",
     "member"};
 const MetricFamily kCassandraReleases{"quorumwatch_cassandra_releases", MetricType::gauge,
                                       "Number of distinct releases among the members, such as 4.1 and 5.0. "
