@@ -46,9 +46,8 @@ install(FILES ${dashboards} DESTINATION usr/share/quorumwatch/dashboards)
 # The manual and the pages that it links to keep their paths, so that relative links work.
 set(doc usr/share/doc/quorumwatch)
 file(GLOB manual CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-  ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/dashboards/runbooks/*.md)
-list(TRANSFORM QW_SYSTEM_PAGES PREPEND probes/ OUTPUT_VARIABLE system_pages)
-foreach(page ${manual} ${system_pages} SECURITY.md config/REFERENCE.md daemon/METRICS.md daemon/ROUTES.md probes/PROBES.md)
+  ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/docs/systems/*.md ${PROJECT_SOURCE_DIR}/dashboards/runbooks/*.md)
+foreach(page ${manual} SECURITY.md)
   get_filename_component(folder ${doc}/${page} DIRECTORY)
   install(FILES ${PROJECT_SOURCE_DIR}/${page} DESTINATION ${folder})
 endforeach()

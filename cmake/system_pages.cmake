@@ -1,26 +1,27 @@
-# Embeds docs/accounts.md and the README.md of each kind of target, for `quorumwatch probes SYSTEM`.
-# The name of a page's directory is the name of its system. The Debian package installs QW_SYSTEM_PAGES too.
-file(GLOB QW_SYSTEM_PAGES CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/probes
-  probes/systems/*/README.md probes/network/*/README.md probes/host/README.md)
+# Embeds docs/systems/NAME.md in the program, for `quorumwatch probes NAME`. CMakeLists.txt includes this file, and the build runs it as a script.
 
-set(system_pages "")
-foreach(page IN LISTS QW_SYSTEM_PAGES)
-  cmake_path(GET page PARENT_PATH folder)
-  cmake_path(GET folder FILENAME system)
-  file(READ probes/${page} text)
-  string(APPEND system_pages "  if (system == \"${system}\") return R\"page(${text})page\";\n")
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS probes/${page})
+if(NOT CMAKE_SCRIPT_MODE_FILE)
+  file(GLOB system_pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/systems/*.md)
+  set(generated ${PROJECT_BINARY_DIR}/system_pages.cpp)
+  add_custom_command(OUTPUT ${generated}
+    COMMAND ${CMAKE_COMMAND} -DDIRECTORY=${PROJECT_SOURCE_DIR}/docs/systems -DOUT=${generated} -P ${CMAKE_CURRENT_LIST_FILE}
+    DEPENDS ${system_pages} ${CMAKE_CURRENT_LIST_FILE} VERBATIM)
+  target_sources(qw_commands PRIVATE ${generated})
+  return()
+endif()
+
+file(GLOB system_pages ${DIRECTORY}/*.md)
+set(cases "")
+foreach(path IN LISTS system_pages)
+  cmake_path(GET path STEM system)
+  file(READ ${path} text)
+  string(REGEX REPLACE "\n<!-- Generated [^\n]*\n$" "" text "${text}")
+  string(APPEND cases "  if (system == \"${system}\") return R\"page(${text})page\";\n")
 endforeach()
-file(READ docs/accounts.md accounts)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS docs/accounts.md)
+file(WRITE ${OUT} "// Generated from docs/systems by cmake/system_pages.cmake.
+#include \"daemon/commands/system_pages.hpp\"
 
-file(CONFIGURE OUTPUT accounts.cpp @ONLY CONTENT [[
-#include "daemon/commands/accounts.hpp"
-std::string_view qw::accounts() {
-  return R"page(@accounts@)page";
+std::string_view qw::system_page([[maybe_unused]] std::string_view system) {
+${cases}  return {};
 }
-std::string_view qw::system_page(std::string_view system) {
-@system_pages@  return {};
-}
-]])
-target_sources(qw_commands PRIVATE ${PROJECT_BINARY_DIR}/accounts.cpp)
+")

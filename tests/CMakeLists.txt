@@ -90,6 +90,7 @@ endforeach()
 foreach(name lint queries remade selftest)
   qw_script_test(dashboards ${name} dashboards/${name})
 endforeach()
+qw_script_test(e2e generated_docs docs/generate --check)
 qw_script_test(e2e promql_differential promql/differential --queries=2000 --show=3)
 # The proof that a difference would be found.
 qw_script_test(e2e promql_differential_other_version promql/differential --queries=250 --show=3 --other-version)

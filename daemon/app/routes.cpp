@@ -230,7 +230,7 @@ Unknown numbers are `null` or absent. Epochs, positions and offsets are strings,
 
 **`/api/v1/targets`**: `now`, and `targets`, each with
 
-| field | description |
+| Field | Description |
 |---|---|
 | `system`, `target` | Identify the target. |
 | `round`, `at`, `duration_seconds`, `age_seconds` | Number, start time, duration and age of the latest probe round. |
@@ -249,8 +249,8 @@ group or alert), `what` (a stable identifier), `text` and `evidence` (pairs of a
 std::string print_routes() {
   std::string out =
       "# HTTP API\n\nWords in capitals are placeholders. Unknown paths return 404 and unsupported methods "
-      "return 405. If the web\nconfiguration defines users, every path requires authentication.\n\n| path | "
-      "methods | description |\n|---|---|---|\n";
+      "return 405. If the web\nconfiguration defines users, every path requires authentication.\n\n| Path | "
+      "Methods | Description |\n|---|---|---|\n";
   for (const auto& route : kRoutes)
     out += fmt::format("| `{}` | {} | {} |\n", route.path, route.methods, route.what);
   return out + std::string(kFields);

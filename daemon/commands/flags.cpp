@@ -23,7 +23,7 @@ struct CommandWord {
   std::string_view doc;
 };
 
-constexpr std::array<CommandWord, 17> kCommands{{
+constexpr std::array<CommandWord, 18> kCommands{{
     {"run", Command::run, "", "run the daemon and monitor the configured targets"},
     {"check", Command::check, " [FILE]", "validate the configuration and report all errors"},
     {"once", Command::once, " [TARGET]",
@@ -49,6 +49,7 @@ constexpr std::array<CommandWord, 17> kCommands{{
     {"probes", Command::probes, " [SYSTEM]",
      "list the supported systems, or print the setup guide for one system"},
     {"reference", Command::reference, "", "print the configuration reference as Markdown"},
+    {"routes", Command::routes, "", "print the HTTP API reference as Markdown"},
     {"man", Command::manual, "", "print the manual page"},
     {"completion", Command::completion, " SHELL", "print the completion script for bash, zsh or fish"},
 }};

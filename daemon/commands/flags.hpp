@@ -29,6 +29,7 @@ enum class Command {
   metrics,
   probes,
   reference,
+  routes,
   manual,
   completion,
   version,

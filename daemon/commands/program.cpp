@@ -5,8 +5,7 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "config/config.hpp"
-#include "daemon/app/target_plan.hpp"
+#include "daemon/app/routes.hpp"
 #include "daemon/base/version.hpp"
 #include "daemon/commands/check.hpp"
 #include "daemon/commands/completion.hpp"
@@ -35,10 +34,12 @@ bool wants_color() {
 }
 
 bool print_kinds(const std::string& system) {
-  const auto text = system.empty() ? print_probes() : print_probe(system);
-  if (text.empty()) std::cerr << "quorumwatch: unknown system '" << system << "'; see quorumwatch probes\n";
-  std::cout << text;
-  return !text.empty();
+  const auto text = system.empty() ? Result<std::string>(print_probes()) : print_probe(system);
+  if (text)
+    std::cout << *text;
+  else
+    std::cerr << "quorumwatch: " << text.error().message() << '\n';
+  return text.has_value();
 }
 
 int once(const Flags& flags) {
@@ -87,7 +88,10 @@ int program(std::span<const std::string_view> args) {
       if (!print_kinds(flags->target)) return kBadUsage;
       break;
     case Command::reference:
-      std::cout << config::print_reference(config_kinds());
+      std::cout << print_configuration();
+      break;
+    case Command::routes:
+      std::cout << print_routes();
       break;
     case Command::manual:
       std::cout << print_manual();

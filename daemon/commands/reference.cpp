@@ -3,25 +3,27 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 #include <set>
 #include <span>
 #include <vector>
 
-#include "config/reference.hpp"
+#include "config/config.hpp"
 #include "daemon/app/target_plan.hpp"
 #include "daemon/base/text.hpp"
-#include "daemon/commands/accounts.hpp"
+#include "daemon/commands/system_pages.hpp"
 #include "daemon/export/journal_metrics.hpp"
 #include "daemon/export/member_metrics.hpp"
 #include "daemon/export/notification_metrics.hpp"
 #include "daemon/export/placement_metrics.hpp"
 #include "daemon/export/reflector_metrics.hpp"
 #include "daemon/export/rule_metrics.hpp"
-#include "daemon/export/runbooks.hpp"
 #include "daemon/export/self_metrics.hpp"
 #include "daemon/export/start_metrics.hpp"
 #include "daemon/model/consumers.hpp"
 #include "probes/probe.hpp"
+#include "probes/signals/clock/clock_profiles.hpp"
 #include "probes/target.hpp"
 
 namespace qw {
@@ -54,8 +56,8 @@ std::string code_words(std::string_view words) {
 std::string table(std::string_view title, std::string_view words, std::vector<MetricFamily> families) {
   if (families.empty()) return "";
   std::ranges::sort(families, {}, &MetricFamily::name);
-  std::string out =
-      fmt::format("\n## {}\n\n{}\n\n| metric | type | labels | meaning |\n|---|---|---|---|\n", title, words);
+  std::string out = fmt::format(
+      "\n## {}\n\n{}\n\n| Metric | Type | Labels | Description |\n|---|---|---|---|\n", title, words);
   for (const auto& family : families) {
     auto labels = code_words(family.labels);
     if (name(family.type) == "histogram" && !labels.contains("`le`"))
@@ -72,36 +74,53 @@ std::vector<MetricFamily> values(std::span<const MetricFamily* const> families) 
   return out;
 }
 
+struct Alias {
+  std::string_view name;
+  std::string_view system;
+};
+
+/// Other names of a system, and the products that it covers.
+constexpr auto kAliases = std::to_array<Alias>({
+    {"aurora", "mysql"},
+    {"camunda", "application"},
+    {"chrony", "clocks"},
+    {"clickhouse", "zookeeper"},
+    {"clickhouse-keeper", "zookeeper"},
+    {"cockroach", "cockroachdb"},
+    {"corosync", "pacemaker"},
+    {"galera", "mysql"},
+    {"icmp", "nodes"},
+    {"jetstream", "nats"},
+    {"k8s", "kubernetes"},
+    {"keydb", "redis"},
+    {"kraft", "kafka"},
+    {"leases", "kubernetes"},
+    {"mariadb", "mysql"},
+    {"ntp", "clocks"},
+    {"patroni", "application"},
+    {"pg", "postgres"},
+    {"postgresql", "postgres"},
+    {"rabbit", "rabbitmq"},
+    {"sentinel", "redis"},
+    {"stamp", "nodes"},
+    {"tls", "certificates"},
+    {"valkey", "redis"},
+    {"vault", "application"},
+    {"zk", "zookeeper"},
+});
+
 std::string about(const probes::ProbeKind& kind) {
-  return fmt::format("{}\n\n* Measures: {}\n* Queries: {}\n* Limits: {}\n", sentence(kind.summary),
-                     sentence(kind.measures), sentence(kind.asks), sentence(kind.cannot_see));
+  return fmt::format("{}\n\nRequests: {}\n", sentence(kind.summary), sentence(kind.asks));
 }
 
-/// The text of `page` between the line `heading` and the line `until`, or its end; empty without `heading`.
-std::string_view text_after(std::string_view page, std::string_view heading, std::string_view until = {}) {
-  const auto at = page.find(heading);
-  if (at == std::string_view::npos) return {};
-  const auto rest = page.substr(at + heading.size());
-  return until.empty() ? rest : rest.substr(0, rest.find(until));
-}
-
-/// The account and the examples from a system's README.md. If they use a password, the instructions for
-/// generating it come first.
-std::string account_of(std::string_view system) {
-  const auto text = text_after(system_page(system), "\n## Account\n", "\n## Limits\n");
-  if (!text.contains(".password")) return std::string(text);
-  return fmt::format("{}{}", text_after(accounts(), "\n## Passwords\n"), text);
-}
-
-/// A line for each shipped alert that reads a metric of its own. A runbook ends with its rule's expression.
-std::string own_alerts(const probes::ProbeKind& kind) {
-  std::string out;
-  for (const auto& [alert, html] : exporting::runbook_sources()) {
-    const auto rule = html.substr(std::min(html.rfind("language-promql"), html.size()));
-    if (std::ranges::any_of(kind.metrics, [rule](const auto* family) { return rule.contains(family->name); }))
-      out += fmt::format("* `{}`\n", alert);
-  }
-  return out.empty() ? out : "\nIn addition to the alerts common to all systems:\n\n" + out;
+std::string unknown_system(std::string_view name) {
+  std::vector<std::string_view> names;
+  for (const auto* kind : probes::probe_kinds()) names.push_back(kind->system);
+  const auto systems = fmt::format("{}", fmt::join(names, ", "));
+  for (const auto& alias : kAliases) names.push_back(alias.name);
+  if (const auto meant = nearest(name, names))
+    return fmt::format("unknown system '{}'; did you mean '{}'?", sanitize(name), *meant);
+  return fmt::format("unknown system '{}'; expected one of {}", sanitize(name), systems);
 }
 
 /// Of those labels that have a few fixed values.
@@ -117,15 +136,15 @@ std::string label_values() {
       R"(
 ## Label values
 
-| label | values |
+| Label | Values |
 |---|---|
 | `status` | {}. See the `QuorumwatchConsumerLagging` runbook. `poison`: a message is redelivered repeatedly. `parked`: the queue intentionally has no consumers. |
-| `reason` | {}. See the `QuorumwatchTargetDown` runbook. |
-| `cause` | `planned` (leadership transfer or switchover), `unplanned`, `unknown` (either of the two), `failed` (an epoch without a leader) |
+| `reason` | For a failed probe: {}. See the `QuorumwatchTargetDown` runbook. |
+| `cause` | For an election: `planned` (leadership transfer or switchover), `unplanned`, `unknown` (either of the two), `failed` (an epoch without a leader) |
 | `scope` | A shard (named by its slots), a partition or a lock. Only series about such a part of a target have this label. |
-| `window` | `1m`, `15m` |
+| `window` | The period in which elections are counted: `1m` or `15m` |
 | `port_class` | The system of the target that is probed on this port, or `other`. |
-| `what` | `topic`, `partition` |
+| `what` | The kind of series that was dropped: `topic` or `partition` |
 )",
       statuses, reasons);
 }
@@ -160,8 +179,7 @@ std::vector<MetricFamily> all_families() {
 }
 
 std::string print_metrics() {
-  std::string out =
-      "# Metrics\n\nPrinted by `quorumwatch metrics`. A series whose value is unknown is absent, never 0.\n";
+  std::string out = "# Metrics\n\nA series whose value is unknown is absent, never 0.\n";
   out += table("Every target", "Every series has the labels `system` and `target` (the configured name).",
                values(probes::target_families()));
   out += table("Signals",
@@ -178,35 +196,33 @@ std::string print_metrics() {
   return out + label_values();
 }
 
+std::string print_configuration() {
+  return fmt::format("{}\n## Clock profiles\n\n{}", config::print_reference(config_kinds()),
+                     signals::describe_clock_profiles());
+}
+
 std::string print_probes() {
   std::string out =
-      "# Supported systems\n\nPrinted by `quorumwatch probes`. Run `quorumwatch probes SYSTEM` for a "
-      "system's account setup,\nconfiguration keys and metrics.\n";
-  for (const auto* kind : probes::probe_kinds()) {
+      "# Supported systems\n\nRun `quorumwatch probes SYSTEM` for a system's account, example, keys, "
+      "metrics, "
+      "alerts and limits.\n";
+  for (const auto* kind : probes::probe_kinds())
     out += fmt::format("\n## {}\n\n{}", kind->system, about(*kind));
-    if (kind->metrics.empty()) continue;
-    out += "* System-specific metrics:";
-    for (const auto* family : kind->metrics) out += fmt::format(" `{}`", family->name);
-    out += '\n';
-  }
   return out;
 }
 
-std::string print_probe(std::string_view system) {
+Result<std::string> print_probe(std::string_view name) {
+  std::string system(name);
+  for (auto& c : system) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  for (const auto& alias : kAliases) {
+    if (alias.name == system) system = alias.system;
+  }
   const auto kinds = probes::probe_kinds();
   const auto kind = std::ranges::find(kinds, system, &probes::ProbeKind::system);
-  if (kind == kinds.end()) return "";
-  auto out = fmt::format("# {}\n\n{}", system, about(**kind));
-  if (const auto account = account_of(system); !account.empty()) out += "\n## Account\n" + account;
-  const auto described = config_kinds();
-  const auto keys = std::ranges::find(described, system, &config::Kind::system);
-  out += fmt::format(
-      "\n## Keys\n\nIn addition to the keys common to all targets (`quorumwatch reference`).\n\n{}",
-      config::print_keys(*keys));
-  out += table("Metrics", "In addition to the metrics common to all systems (`quorumwatch metrics`).",
-               values((*kind)->metrics));
-  return out + "\n## Alerts\n" + own_alerts(**kind) +
-         "\nThe daemon serves a runbook for every alert at /runbooks/.\n";
+  if (kind == kinds.end()) return fail(ErrorKind::config, unknown_system(system));
+  // A new system has no page until the manual is regenerated.
+  const auto page = system_page(system);
+  return page.empty() ? fmt::format("# {}\n\n{}", system, about(**kind)) : std::string(page);
 }
 
 }  // namespace qw

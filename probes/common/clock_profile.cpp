@@ -1,7 +1,5 @@
 #include "probes/common/clock_profile.hpp"
 
-#include <fmt/format.h>
-
 #include <vector>
 
 #include "probes/signals/clock/clock_profiles.hpp"
@@ -12,8 +10,7 @@ void clock_profile_field(config::Fields& fields, std::string& profile) {
   std::vector<std::string_view> names;
   for (const auto& one : signals::clock_profiles()) names.push_back(one.name);
   fields.optional("clock_profile", config::Choice{&profile, std::move(names)},
-                  fmt::format("Selects the warning and critical thresholds for clock offset: {}.",
-                              signals::describe_clock_profiles()));
+                  "Thresholds for clock offset. See \"Clock profiles\".");
 }
 
 }  // namespace qw::probes

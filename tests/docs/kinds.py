@@ -82,6 +82,7 @@ class Figure:
 # Documents whose blocks have a test of their own, which reads them.
 OWN_TEST = [
     (r"(docs/accounts|probes/(systems/\w+|network/\w+|host)/README)\.md", Elsewhere("tests/docs/pasting.py", '("docs/accounts.md", *SYSTEM_PAGES)')),
+    (r"docs/systems/\w+\.md", Elsewhere("tests/docs/generate", "readme_for_users(READMES[system])")),
     (r"dashboards/runbooks/Quorumwatch\w+\.md", Elsewhere("tests/e2e/runbooks_test.py", "runbook_pages.pages()")),
     (r"probes/README\.md", Elsewhere("tests/toy/CMakeLists.txt", "extract.py ${PROJECT_SOURCE_DIR}/probes/README.md")),
 ]
@@ -113,7 +114,7 @@ COMMANDS = [
     (r"quorumwatch run\b", Daemon()),
     # What it finds here is no configuration for the commands that follow.
     (r"quorumwatch discover >quorumwatch.yml$", Instead("quorumwatch", [(r">.*", "")])),
-    (r"quorumwatch (check|once|discover|check-rules|test-rules|explain|report|metrics|probes|reference|man|completion|--version|--help)\b", Run()),
+    (r"quorumwatch (check|once|discover|check-rules|test-rules|explain|report|metrics|probes|reference|routes|man|completion|--version|--help)\b", Run()),
     (r"quorumwatch replay\b", Elsewhere("tests/e2e/report_test.py", '[DAEMON, "replay", ')),
     (r"quorumwatch record\b", Elsewhere("tests/e2e/report_test.py", '[DAEMON, "record", ')),
     (r"deploy/demo/run( --list)?$", Elsewhere("tests/fresh", "deploy/demo/run >/tmp/demo.log")),
@@ -121,6 +122,7 @@ COMMANDS = [
     (r"deploy/demo/break etcd-partition$", Elsewhere("tests/e2e/demo_test.py", '"break"), "etcd-partition"]')),
     (r"deploy/demo/incident$", Elsewhere("tests/e2e/incident_test.py", '"incident"), "--no-build"]')),
     (r"deploy/demo/heal$", Elsewhere("tests/fresh", "deploy/demo/heal")),
+    (r"tests/docs/generate build/release$", Elsewhere("tests/CMakeLists.txt", "docs/generate --check")),
     (r"tests/run$", Elsewhere("tests/fresh", "inside tests/run")),
     (r"tests/run (fast|deep)$", ByHand("this is what runs the tests")),
     (r"tests/fresh$", ByHand("90 minutes, in a tree that it makes; it runs tests/run itself")),
@@ -133,6 +135,7 @@ COMMANDS = [
     (r"(build/release/tests|tests)/bench/\w+$", ByHand("minutes on a quiet machine; docs/performance.md has the results")),
     (r"deploy/image/build$", Elsewhere("tests/deploy/image", '"deploy/image/build")')),
     (r"skopeo copy .* docker://YOUR-REGISTRY/", ByHand("a registry is yours to have")),
+    (r"docker run .* YOUR-REGISTRY/", ByHand("it needs a container engine; tests/deploy/image runs the image in runc")),
     (r"ninja -C build/release deb$", Elsewhere("tests/deploy/package", 'run("ninja", "-C", BUILD, "deb")')),
     (r"(QW_UPDATE_GOLDEN=1 )?tests/deploy/manifests\b", Elsewhere("tests/CMakeLists.txt", "deploy/manifests")),
     (r"ninja -C build/release deb && tests/deploy/booted\b", Elsewhere("tests/CMakeLists.txt", "deploy/booted")),

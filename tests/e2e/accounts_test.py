@@ -342,9 +342,10 @@ class Accounts(Pasting):
             self.assertTrue(re.search(call, text), f"{block.where()}: nothing runs the block '{block.info}'")
 
     def test_every_system_page_is_linked(self):
-        for index, prefix in (("README.md", ""), ("docs/accounts.md", "../")):
+        systems = [pathlib.Path(page).parent.name for page in SYSTEM_PAGES]
+        for index, prefix in (("README.md", "docs/"), ("docs/accounts.md", "")):
             text = pathlib.Path(ROOT, index).read_text(encoding="utf-8")
-            self.assertEqual([page for page in SYSTEM_PAGES if f"({prefix}{page})" not in text], [], f"not linked from {index}")
+            self.assertEqual([name for name in systems if f"({prefix}systems/{name}.md)" not in text], [], f"not linked from {index}")
 
 
 if __name__ == "__main__":

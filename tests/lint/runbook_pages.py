@@ -99,6 +99,34 @@ def alerts():
     return found
 
 
+def metric_names(table):
+    return set(re.findall(r"^\| `([a-z_0-9]+)`", table, re.M))
+
+
+def system_metrics():
+    """The Metrics section of each page in docs/systems."""
+    found = {}
+    for path in glob.glob(os.path.join(ROOT, "docs", "systems", "*.md")):
+        with open(path, encoding="utf-8") as file:
+            found[os.path.basename(path).removesuffix(".md")] = file.read().partition("\n## Metrics\n")[2].partition("\n## ")[0]
+    return found
+
+
+def exporters(tables):
+    """The metrics that only some systems export, each with these systems. `tables` has each system's table of metrics."""
+    found = {}
+    for system, table in tables.items():
+        for name in metric_names(table):
+            found.setdefault(name, set()).add(system)
+    return found
+
+
+def metrics():
+    """The names of all metrics in the manual."""
+    with open(os.path.join(ROOT, "docs", "metrics.md"), encoding="utf-8") as file:
+        return metric_names(file.read()) | set(exporters(system_metrics()))
+
+
 def variables():
     """The names in the tables of VARIABLES.md."""
     with open(os.path.join(FOLDER, "VARIABLES.md"), encoding="utf-8") as file:

@@ -59,6 +59,19 @@ _BY_SIGNALS = {
     **dict.fromkeys(("DeadLettersPileUp", "DeadLettersStuck"), {"rabbitmq"}),
 }
 
+_CLOCKS = {"etcd", "consul", "postgres", "redis", "mysql", "rabbitmq", "nats", "temporal", "cassandra", "nodes", "clocks", "host"}
+_ROUND_TRIPS = _CLOCKS - {"host"} | {"zookeeper", "kafka", "cockroachdb", "application", "haproxy", "kubernetes"}
+
+# The systems that can raise the remaining alerts on signals, for the manual. Their runbooks need no section per system.
+_WITHOUT_SECTIONS = {
+    **dict.fromkeys(("ClockSkewed", "ClockUnproved", "ClockStepped"), _CLOCKS),
+    **dict.fromkeys(("ClocksApart", "ClockOutlier", "OwnClockOutlier"), _CLOCKS - {"host"}),
+    **dict.fromkeys(("PacketLoss", "HeavyPacketLoss", "MethodDegraded"), {"nodes"}),
+    **dict.fromkeys(("LeaderWithoutLock", "LeaderStalled"), {"application"}),
+    "ClockUnsynchronised": {"nodes", "clocks", "host"},
+    "RoundTripSlow": _ROUND_TRIPS,
+}
+
 
 def raised_by(alerts, exporters):
     """The systems that can raise each alert. `exporters` has the systems of each metric that only some systems export."""
@@ -66,6 +79,18 @@ def raised_by(alerts, exporters):
     for name, rule in alerts.items():
         first = re.search(r"\bquorumwatch_[a-z_0-9]+", rule["expr"])
         found[name] = _BY_SIGNALS.get(name.removeprefix("Quorumwatch")) or exporters.get(first and first[0], set()) & set(SYSTEMS)
+    return found
+
+
+def applies_to(alerts, exporters, kinds, of_every_target, of_the_daemon):
+    """The kinds of target that each alert applies to; none for an alert about the daemon. The last two arguments are metric names."""
+    found = {}
+    for name, systems in raised_by(alerts, exporters).items():
+        first = re.search(r"\bquorumwatch_[a-z_0-9]+", alerts[name]["expr"])[0].removesuffix("_bucket")
+        found[name] = kinds if first in of_every_target and systems in (set(), set(SYSTEMS)) else (
+            systems or exporters.get(first) or _WITHOUT_SECTIONS.get(name.removeprefix("Quorumwatch"), set()))
+        if not found[name] and first not in of_the_daemon:
+            raise SystemExit(f"tests/lint/runbook_systems.py: list the systems that can raise {name}")
     return found
 
 

@@ -13,7 +13,7 @@ image:
 nameOverride: ""
 fullnameOverride: ""
 
-# The daemon's configuration (config/REFERENCE.md). The mesh and rules values below add to it. Validate it with `quorumwatch check`:
+# The daemon's configuration (docs/configuration.md). The mesh and rules values below add to it. Validate it with `quorumwatch check`:
 # an invalid configuration stops the rollout at the first Pod. A target with `placement: one_node` is probed by one Pod at a time,
 # and the chart sets the peers. If the web server uses TLS or authentication, also set tls, username and password_file in `placement`.
 config:

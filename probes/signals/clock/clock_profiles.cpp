@@ -24,11 +24,11 @@ constexpr std::array<ClockProfile, 16> kProfiles{{
     // (cockroachdb/cockroach#96141).
     {"cockroachdb", 200ms, 400ms, "a node shuts down at 80% of --max-offset"},
     // Raft leases are timed by monotonic clocks; its documentation asks for round trips, not for clocks.
-    {"consul", 1s, std::nullopt, "advisory, only log timestamps are affected"},
+    {"consul", 1s, std::nullopt, "only log timestamps are affected"},
     // XDCR raises its drift alert beyond 5,000 ms.
     {"couchbase", 1s, 5s, "cross-cluster replication resolves conflicts incorrectly"},
     // It logs a warning beyond 1 s; v3 does not depend on wall clocks (etcd-io/etcd#16432).
-    {"etcd", 1s, std::nullopt, "advisory, etcd logs a warning and only log timestamps are affected"},
+    {"etcd", 1s, std::nullopt, "etcd logs a warning and only log timestamps are affected"},
     // hbase.master.warningclockskew and maxclockskew.
     {"hbase", 10s, 30s, "the master rejects the region server"},
     // RFC 4120 recommends 5 minutes, MIT's `clockskew` is 300 s.
@@ -36,7 +36,7 @@ constexpr std::array<ClockProfile, 16> kProfiles{{
     // --max_clock_sync_error_usec is 10 s.
     {"kudu", 5s, 10s, "a server shuts down"},
     // Our own choice, for what shows its clock by an HTTP Date alone, which cannot prove less.
-    {"queues", 5s, std::nullopt, "advisory, message ages and timers are inaccurate"},
+    {"queues", 5s, std::nullopt, "message ages and timers are inaccurate"},
     // Vault dates certificates back by 30 s, Teleport by 60 s, Kubernetes' controllers by 5 minutes
     // (hashicorp/vault#1035, gravitational/teleport#68051): beyond it they are not yet valid.
     {"tls", 10s, 30s, "new certificates are not yet valid"},
@@ -65,10 +65,14 @@ const ClockProfile& clock_profile(std::string_view name) {
 
 const std::string& describe_clock_profiles() {
   static const std::string text = [] {
-    std::string out;
+    std::string out =
+        "`clock_profile` selects the thresholds for clock offset. A member's clock counts as skewed beyond "
+        "the\n"
+        "critical threshold, or beyond the warning threshold if the profile has no critical one.\n\n"
+        "| Profile | Warning | Critical | Effect of a larger offset |\n|---|---|---|---|\n";
     for (const auto& profile : kProfiles) {
-      out += fmt::format("{}{} ({}{}: {})", out.empty() ? "" : "; ", profile.name, print(profile.warning),
-                         profile.critical ? ", critical " + print(*profile.critical) : "", profile.harm);
+      out += fmt::format("| `{}` | {} | {} | {} |\n", profile.name, print(profile.warning),
+                         profile.critical ? print(*profile.critical) : "none", profile.harm);
     }
     return out;
   }();

@@ -25,7 +25,7 @@ struct ClockProfile {
 std::span<const ClockProfile> clock_profiles();
 /// The default one for an empty or unknown name.
 const ClockProfile& clock_profile(std::string_view name);
-/// All limits in one sentence each, for the configuration reference.
+/// All limits as a Markdown table, for the configuration reference.
 const std::string& describe_clock_profiles();
 
 }  // namespace qw::signals

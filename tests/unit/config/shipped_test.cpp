@@ -1,6 +1,5 @@
 // The example that is shipped, against the kinds of target that the program really has: it loads, with and
-// without its commented-out keys. (config/REFERENCE.md is held to the program in
-// tests/unit/app/golden_test.cpp.)
+// without its commented-out keys.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
