@@ -123,7 +123,9 @@ constexpr Route kRoutes[] = {
      }},
     {"/api/v1/rules", kGet, "All rules and their health, in the Prometheus API format.",
      [](Responders& by, ServerRequest request) { return at_once(by.rules.all_rules(request.query)); }},
-    {"/api/v1/alerts", kGet, "Pending and firing alerts, in the Prometheus API format.",
+    {"/api/v1/alerts", kGet,
+     "Pending and firing alerts, in the Prometheus API format. Adds `silenced` or `dropped` (by relabelling) "
+     "if true.",
      [](Responders& by, ServerRequest) { return at_once(by.rules.active_alerts()); }},
     {"/api/v1/explain", kGet, "Explains in plain text why an alert is or is not firing. Parameter: `alert`.",
      [](Responders& by, ServerRequest request) { return at_once(by.rules.explain(request.query)); }},
@@ -236,7 +238,7 @@ Unknown numbers are `null` or absent. Epochs, positions and offsets are strings,
 | `round`, `at`, `duration_seconds`, `age_seconds` | Number, start time, duration and age of the latest probe round. |
 | `success`, `reason` | Whether any member responded and, if not, why. |
 | `facts` | Data reported by the members: `claims`, `memberships`, `positions`, `groups`, `topics`, `offsets`, `round_trips`, `trains`, `clocks`, `readings`, `warnings`, and `unanswered` with a `reason` each |
-| `consumers`, `peers` | Status of each consumer group and of the network path to each node, worst first. `cause` is a readable explanation. |
+| `consumers`, `peers` | Status of each consumer group and of the network path to each node, worst first. `cause` is a readable explanation. For stalled Kafka partitions, `stalled_owners` lists each consumer's `client_id`, `host` and `partitions`. |
 | `samples` | The target's series in `/metrics`: `name`, `labels`, `value` |
 
 **`/api/v1/journal`**: `data.events`, each with `at`, `kind`, `change` (`began`, `ended`, `happened`), `severity`, `system`, `target`, `subject` (a member,
