@@ -30,8 +30,6 @@ made_file(completion.zsh DEPENDS quorumwatch COMMAND ./quorumwatch completion zs
 made_file(completion.fish DEPENDS quorumwatch COMMAND ./quorumwatch completion fish)
 made_file(changelog.Debian.gz DEPENDS ${debian}/changelog COMMAND gzip -9nc ${debian}/changelog)
 made_file(changelog.gz DEPENDS ${PROJECT_SOURCE_DIR}/CHANGELOG.md COMMAND gzip -9nc ${PROJECT_SOURCE_DIR}/CHANGELOG.md)
-made_file(quorumwatch.example.yml DEPENDS ${PROJECT_SOURCE_DIR}/config/quorumwatch.example.yml
-  COMMAND sed "s|\\.\\./dashboards/alerts|/usr/share/quorumwatch/rules|" ${PROJECT_SOURCE_DIR}/config/quorumwatch.example.yml)
 
 # Every place is spelled out from the root, since unit and configuration name some of them.
 set(CMAKE_SKIP_INSTALL_ALL_DEPENDENCY ON)
@@ -52,7 +50,8 @@ foreach(page ${manual} SECURITY.md)
   install(FILES ${PROJECT_SOURCE_DIR}/${page} DESTINATION ${folder})
 endforeach()
 install(FILES ${debian}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz DESTINATION ${doc})
-install(FILES ${made}/quorumwatch.example.yml DESTINATION ${doc}/examples)
+install(FILES ${PROJECT_SOURCE_DIR}/config/quorumwatch.example.yml ${PROJECT_SOURCE_DIR}/deploy/alertmanager.yml
+  DESTINATION ${doc}/examples)
 file(GLOB drop_ins CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/deploy/systemd/drop-ins/*.conf)
 install(FILES ${drop_ins} DESTINATION ${doc}/examples/drop-ins)
 install(FILES ${made}/quorumwatch.1.gz DESTINATION usr/share/man/man1)

@@ -2,6 +2,3 @@
 # Mount your own file here, or name another with --config.file.
 targets:
   - {system: host, name: localhost}
-# The shipped rules. They are also linked from /etc/quorumwatch/rules, the path that the Helm chart uses.
-rules:
-  files: ["/usr/share/quorumwatch/rules/*.rules.yml"]

@@ -114,7 +114,8 @@ COMMANDS = [
     (r"quorumwatch run\b", Daemon()),
     # What it finds here is no configuration for the commands that follow.
     (r"quorumwatch discover >quorumwatch.yml$", Instead("quorumwatch", [(r">.*", "")])),
-    (r"quorumwatch (check|once|discover|check-rules|test-rules|explain|report|metrics|probes|reference|routes|man|completion|--version|--help)\b", Run()),
+    (r"quorumwatch (check|once|discover|rules|check-rules|test-rules|explain|report|metrics|probes|reference|routes|man|completion|--version|--help)\b", Run()),
+    (r"quorumwatch test-alert\b", Elsewhere("tests/e2e/alerting_test.py", '"test-alert", target')),
     (r"quorumwatch replay\b", Elsewhere("tests/e2e/report_test.py", '[DAEMON, "replay", ')),
     (r"quorumwatch record\b", Elsewhere("tests/e2e/report_test.py", '[DAEMON, "record", ')),
     (r"deploy/demo/run( --list)?$", Elsewhere("tests/fresh", "deploy/demo/run >/tmp/demo.log")),
