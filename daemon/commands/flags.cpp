@@ -519,7 +519,7 @@ std::string help_text(std::optional<Command> of) {
   out += fmt::format("  {:<34} {}\n", "--help", "print this text");
   out +=
       "\nexit codes: 0 success, 1 runtime error (once: a probe failed), 2 invalid usage or configuration,\n"
-      "3 problems found (--fail-on, --lint=fatal)\n";
+      "3 problems found (once --fail-on, check-rules --lint)\n";
   return out;
 }
 
