@@ -22,7 +22,7 @@ std::vector<std::string> failing_conditions(const Round& round, journal::Severit
   std::vector<std::string> leaderless;
   for (const auto& row : leaderships_of(round.samples)) {
     const bool is_lock = row.held.has_value();
-    if (is_lock || row.leaders != 0.0 || row.in_use == 0.0) continue;
+    if (is_lock || row.absent_seconds.value_or(0) <= 0 || row.in_use == 0.0) continue;
     add(journal::Severity::critical, row.scope, "no leader");
     leaderless.push_back(row.scope);
   }
