@@ -40,7 +40,7 @@ bool anybody_answered(const Facts& facts) {
   return !facts.claims.empty() || !facts.memberships.empty() || !facts.positions.empty() ||
          !facts.groups.empty() || !facts.topics.empty() || !facts.round_trips.empty() ||
          !facts.clocks.empty() || !facts.clock_states.empty() || !facts.local_clocks.empty() ||
-         !facts.readings.empty() || !facts.grants.empty();
+         !facts.readings.empty() || !facts.grants.empty() || !facts.views.empty();
 }
 
 /// Then the facts name every member there is. A probe's own readings name none.
@@ -268,6 +268,7 @@ void Target::finish(Round& round) {
   keep_one_each(round);
   const bool judged = round.success || !round.facts.unanswered.empty();
   if (judged) judgement_.report(round.finished, samples_);
+  if (judged) judgement_.add_readings(round.facts.readings);
   add_readings(round.facts.readings, samples_);
   if (round.success) judgement_.add_gaps(round.facts.warnings);
   gaps_.report(round.facts.warnings, round.finished, samples_);

@@ -15,6 +15,7 @@ class Judged {
     judgement_.begin();
     judgement_.observe(facts);
     judgement_.report(now_, samples_);
+    judgement_.add_readings(facts.readings);
     for (const auto& reading : facts.readings) {
       std::vector<Samples::Label> labels;
       labels.reserve(reading.labels.size());

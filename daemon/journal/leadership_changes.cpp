@@ -108,7 +108,9 @@ class Finder {
   void split_brain() {
     const auto who = leaders_.size() > 1 ? join(leaders_) : "two members";
     out_split("unfenced", row_.unfenced, Severity::critical,
-              "split brain: " + who + " are leaders at the same time and accept writes" + overlap());
+              leaders_.size() < 2 && !row_.overlap_lower_seconds
+                  ? "split brain: separate partitions are accepting writes"
+                  : "split brain: " + who + " are leaders at the same time and accept writes" + overlap());
     out_split("fenced", row_.fenced, Severity::warning,
               who + " claim leadership at the same time (the stale leader is fenced and cannot commit)" +
                   overlap());

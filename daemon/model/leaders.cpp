@@ -59,7 +59,14 @@ void add_words(std::string& out, std::string_view words) {
   out += words;
 }
 
+/// The row comes from the members' views alone. A cluster with a leader also counts elections.
+bool has_no_leader_role(const LeadershipRow& row) {
+  return (row.voters || row.unfenced) && !row.leaders && !row.planned && !row.absent_seconds &&
+         row.claims.empty();
+}
+
 std::string split_brain(const LeadershipRow& row) {
+  if (is_set(row.unfenced) && has_no_leader_role(row)) return "separate partitions are accepting writes";
   const auto how_many = row.leaders.value_or(0) > 2 ? fmt::format("{:.0f}", *row.leaders) : "two";
   if (is_set(row.unfenced)) {
     return fmt::format(
@@ -117,6 +124,7 @@ std::vector<LeadershipRow> leaderships_of(std::span<const Sample> samples) {
 }
 
 std::string name_leaders(const LeadershipRow& row) {
+  if (has_no_leader_role(row)) return "not applicable";
   std::string out;
   std::size_t leaders = 0;
   constexpr std::size_t kMost = 3;
@@ -132,6 +140,7 @@ std::string name_leaders(const LeadershipRow& row) {
 std::string_view describe_well(const LeadershipRow& row) {
   if (row.in_use == 0.0) return "not in use";
   if (is_set(row.delayed)) return "in its lock delay";
+  if (has_no_leader_role(row)) return "one cluster";
   return row.held ? "held" : "one leader";
 }
 

@@ -1,19 +1,17 @@
 #pragma once
-#include "daemon/model/metric.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "probes/signals/membership/membership_metrics.hpp"
 
-/// What members say of themselves and of each other where no leader speaks for all.
+/// Metrics about members that several systems have.
 namespace qw::probes {
 
-inline constexpr MetricFamily kMemberServing{
-    metric::kMemberServing, MetricType::gauge,
-    "1 if the member is serving clients, 0 if it is reachable but not serving.", "member"};
-inline constexpr MetricFamily kMembersDown{metric::kMembersDown, MetricType::gauge,
-                                           "Number of cluster nodes that this member considers down.",
-                                           "member"};
-inline constexpr MetricFamily kMembersUnseen{
-    metric::kMembersUnseen, MetricType::gauge,
-    "Number of running nodes that this member considers down, which indicates a network partition.",
-    "member"};
+using signals::kMembersDown;
+using signals::kMemberServing;
+using signals::kMembersUnseen;
+
+inline constexpr MetricFamily kAlarmActive{
+    metric::kAlarmActive, MetricType::gauge,
+    "1 if the member has a condition that blocks writes. alarm is NOSPACE or CORRUPT (etcd), memory or disk "
+    "(RabbitMQ), or memory, storage or stream_full (NATS).",
+    "member alarm"};
 
 }  // namespace qw::probes

@@ -2,6 +2,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include "daemon/base/name_some.hpp"
 #include "daemon/model/facts.hpp"
 
 namespace qw::probes {
@@ -30,18 +31,5 @@ class Readings {
   Facts* into_;
   std::vector<std::pair<std::string, std::string>> labels_;
 };
-
-/// "a, b, c and 2 more", for a detail or a warning.
-template <class Names>
-std::string name_some(const Names& names) {
-  constexpr std::size_t kMost = 5;
-  std::string out;
-  std::size_t named = 0;
-  for (const auto& name : names) {
-    if (named++ == kMost) return out + " and " + std::to_string(names.size() - kMost) + " more";
-    out.append(out.empty() ? "" : ", ").append(name);
-  }
-  return out;
-}
 
 }  // namespace qw::probes

@@ -89,6 +89,7 @@ void SameServer::join(Facts& facts) const {
   for (auto& position : facts.positions) position.reported_by = stands_for(position.reported_by);
   rename(facts.claims, names);
   rename(facts.memberships, names);
+  rename(facts.views, names);
   rename(facts.positions, names);
   rename(facts.round_trips, names);
   rename(facts.clocks, names);

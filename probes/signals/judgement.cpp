@@ -5,6 +5,7 @@
 namespace qw::signals {
 
 void Judgement::begin() {
+  views_.begin();
   scopes_.begin();
   lock_claims_.begin();
   consumer_lag_.begin();
@@ -15,6 +16,7 @@ void Judgement::begin() {
 }
 
 void Judgement::observe(const Facts& facts) {
+  views_.observe(facts);
   scopes_.observe(facts);
   lock_claims_.observe(facts);
   consumer_lag_.observe(facts);
@@ -47,13 +49,17 @@ std::vector<TrainQuestion> Judgement::ask_trains() const {
 }
 
 void Judgement::report(SteadyTime now, Samples& out) {
-  scopes_.report(now, out);
+  scopes_.report(now, views_.report(now), out);
   lock_claims_.report(out);
   consumer_lag_.report(now, out);
   backlogs_.report(now, out);
   round_trips_.report(now, out);
   safety_margin_.report(round_trips_.tails(), out);
   clocks_.report(now, out);
+}
+
+void Judgement::add_readings(std::vector<Reading>& into) const {
+  into.insert(into.end(), views_.readings().begin(), views_.readings().end());
 }
 
 void Judgement::add_gaps(std::vector<Warning>& into) const {

@@ -8,6 +8,7 @@
 #include "probes/signals/consumers/backlogs.hpp"
 #include "probes/signals/consumers/consumer_lag.hpp"
 #include "probes/signals/locks/lock_claims.hpp"
+#include "probes/signals/membership/cluster_views.hpp"
 #include "probes/signals/round_trip/round_trip.hpp"
 #include "probes/signals/round_trip/safety_margin.hpp"
 #include "probes/signals/scopes.hpp"
@@ -39,10 +40,13 @@ class Judgement {
   void keep_only(const MemberNames& members);
   /// What the round comes to. `now`: the end of the round.
   void report(SteadyTime now, Samples& out);
+  /// Appends the results that name nodes or reasons, which the caller exports. After report().
+  void add_readings(std::vector<Reading>& into) const;
   /// Appends a warning for each size limit that kept facts from being judged or exported. After report().
   void add_gaps(std::vector<Warning>& into) const;
 
  private:
+  ClusterViews views_;
   Scopes scopes_;
   LockClaims lock_claims_;
   ConsumerLag consumer_lag_;

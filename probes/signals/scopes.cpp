@@ -176,8 +176,10 @@ std::vector<std::string> Scopes::ask_again() const {
   return wanted;
 }
 
-void Scopes::report(SteadyTime now, Samples& out) {
-  whole_.report("", now).write(out);
+void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) {
+  auto whole = whole_.report("", now);
+  whole.merge(of_views);
+  whole.write(out);
   std::erase_if(groups_, [now](const auto& entry) {
     return !entry.second.heard && entry.second.last_heard + kForgottenAfter < now;
   });

@@ -28,7 +28,8 @@ class Scopes {
   void keep_only(const MemberNames& members);
   /// As Judgement::ask_again(), for the first scope that has a doubt.
   std::vector<std::string> ask_again() const;
-  void report(SteadyTime now, Samples& out);
+  /// `of_views`: results for the whole cluster from the membership signal.
+  void report(SteadyTime now, const ScopeSamples& of_views, Samples& out);
   /// As Judgement::add_gaps().
   void add_gaps(std::vector<Warning>& into) const;
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Galera through a backup, a restart, a cut and a second primary component."""
+"""Galera through a backup, a restart, a network partition, a second primary component and the loss of its quorum."""
 import contextlib
 import re
 from pathlib import Path
@@ -47,14 +47,22 @@ class Galera(MysqlCluster):
         daemon.says(f"{third}:3306: member responds but is not serving clients: [a-z ]*in a minority")
         daemon.shows("q_mysql_primary_components", 1)
         daemon.raises("MemberNotServing", third)
+        daemon.raises("QuorumAtRisk")
         # The majority refuses writes too, until it has agreed on its new members.
         until(lambda: self.accepts_a_write(first), PATIENCE, "the majority to accept a write")
         self.assertRaises(ask.NotReady, sql, third, WRITE)
         self.assertEqual((daemon.fired(), daemon.values("q_leaders")), (set(), []))
         sql(third, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'")
         daemon.shows("q_mysql_primary_components and on () count(q_member_serving == 1) == 3", 2)
-        daemon.raises("GroupSplit")
+        daemon.raises("SplitBrain")
+        daemon.shows('ALERTS{alertname="QuorumwatchGroupSplit"}')
+        daemon.says("separate partitions are accepting writes")
         self.assert_metrics_are_sound(daemon)
+        for name in ("galera-3", "galera-2"):
+            self.lab("kill", name)
+        daemon.raises("QuorumLost")
+        daemon.shows("q_mysql_primary_components", 0)
+        self.assertEqual(daemon.alerts("NoMajority"), [])
 
 
 if __name__ == "__main__":

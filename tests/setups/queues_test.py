@@ -38,6 +38,7 @@ class Queues(Watching):
         self.poison(daemon)
         self.death(daemon)
         self.assert_metrics_are_sound(daemon)
+        self.alarms(daemon)
         self.cut(daemon)
 
     def declare(self):
@@ -81,16 +82,25 @@ class Queues(Watching):
         daemon.shows('count(q_consumer_lag_seconds{topic="jobs"} > 5 < 600)', 4)
         daemon.shows('q_consumer_dead_letters{state="parked"}', 4)
 
+    def alarms(self, daemon):
+        daemon.shows("count by (system) (q_alarm_active == 0)", 6, 9)
+        self.client("nats", "small", "declare", "max_msgs=2", 'discard="new"')
+        self.client("nats", "small", "send", "2")
+        daemon.raises("AlarmActive", "stream_full")
+
     def cut(self, daemon):
         self.lab("cut", "rabbitmq-3")
         self.lab("cut", "nats-3")
-        daemon.shows("q_quorum_failures_tolerated and q_quorum_members == 3", 0, 0, 0)
+        daemon.shows('q_quorum_failures_tolerated and q_quorum_members == 3 unless q_quorum_members{system="rabbitmq", scope=""}', 0, 0, 0)
         daemon.raises("QuorumAtRisk")
         daemon.says(rf"(possible network partition\)|other nodes as down): rabbit@{self.at['rabbitmq'][2]}")
         if not os.environ.get("QW_RABBITMQ_VERSION"):
             self.lab("heal")
-            daemon.raises("MetadataSplit")
-        self.assertFalse(daemon.fired() & {"SplitBrain", "ClusterIdentitySplit", "EpochRegression"})
+            daemon.raises("SplitBrain", "rabbitmq")
+            daemon.shows("max(q_rabbitmq_metadata_split)", 1)
+            daemon.shows('ALERTS{alertname="QuorumwatchMetadataSplit"}')
+        daemon.shows('max_over_time(q_split_brain{kind="unfenced"}[1h]) == 1 unless q_split_brain{system="rabbitmq", scope=""}')
+        self.assertFalse(daemon.fired() & {"ClusterIdentitySplit", "EpochRegression"})
 
     def test_streams_are_counted_by_ids(self):
         first, second = self.redis("--replicas", "1")

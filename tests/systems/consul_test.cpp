@@ -55,6 +55,7 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
     constexpr std::string_view kHow[] = {"kill", "stop", "cut", "leave"};
     const auto how = kHow[i % 4];
     const SteadyTime since = round.started;
+    const auto planned = count(round, "quorumwatch_leader_elections_total", "cause", "planned");
     target.set_timeout(how == "stop" ? 500ms : kLongTimeout);
     if (how == "leave") {
       shell("curl -s -m 30 -X PUT http://" + leader.endpoint() + "/v1/agent/leave");
@@ -68,6 +69,9 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
       return count(now, "quorumwatch_leaders") == 1 && !next.empty() && next != leader.name;
     });
     if (how != "leave") expect_alert(target, "QuorumwatchQuorumAtRisk");
+    if (how == "leave") {
+      EXPECT_EQ(count(round, "quorumwatch_leader_elections_total", "cause", "planned"), planned + 1);
+    }
     if (how == "leave") target.until([&](const Round&) { return lab.node(leader.name).state == "dead"; });
     if (how == "kill" || how == "leave") ASSERT_TRUE(lab.start(leader.name));
     if (how == "stop") ASSERT_TRUE(lab.cont(leader.name));
@@ -144,7 +148,7 @@ TEST(ConsulServers, ALockChangesHands47TimesAndGossipParts) {
   target.until([&](const Round& now) {
     return value(now, "quorumwatch_gossip_disputed_members", "member", server.endpoint()) == 1;
   });
-  expect_alert(target, "QuorumwatchGossipViewsDiffer");
+  expect_alert(target, "QuorumwatchViewsDiffer");
 }
 
 }  // namespace

@@ -103,6 +103,13 @@ TEST(ZookeeperEnsemble, PagesNobodyWhileItIsWellAndTellsWhenTheQuorumIsAtRisk) {
       target.until([](const Round& now) { return count(now, "quorumwatch_quorum_failures_tolerated") < 0; });
   EXPECT_NE(count(round, "quorumwatch_leaders"), 1);
   expect_alert(target, "QuorumwatchQuorumLost");
+
+  WatchedTarget restarted(kZookeeper, members_of(lab, "zookeeper"), kPace);
+  restarted.until([](const Round& now) {
+    return count(now, "quorumwatch_quorum_failures_tolerated") < 0 &&
+           count(now, "quorumwatch_leader_absent_seconds") > 0;
+  });
+  expect_alert(restarted, "QuorumwatchQuorumLost");
 }
 
 TEST(ZookeeperEnsemble, ALeaderThatServesNoClientsIsNotMissed) {

@@ -4,6 +4,19 @@
 
 namespace qw::signals {
 
+void ScopeSamples::merge(const ScopeSamples& other) {
+  for (const auto& more : other.held_) {
+    const auto same = std::ranges::find_if(held_, [&more](const Held& held) {
+      return held.family == more.family && held.label.value == more.label.value;
+    });
+    if (same == held_.end()) {
+      held_.push_back(more);
+    } else {
+      same->value = std::max(same->value, more.value);
+    }
+  }
+}
+
 void ScopeSamples::write(Samples& out) const {
   for (const auto& [family, value, label] : held_) {
     std::array<Samples::Label, 2> labels;

@@ -21,6 +21,8 @@ class ScopeSamples {
   void add(const MetricFamily& family, double value, Samples::Label label = {}) {
     held_.push_back({&family, value, label});
   }
+  /// Adds the samples of `other`. A series that both have gets the higher value.
+  void merge(const ScopeSamples& other);
   void note(Trouble trouble) { trouble_ = std::max(trouble_, trouble); }
 
   bool empty() const { return held_.empty(); }

@@ -36,6 +36,12 @@ void Elections::begin() {
 
 void Elections::hear(Member& member) {
   note_evidence(member);
+  if (member.incarnation != member.said.incarnation) {
+    member.incarnation = member.said.incarnation;
+    member.joining = true;
+    // The replaced member may have campaigned on its own after it left, in epochs that the cluster never had.
+    member.epoch = member.led_epoch;
+  }
   if (const auto epoch = member.said.tenure.epoch) {
     watch_regression(member, *epoch);
     watch_line(member, *epoch);
@@ -43,7 +49,7 @@ void Elections::hear(Member& member) {
 }
 
 void Elections::miss(const Member& member) {
-  if (is_holder(member)) {
+  if (is_holder(member.name)) {
     seen_.lost_leader = true;
   } else if (member.well && member.may_lead()) {
     seen_.lost_member = true;
@@ -71,6 +77,10 @@ std::optional<std::uint64_t> Elections::newest_epoch() const {
 
 void Elections::watch_regression(Member& member, std::uint64_t epoch) {
   const auto& lineage = member.said.tenure.lineage;
+  // A replacement starts at epoch 0. Once it has a leader, its epoch is the cluster's and is compared again.
+  if (member.joining && !member.names()) return;
+  member.joining = false;
+  if (member.names()) member.led_epoch = epoch;
   if (member.epoch && member.lineage == lineage && epoch < *member.epoch) ++regressions_;
   member.epoch = epoch;
   if (member.lineage != lineage) member.lineage = lineage;
@@ -99,14 +109,15 @@ void Elections::watch_line(const Member& member, std::uint64_t epoch) {
 void Elections::note_evidence(const Member& member) {
   const auto& said = member.said;
   seen_.handing_over |= said.handing_over;
+  seen_.handing_over |= !said.departed.empty() && is_holder(said.departed);
   if (!member.well || !(said.votes || said.may_lead)) return;
   const bool follows = said.follows || said.hears_leader;
   seen_.without_leader |= said.campaigning || (said.claim == Claim::not_leader && !follows);
 }
 
-bool Elections::is_holder(const Member& member) const {
-  if (sole_ && lines_.empty()) return sole_->holder == member.name;
-  return std::ranges::find(lines_, member.name, &Line::holder) != lines_.end();
+bool Elections::is_holder(const std::string& member) const {
+  if (sole_ && lines_.empty()) return sole_->holder == member;
+  return std::ranges::find(lines_, member, &Line::holder) != lines_.end();
 }
 
 unsigned Elections::count_epochs(Line& line, const Roster& roster, const Traits& traits, SteadyTime now) {

@@ -71,7 +71,7 @@ class Elections {
   void watch_regression(Member& member, std::uint64_t epoch);
   void watch_line(const Member& member, std::uint64_t epoch);
   void note_evidence(const Member& member);
-  bool is_holder(const Member& member) const;
+  bool is_holder(const std::string& member) const;
 
   unsigned count_epochs(Line& line, const Roster& roster, const Traits& traits, SteadyTime now);
   unsigned count_tenures(const Roster& roster, const Traits& traits, SteadyTime now);

@@ -112,8 +112,13 @@ void Leadership::observe(const Facts& facts) {
   auto& s = *state_;
   s.traits = facts.traits;
   s.concerned = s.concerned || !facts.claims.empty() || !facts.memberships.empty();
+  // A member that refuses clients may be a leader that leaves them to its followers, unless no member serves.
+  const bool none_serves = std::ranges::all_of(facts.claims, &LeadershipClaim::refuses_clients);
   for (const auto& claim : facts.claims) {
-    if (auto* member = s.roster.hear(claim, s.traits.failure_detection)) s.elections.hear(*member);
+    auto* member = s.roster.hear(claim, s.traits.failure_detection);
+    if (!member) continue;
+    if (none_serves) member->said.claim = Claim::not_leader;
+    s.elections.hear(*member);
   }
   for (const auto& membership : facts.memberships) s.roster.hear(membership);
   for (const auto& unanswered : facts.unanswered) s.elections.miss(s.roster.miss(unanswered));

@@ -77,8 +77,14 @@ unsigned count_voters(const Roster& roster, const Member* leader) {
     most = std::max(most, {agreeing, member.voters});
   }
   if (most.first > 0) return most.second;
-  return static_cast<unsigned>(
-      std::ranges::count_if(members, [](const Member& m) { return m.looks > 0 && m.votes(); }));
+  const auto known = std::ranges::count_if(members, [](const Member& m) { return m.looks > 0 && m.votes(); });
+  // In an outage that predates the daemon, members that have never responded are the missing voters.
+  const bool led = std::ranges::any_of(
+      members, [](const Member& m) { return m.names() || (m.answered && m.said.hears_leader); });
+  const auto presumed = known == 0 || led ? 0 : std::ranges::count_if(members, [](const Member& m) {
+    return m.looks > 0 && !m.known;
+  });
+  return static_cast<unsigned>(known + presumed);
 }
 
 std::optional<int> failures_tolerated(const Roster& roster, unsigned voters, const std::string* leader,

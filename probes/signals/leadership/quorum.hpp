@@ -13,8 +13,9 @@ constexpr unsigned majority(unsigned voters) {
   return voters / 2 + 1;
 }
 
-/// By the leader's own configuration, else by the one that most members have, else as many as are known to
-/// vote. 0: nobody votes here, or nobody says.
+/// From the leader's configuration, otherwise from the one that most members have, otherwise the members
+/// known to vote. Without a leader, members that have never responded count too. 0: no member is known to
+/// vote.
 unsigned count_voters(const Roster& roster, const Member* leader);
 
 /// How many of the `voters` must act together: a majority, or more where they are set so.

@@ -31,6 +31,9 @@ struct Member {
   /// The last epoch that it knew, and of which lineage: an epoch must not go back.
   std::optional<std::uint64_t> epoch;
   std::string lineage;
+  std::optional<std::uint64_t> led_epoch;  ///< the last epoch in which it had a leader
+  std::string incarnation;
+  bool joining = false;  ///< it was replaced, and has had no leader since
   /// It led or followed somebody when all was quiet, so that losing the leader is news (elections.hpp).
   bool well = false;
 

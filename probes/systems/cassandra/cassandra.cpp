@@ -85,7 +85,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
       same_.hear(answer.member, answer.said.local["host_id"]);
       facts.append(Facts(answer.said.besides));
     }
-    ring_.add(answers, facts);
+    add_cassandra_ring(answers, facts);
     return facts;
   }
 
@@ -101,7 +101,6 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
   std::string clock_profile_;
   SameServer same_;
   Balancers balancers_;
-  CassandraRing ring_;
   CassandraStaleness staleness_;
 };
 
@@ -136,8 +135,8 @@ ProbeMaker read_cassandra(config::Fields& fields) {
 }
 
 constexpr const MetricFamily* kCassandraFamilies[] = {
-    &kCassandraSchemas, &kCassandraOddSchema, &kCassandraReleases,     &kMembersDown,
-    &kMembersUnseen,    &kCassandraGhosts,    &kCassandraReplacements, &kCassandraStale};
+    &kCassandraSchemas, &kCassandraOddSchema, &kCassandraReleases,           &kMembersDown,
+    &kMembersUnseen,    &kCassandraGhosts,    &signals::kFailedReplacements, &kCassandraStale};
 
 constexpr KnownProgram kCassandraPrograms[] = {
     {.program = "java",

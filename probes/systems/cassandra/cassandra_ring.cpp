@@ -1,9 +1,10 @@
 #include "probes/systems/cassandra/cassandra_ring.hpp"
 
 #include <fmt/format.h>
+#include <map>
+#include <set>
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
-#include "probes/common/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -23,10 +24,6 @@ const MetricFamily kCassandraReleases{"quorumwatch_cassandra_releases", MetricTy
 const MetricFamily kCassandraGhosts{
     "quorumwatch_cassandra_ghost_peers", MetricType::gauge,
     "Rows in the member's system.peers_v2 for nodes that have left, were replaced or changed their address.",
-    "member"};
-const MetricFamily kCassandraReplacements{
-    metric::kCassandraFailedReplacements, MetricType::gauge,
-    "Nodes that started to replace another node and then stopped responding, as seen by this member.",
     "member"};
 
 namespace {
@@ -63,59 +60,42 @@ std::string gossip_address(std::string_view address, std::string_view port) {
   return sanitize(fmt::format("{}:{}", address, port));
 }
 
-}  // namespace
-
-void CassandraRing::add(std::span<const Answer<CassandraSaid>> answers, Facts& into) {
-  if (answers.empty()) return;
-  add_schemas(answers, into);
-  std::set<std::string_view> answering;
-  for (const auto& one : answers) answering.insert(one.said.local["host_id"]);
-  for (const auto& one : answers) add_view(one, answering, into);
+void add_gossip_view(const Answer<CassandraSaid>& answer, Facts& into) {
+  const auto& said = answer.said;
+  auto& view = into.views.emplace_back(ClusterView{.member = answer.member,
+                                                   .asked = answer.asked,
+                                                   .source = "cassandra",
+                                                   .node = sanitize(said.local["host_id"])});
+  if (!said.gossip) return;
+  view.lists_peers = true;
+  view.heartbeat_timeout = kConvictedAfter;
+  std::map<std::string, std::string> peers;  // host IDs, by address
+  for (const auto& row : said.peers)
+    peers[gossip_address(row["peer"], row["peer_port"])] = sanitize(row["host_id"]);
+  std::set<std::string> hosts{view.node};
+  for (const auto& row : *said.gossip) {
+    const auto status = row["status_with_port"];
+    PeerView peer{.node = {},
+                  .state = status.starts_with("shutdown") ? PeerState::dead : PeerState::unknown,
+                  .address = gossip_address(row["address"], row["port"]),
+                  .heartbeat = sanitize(fmt::format("{} {}", row["generation"], row["heartbeat"])),
+                  .replacing = status.starts_with("hibernate") || status.starts_with("BOOT_REPLACE")};
+    const auto known = peers.find(peer.address);
+    if (known != peers.end() && !status.starts_with("LEFT") && !status.starts_with("remov"))
+      peer.node = known->second;
+    if (!peer.node.empty()) hosts.insert(peer.node);
+    view.peers.push_back(std::move(peer));
+  }
+  view.nodes = static_cast<unsigned>(hosts.size());
+  Readings(into).of("member", answer.member).add(kCassandraGhosts, peers.size() - (hosts.size() - 1));
 }
 
-void CassandraRing::add_view(const Answer<CassandraSaid>& answer, const std::set<std::string_view>& answering,
-                             Facts& into) {
-  if (!answer.said.gossip) return;
-  const auto now = answer.asked.received;
-  auto& view = views_[answer.member];
-  auto before = std::exchange(view, {});
-  std::map<std::string, std::string_view> peers;  // host ids, by address
-  for (const auto& row : answer.said.peers)
-    peers[gossip_address(row["peer"], row["peer_port"])] = row["host_id"];
-  std::set<std::string_view> alive{answer.said.local["host_id"]};
-  std::map<std::string_view, std::string> silent;
-  std::vector<std::string> failed;
-  bool knows = true;
-  for (const auto& row : *answer.said.gossip) {
-    const auto address = gossip_address(row["address"], row["port"]),
-               value = fmt::format("{} {}", row["generation"], row["heartbeat"]);
-    const auto known = before.find(address);
-    const auto& beat = view[address] = known != before.end() && known->second.value == value
-                                           ? known->second
-                                           : Heartbeat{value, now, !before.empty()};
-    const auto status = row["status_with_port"];
-    const bool dead = now - beat.since >= kConvictedAfter || status.starts_with("shutdown");
-    if (dead && (status.starts_with("hibernate") || status.starts_with("BOOT_REPLACE")))
-      failed.push_back(address);
-    const auto peer = peers.find(address);
-    if (peer == peers.end() || status.starts_with("LEFT") || status.starts_with("remov")) continue;
-    knows = knows && (dead || beat.moved);
-    if (dead) {
-      silent[peer->second] = address;
-    } else {
-      alive.insert(peer->second);
-    }
-  }
-  if (!knows) return;
-  std::vector<std::string> down, unseen;
-  for (const auto& [host, address] : silent) {
-    if (!alive.contains(host)) (answering.contains(host) ? unseen : down).push_back(address);
-  }
-  const auto out = Readings(into).of("member", answer.member);
-  out.add(kMembersDown, down.size(), name_some(down));
-  out.add(kMembersUnseen, unseen.size(), name_some(unseen));
-  out.add(kCassandraReplacements, failed.size(), name_some(failed));
-  out.add(kCassandraGhosts, peers.size() - (alive.size() - 1) - down.size() - unseen.size());
+}  // namespace
+
+void add_cassandra_ring(std::span<const Answer<CassandraSaid>> answers, Facts& into) {
+  if (answers.empty()) return;
+  add_schemas(answers, into);
+  for (const auto& one : answers) add_gossip_view(one, into);
 }
 
 }  // namespace qw::probes

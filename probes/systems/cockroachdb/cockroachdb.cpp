@@ -39,6 +39,9 @@ constexpr const MetricFamily* kCockroachFamilies[] = {
     &kCockroachLive,      &kCockroachOffset, &kCockroachUnavailable, &kCockroachUnder,
     &kCockroachLeaseless, &kMemberServing,   &kMembersDown,          &kMembersUnseen};
 
+/// Keeps the conversion of a reported number to an integer defined.
+constexpr double kMostLiveNodes = 1e6;
+
 struct CockroachOptions {
   Access access;
   Nanoseconds max_offset = std::chrono::milliseconds(500);
@@ -87,12 +90,18 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     for (const auto& [member, asked, said] : answers) {
       const auto& vars = said.vars;
       const auto out = Readings(facts).of("member", member);
-      out.add(kMemberServing, said.ready,
-              most == 0 ? "no node reports any live node: the liveness range is unavailable"
-                        : "the node is draining, is starting or cannot reach a quorum");
+      facts.views.push_back(
+          {.member = member,
+           .asked = asked,
+           .source = "cockroachdb",
+           .node = said.identity(),
+           .alive = static_cast<unsigned>(std::clamp(vars.live_nodes.value_or(0), 0.0, kMostLiveNodes)),
+           .nodes = static_cast<unsigned>(nodes.size()),
+           .needs_majority = true,
+           .serving = said.ready,
+           .reason = most == 0 ? "no node reports any live node: the liveness range is unavailable"
+                               : "the node is draining, is starting or cannot reach a quorum"});
       out.add(kCockroachLive, vars.live_nodes);
-      out.add(kMembersUnseen, most - vars.live_nodes.value_or(0));
-      if (most > 0) out.add(kMembersDown, std::max(0.0, static_cast<double>(nodes.size()) - most));
       if (vars.clock_offset_nanoseconds)
         out.add(kCockroachOffset,
                 std::abs(*vars.clock_offset_nanoseconds) / 1e9 / seconds(options_.max_offset));

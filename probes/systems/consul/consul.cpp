@@ -10,6 +10,7 @@
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/http_member.hpp"
+#include "probes/common/member_metrics.hpp"
 #include "probes/common/member_probe.hpp"
 #include "probes/common/raft.hpp"
 #include "probes/common/same_server.hpp"
@@ -52,6 +53,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     auto* const other = dynamic_cast<Consul*>(&before);
     if (!other) return;
     names_ = other->names_;
+    leaders_ = other->leaders_;
     watchers_ = other->watchers_;
     heartbeat_timeout_ = other->heartbeat_timeout_;
     gossip_ = other->gossip_;
@@ -112,7 +114,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     for (const auto& answer : answers) {
       learn(answer);
       if (answer.said.gossip)
-        views.push_back({answer.member, answer.said.self.datacenter, &*answer.said.gossip});
+        views.push_back({answer.member, answer.said.self.datacenter, &*answer.said.gossip, answer.asked});
     }
     if (!views.empty()) gossip_.hear(views, clock().steady());
     Facts facts;
@@ -123,7 +125,11 @@ class Consul final : public MemberProbe<HttpMember, Said> {
       add_claim(answer, facts);
       add_position(answer, facts);
       if (!answer.said.servers.empty()) add_membership(answer, facts);
-      gossip_.add_readings(answer.member, facts);
+      gossip_.add_facts(answer.member, facts);
+    }
+    for (const auto& answer : answers) {
+      const auto& self = answer.said.self;
+      if (self.state == ConsulState::leader) leaders_[self.datacenter] = {answer.member, self.name_hash};
     }
     add_gaps(answers, facts);
     return facts;
@@ -163,6 +169,20 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     }
   }
 
+  /// The last known leader, if this server reports that it is leaving or has left.
+  std::string departed_leader(const Answer<Said>& answer) const {
+    const auto leader = leaders_.find(answer.said.self.datacenter);
+    if (leader == leaders_.end()) return "";
+    const auto& last = leader->second;
+    const auto has_left = [&last](const wire::GossipNode& node) {
+      return node.name_hash == last.name_hash &&
+             (node.state == wire::GossipState::leaving || node.state == wire::GossipState::left);
+    };
+    const bool departed = (answer.member == last.member && answer.said.self.leaving) ||
+                          (answer.said.gossip && std::ranges::any_of(*answer.said.gossip, has_left));
+    return departed ? last.member : "";
+  }
+
   void add_claim(const Answer<Said>& answer, Facts& facts) const {
     const auto& self = answer.said.self;
     LeadershipClaim claim;
@@ -171,7 +191,11 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     claim.claim = self.state == ConsulState::leader ? Claim::leader : Claim::not_leader;
     if (several_datacenters()) claim.scope = self.datacenter;
     claim.tenure.lineage = self.datacenter;
-    claim.tenure.epoch = self.term;
+    if (self.joined) {
+      claim.tenure.epoch = self.term;
+      claim.incarnation = self.id;
+    }
+    claim.departed = departed_leader(answer);
     claim.campaigning = self.state == ConsulState::candidate;
     claim.votes = claim.may_lead = !watchers_.contains(answer.member);
     // A follower that hears nothing for its time-out forgets whom it followed.
@@ -202,7 +226,13 @@ class Consul final : public MemberProbe<HttpMember, Said> {
                                  .scope = facts.claims.back().scope});
   }
 
+  struct LastLeader {
+    std::string member;
+    std::uint64_t name_hash = 0;
+  };
+
   std::string clock_profile_;
+  std::map<std::string, LastLeader> leaders_;  ///< by datacenter
   std::map<std::string, std::string> names_;  ///< of members, by the address that other servers have for them
   std::set<std::string> watchers_;            ///< that do not vote: read replicas, and who has just joined
   std::optional<Nanoseconds> heartbeat_timeout_;
@@ -233,9 +263,9 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
-constexpr const MetricFamily* kFamilies[]{&kGossipMembers,      &kGossipDisputed,    &kLockCanaryAttempts,
-                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp,
-                                          &kLockUnreadable};
+constexpr const MetricFamily* kFamilies[]{
+    &kGossipMembers,      &signals::kGossipDisputed, &kMembersUnseen, &kLockCanaryAttempts,
+    &kLockCanaryFailures, &kLockCanarySeconds,       &kLockCanaryUp,  &kLockUnreadable};
 
 constexpr KnownProgram kConsulPrograms[] = {
     {.program = "consul",

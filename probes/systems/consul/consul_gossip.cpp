@@ -1,9 +1,9 @@
 #include "probes/systems/consul/consul_gossip.hpp"
 
-#include <algorithm>
-#include <iterator>
+#include <fmt/format.h>
 
-#include "daemon/model/metric_names.hpp"
+#include <algorithm>
+
 #include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
@@ -12,10 +12,6 @@ const MetricFamily kGossipMembers{
     "quorumwatch_gossip_members", MetricType::gauge,
     "Nodes in this server's gossip pool, by state. Nodes that failed or left remain listed for three days.",
     "member state"};
-const MetricFamily kGossipDisputed{metric::kGossipDisputedMembers, MetricType::gauge,
-                                   "Nodes that another server reported as alive and this server did not, in "
-                                   "both of the last two gossip polls.",
-                                   "member"};
 
 namespace {
 
@@ -24,6 +20,8 @@ using NodeHashes = std::vector<std::uint64_t>;
 
 // A node is 500 bytes of the reply: a server is asked for 50 kB a second at most.
 constexpr Nanoseconds kPauseForEachNode = std::chrono::milliseconds(10);
+/// A view is recorded in every probe round, and a partitioned pool can have 30,000 disputed nodes.
+constexpr std::size_t kMostDisputed = 1000;
 constexpr std::pair<GossipState, const char*> kGossipStates[] = {{GossipState::alive, "alive"},
                                                                  {GossipState::leaving, "leaving"},
                                                                  {GossipState::left, "left"},
@@ -37,35 +35,57 @@ NodeHashes alive_in(const ConsulGossip::View& view) {
   return out;
 }
 
+/// The nodes that some, but not all, servers of the datacenter report as alive.
+NodeHashes disputed_in(const std::vector<ConsulGossip::View>& views, const std::string& datacenter) {
+  std::map<std::uint64_t, std::size_t> reports;
+  std::size_t servers = 0;
+  for (const auto& view : views) {
+    if (view.datacenter != datacenter || view.nodes->empty()) continue;
+    ++servers;
+    for (const auto node : alive_in(view)) ++reports[node];
+  }
+  NodeHashes out;
+  for (const auto& [node, count] : reports) {
+    if (count < servers && out.size() < kMostDisputed) out.push_back(node);
+  }
+  return out;
+}
+
+ClusterView view_of_pool(const ConsulGossip::View& view, const NodeHashes& disputed) {
+  const auto alive = alive_in(view);
+  ClusterView out{.member = view.member,
+                  .asked = view.asked,
+                  .source = "serf",
+                  .lineage = view.datacenter,
+                  .lists_peers = true,
+                  .alive = static_cast<unsigned>(alive.size())};
+  for (const auto node : disputed)
+    out.peers.push_back(
+        {.node = fmt::format("{:x}", node),
+         .state = std::ranges::binary_search(alive, node) ? PeerState::alive : PeerState::dead});
+  return out;
+}
+
 }  // namespace
 
 void ConsulGossip::hear(const std::vector<View>& views, SteadyTime now) {
-  std::map<std::string, NodeHashes> alive;  // for any server of a datacenter
+  known_.clear();
+  std::map<std::string, NodeHashes> disputed;  // by datacenter
   for (const auto& view : views) {
-    NodeHashes both;
-    std::ranges::set_union(alive[view.datacenter], alive_in(view), std::back_inserter(both));
-    alive[view.datacenter] = std::move(both);
     next_ = std::max(next_, now + kPauseForEachNode * std::ssize(*view.nodes));
-  }
-  auto before = std::exchange(known_, {});
-  for (const auto& view : views) {
-    auto& [readings, lost] = known_[view.member];
+    auto& known = known_[view.member];
     if (view.nodes->empty()) continue;
     for (const auto& [state, word] : kGossipStates) {
       const auto count = std::ranges::count(*view.nodes, state, &wire::GossipNode::state);
-      readings.push_back(
+      known.readings.push_back(
           {&kGossipMembers, {{"member", view.member}, {"state", word}}, static_cast<double>(count)});
     }
-    // Where nodes come and go all the time some news is always under way, but not the same twice.
-    std::ranges::set_difference(alive[view.datacenter], alive_in(view), std::back_inserter(lost));
-    NodeHashes still;
-    std::ranges::set_intersection(lost, before[view.member].lost, std::back_inserter(still));
-    if (views.size() > 1)
-      readings.push_back({&kGossipDisputed, {{"member", view.member}}, static_cast<double>(still.size())});
+    if (!disputed.contains(view.datacenter)) disputed[view.datacenter] = disputed_in(views, view.datacenter);
+    known.view = view_of_pool(view, disputed[view.datacenter]);
   }
 }
 
-void ConsulGossip::add_readings(const std::string& member, Facts& into) const {
+void ConsulGossip::add_facts(const std::string& member, Facts& into) const {
   const auto known = known_.find(member);
   if (known == known_.end()) return;
   const auto& readings = known->second.readings;
@@ -73,6 +93,7 @@ void ConsulGossip::add_readings(const std::string& member, Facts& into) const {
     into.warnings.push_back(gap(GapPart::membership, GapReason::permission,
                                 "cannot list the gossip members: the token lacks node:read"));
   into.readings.insert(into.readings.end(), readings.begin(), readings.end());
+  if (!readings.empty()) into.views.push_back(known->second.view);
 }
 
 }  // namespace qw::probes

@@ -8,27 +8,27 @@
 
 namespace qw::probes {
 
-extern const MetricFamily kGossipMembers, kGossipDisputed;
+extern const MetricFamily kGossipMembers;
 
-/// The nodes of a datacenter as the gossip of each server sees them. The views are compared node by node:
-/// two halves that have lost each other count the same.
+/// Each server's view of the gossip pool. Large pools are polled less often than the target is probed.
 class ConsulGossip {
  public:
   struct View {
     std::string member, datacenter;
     const std::vector<wire::GossipNode>* nodes;
+    Asked asked;
   };
 
   bool is_due(SteadyTime now) const { return now >= next_; }
   /// The views of one look, in place of all earlier ones.
   void hear(const std::vector<View>& views, SteadyTime now);
   /// What was last heard from this server.
-  void add_readings(const std::string& member, Facts& into) const;
+  void add_facts(const std::string& member, Facts& into) const;
 
  private:
   struct Known {
-    std::vector<Reading> readings;    ///< none: its list was empty
-    std::vector<std::uint64_t> lost;  ///< nodes that are alive for another server only, in order
+    std::vector<Reading> readings;  ///< none: its list was empty
+    ClusterView view;
   };
   std::map<std::string, Known> known_;
   SteadyTime next_;

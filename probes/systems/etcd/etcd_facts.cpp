@@ -17,10 +17,6 @@
 
 namespace qw::probes {
 
-const MetricFamily kAlarmActive{.name = metric::kAlarmActive,
-                                .type = MetricType::gauge,
-                                .help = "Whether the monitored system has raised this alarm for the member.",
-                                .labels = "member alarm"};
 const MetricFamily kMemberInfo{
     .name = "quorumwatch_member_info",
     .type = MetricType::gauge,

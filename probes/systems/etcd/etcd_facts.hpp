@@ -11,13 +11,13 @@
 #include "daemon/model/facts.hpp"
 #include "daemon/net/address.hpp"
 #include "daemon/net/http_client.hpp"
+#include "probes/common/member_metrics.hpp"
 #include "probes/common/same_server.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
 
 /// What etcd's members said, turned into facts. The part of the etcd probe that needs no network.
 namespace qw::probes {
 
-extern const MetricFamily kAlarmActive;
 extern const MetricFamily kMemberInfo;
 
 /// One exchange with a member, and what was read in it.

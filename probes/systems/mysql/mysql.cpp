@@ -26,7 +26,9 @@ constexpr std::string_view kMysqlVariables =
 constexpr std::string_view kMysqlStatus =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime','Slave_running','wsrep_cluster_status',"
     "'wsrep_cluster_size','wsrep_cluster_state_uuid','wsrep_incoming_addresses','wsrep_local_state',"
-    "'wsrep_ready','wsrep_local_recv_queue','wsrep_flow_control_paused_ns')";
+    "'wsrep_ready','wsrep_local_recv_queue','wsrep_flow_control_paused_ns','Com_insert',"
+    "'Com_insert_select','Com_update','Com_update_multi','Com_delete','Com_delete_multi','Com_replace','Com_"
+    "load')";
 constexpr std::string_view kMysqlNow =
     "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) AS micros";
 constexpr std::string_view kMysqlGroupMembers = "SELECT * FROM performance_schema.replication_group_members";
@@ -250,9 +252,9 @@ ProbeMaker read_mysql(config::Fields& fields) {
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::mysql});
 }
 
-constexpr const MetricFamily* kMysqlFamilies[] = {&kDivergedTransactions, &kMysqlStopped,   &kMysqlWritable,
-                                                  &kMemberServing,        &kMysqlGroupSize, &kMysqlComponents,
-                                                  &kGaleraState,          &kGaleraPaused,   &kGaleraQueue};
+constexpr const MetricFamily* kMysqlFamilies[] = {
+    &kDivergedTransactions,       &kMysqlStopped, &kMysqlWritable, &kMemberServing, &kMysqlGroupSize,
+    &signals::kPrimaryComponents, &kGaleraState,  &kGaleraPaused,  &kGaleraQueue};
 
 constexpr std::string_view kMysqlAdvice = "Add the other servers and a user. See `quorumwatch probes mysql`.";
 constexpr KnownProgram kMysqlPrograms[] = {

@@ -1,10 +1,8 @@
 #include "probes/systems/mysql/mysql_groups.hpp"
 
 #include <fmt/format.h>
-#include <set>
+#include <algorithm>
 #include "daemon/base/text.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "probes/common/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -13,9 +11,6 @@ const MetricFamily kMysqlGroupSize{"quorumwatch_mysql_group_size", MetricType::g
                                    "Number of Galera or Group Replication nodes that the member can reach, "
                                    "including itself and arbitrators.",
                                    "member"};
-const MetricFamily kMysqlComponents{
-    metric::kMysqlPrimaryComponents, MetricType::gauge,
-    "Number of components of a multi-primary cluster that report having a majority. 1 is healthy.", ""};
 const MetricFamily kGaleraState{
     "quorumwatch_galera_state", MetricType::gauge,
     "1 for the current state of the Galera node: joining, donor, joined, synced or unknown.", "member state"};
@@ -29,37 +24,65 @@ const MetricFamily kGaleraQueue{"quorumwatch_galera_receive_queue_length", Metri
 
 namespace {
 
-/// Each returns what tells its part of the cluster from others; empty: it has no majority.
-std::string add_galera(const MysqlSaid& said, const Readings& out) {
+/// `expected`: the number of members that may be nodes of the cluster.
+void add_galera(const MysqlSaid& said, unsigned expected, ClusterView& view, const Readings& out) {
   constexpr std::string_view kGaleraStates[] = {"unknown", "joining", "donor", "joined", "synced"};
   const auto& values = said.values;
   const auto number = parse_uint64(values["wsrep_local_state"]).value_or(0);
   const auto state = kGaleraStates[number < std::size(kGaleraStates) ? number : 0];
   const bool primary = values["wsrep_cluster_status"] == "Primary";
-  out.add(kMemberServing, primary && said.is_on("wsrep_ready"),
-          primary ? fmt::format("its state is {}", state) : "it is in a minority");
   out.of("state", state).add(kGaleraState, 1);
   out.add(kMysqlGroupSize, parse_uint64(values["wsrep_cluster_size"]));
   out.add(kGaleraQueue, parse_uint64(values["wsrep_local_recv_queue"]));
   out.add(kGaleraPaused, parse_uint64(values["wsrep_flow_control_paused_ns"]).transform([](std::uint64_t ns) {
     return static_cast<double>(ns) / 1e9;
   }));
-  // Two parts that were made primary by force have the same uuid, and may have the same number.
-  return primary ? fmt::format("{} {} {}", values["wsrep_cluster_state_uuid"], values["wsrep_cluster_size"],
-                               values["wsrep_incoming_addresses"])
-                 : "";
+  const auto size = static_cast<unsigned>(parse_uint64(values["wsrep_cluster_size"]).value_or(0));
+  view.source = "galera";
+  view.alive = size;
+  // The primary component is its own electorate. One that has shrunk below three has lost its redundancy.
+  view.nodes = std::max(size, primary ? std::min(expected, 3U) : expected);
+  view.needs_majority = true;
+  view.serving = primary && said.is_on("wsrep_ready");
+  view.reason = primary ? fmt::format("its state is {}", state) : "it is in a minority";
+  view.accepts_writes = primary;
+  // Two components that were made primary by force have the same UUID, and may have the same conf_id.
+  if (primary)
+    view.side = fmt::format("{:016x}", stable_hash(fmt::format("{} {} {}", values["wsrep_cluster_state_uuid"],
+                                                               size, values["wsrep_incoming_addresses"])));
 }
 
-std::string add_grouped(const wire::SqlRows& members, std::string_view self, const Readings& out) {
-  const auto view = view_of_group(members, self);
-  const bool majority = view.reached > view.size / 2, online = view.state == "ONLINE";
-  out.add(kMemberServing, online && majority,
-          online && !majority ? "it is in a minority" : "its state is " + view.state);
-  out.add(kMysqlGroupSize, view.reached);
-  if (!online || !majority) return "";
-  return std::string(std::ranges::min_element(members, {}, [](const wire::SqlRow& row) {
-                       return row["member_id"];
-                     })->operator[]("member_id"));
+void add_grouped(const MysqlSaid& said, unsigned expected, ClusterView& view, const Readings& out) {
+  view.source = "group_replication";
+  // In single-primary mode, the leadership claims describe the quorum.
+  view.needs_majority = said.has_no_leader();
+  if (!said.group) return;
+  const auto group = view_of_group(*said.group, said.origin());
+  const bool majority = group.reached > group.size / 2, online = group.state == "ONLINE";
+  out.add(kMysqlGroupSize, group.reached);
+  view.alive = group.reached;
+  view.serving = online && majority;
+  view.reason = online && !majority ? "it is in a minority" : "its state is " + group.state;
+  if (!view.needs_majority) return;
+  view.accepts_writes = view.serving;
+  view.nodes = online && majority ? group.size : std::max(group.size, expected);
+  if (!online || !majority) return;
+  const auto id = [](const wire::SqlRow& row) { return row["member_id"]; };
+  view.side = sanitize(id(*std::ranges::min_element(*said.group, {}, id)));
+}
+
+/// A server in a Galera target that neither belongs to the cluster nor replicates from it.
+void describe_outsider(const MysqlSaid& said, ClusterView& view) {
+  view.source = "galera";
+  view.serving = false;
+  view.reason = "it is neither a Galera node nor a replica: check wsrep_provider and wsrep_on";
+  // Galera nodes often have no binary log, so GTIDs would not show the writes.
+  std::optional<std::uint64_t> statements;
+  for (const auto* name : {"com_insert", "com_insert_select", "com_update", "com_update_multi", "com_delete",
+                           "com_delete_multi", "com_replace", "com_load"}) {
+    if (const auto count = parse_uint64(said.values[name])) statements = statements.value_or(0) + *count;
+  }
+  if (statements && said.is_writable()) view.own_writes = fmt::to_string(*statements);
 }
 
 }  // namespace
@@ -79,27 +102,27 @@ MysqlGroupView view_of_group(const wire::SqlRows& members, std::string_view self
 }
 
 void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into) {
-  std::set<std::string> parts;
-  std::size_t told = 0;
-  bool hidden = false;
+  const auto is_galera = [](const MysqlAnswer& one) { return one.said.is_galera(); };
+  const auto is_other = [](const MysqlAnswer& one) {
+    return !one.said.is_galera() && !one.said.is_grouped();
+  };
+  const bool galera = std::ranges::any_of(answers, is_galera);
+  const auto expected =
+      static_cast<unsigned>(members) - static_cast<unsigned>(std::ranges::count_if(answers, is_other));
   for (const auto& [member, asked, said] : answers) {
-    hidden = hidden || (said.is_grouped() && !said.group);
-    if (!said.is_galera() && !said.group) continue;
+    ClusterView view{.member = member, .asked = asked};
     const auto out = Readings(into).of("member", member);
-    const auto part = said.is_galera() ? add_galera(said, out) : add_grouped(*said.group, said.origin(), out);
-    if (!said.has_no_leader()) continue;
-    ++told;
-    if (!part.empty()) parts.insert(part);
+    if (said.is_galera()) {
+      add_galera(said, expected, view, out);
+    } else if (said.is_grouped() || said.group) {
+      add_grouped(said, expected, view, out);
+    } else if (galera && said.channels && said.channels->empty()) {
+      describe_outsider(said, view);
+    } else {
+      continue;
+    }
+    into.views.push_back(std::move(view));
   }
-  // The usual outage is that most nodes have crashed, so those that answer decide.
-  if (parts.empty() && (told == 0 || hidden)) return;
-  const auto silent = parts.empty() ? members - answers.size() : 0;
-  Readings(into).add(
-      kMysqlComponents, parts.size(),
-      silent > 0
-          ? fmt::format("{} of {} members are unreachable; if they are running, they may have a majority",
-                        silent, members)
-          : "");
 }
 
 }  // namespace qw::probes

@@ -3,10 +3,9 @@
 
 namespace qw::probes {
 
-extern const MetricFamily kMysqlGroupSize, kMysqlComponents, kGaleraState, kGaleraPaused, kGaleraQueue;
+extern const MetricFamily kMysqlGroupSize, kGaleraState, kGaleraPaused, kGaleraQueue;
 
-/// Of the members of Galera and of replication groups: who serves, and how many parts have a majority.
-/// `members`: all that were asked.
+/// Adds the cluster views of Galera and Group Replication members. `members` includes the unreachable ones.
 void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into);
 
 /// How a member of a replication group sees it.

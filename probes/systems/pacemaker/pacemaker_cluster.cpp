@@ -32,8 +32,8 @@ constexpr MetricFamily kPacemakerTakeover{metric::kPacemakerUnfencedTakeover, Me
                                           "still be running. Present only if fencing is disabled.",
                                           "member scope"};
 constexpr const MetricFamily* kPacemakerFamilies[] = {
-    &kPacemakerQuorate, &kPacemakerUnclean, &kPacemakerStandby,  &kPacemakerMaintenance,
-    &kPacemakerFencing, &kPacemakerFenced,  &kPacemakerTakeover, &kMembersDown};
+    &kPacemakerQuorate, &kPacemakerUnclean,  &kPacemakerStandby, &kPacemakerMaintenance, &kPacemakerFencing,
+    &kPacemakerFenced,  &kPacemakerTakeover, &kMembersDown,      &kMembersUnseen};
 
 void add_nodes(const wire::PacemakerStatus& said, const Readings& out) {
   const auto count = [&](const MetricFamily& family, const auto& holds) {
@@ -44,10 +44,33 @@ void add_nodes(const wire::PacemakerStatus& said, const Readings& out) {
     out.add(family, names.size(), name_some(names));
   };
   out.add(kPacemakerQuorate, said.quorate);
-  count(kMembersDown, [](const auto& node) { return !node.online && node.expected; });
   count(kPacemakerUnclean, [](const auto& node) { return node.unclean; });
   count(kPacemakerStandby, [](const auto& node) { return node.standby; });
   count(kPacemakerMaintenance, [&said](const auto& node) { return said.maintenance || node.maintenance; });
+}
+
+ClusterView view_of_corosync(const Answer<wire::PacemakerStatus>& answer) {
+  const auto& said = answer.said;
+  ClusterView view{.member = answer.member,
+                   .asked = answer.asked,
+                   .source = "corosync",
+                   .node = said.self,
+                   .lists_peers = true,
+                   .needs_majority = !said.ignores_quorum};
+  unsigned voters = 0, online = 0;
+  for (const auto& [name, node] : said.nodes) {
+    voters += node.remote ? 0 : 1;
+    online += node.online && !node.remote ? 1 : 0;
+    // A node that was shut down cleanly or fenced is not missed.
+    if (name != said.self && (node.online || node.expected))
+      view.peers.push_back({.node = name, .state = node.online ? PeerState::alive : PeerState::dead});
+  }
+  view.nodes = voters;
+  if (!said.has_dc || said.ignores_quorum) return view;
+  view.accepts_writes = said.quorate;
+  // Two nodes rely on two_node or a quorum device, neither of which crm_mon reports.
+  if (voters != 2 || !said.quorate) view.alive = online;
+  return view;
 }
 
 void add_fencing(const wire::PacemakerStatus& said, const Readings& out) {
@@ -94,6 +117,7 @@ Facts PacemakerCluster::read(std::span<const Answer<wire::PacemakerStatus>> answ
   for (const auto& answer : answers) {
     facts.traits.failover_time = answer.said.fencing_timeout + std::chrono::minutes(1);
     add_claims(answer, facts);
+    facts.views.push_back(view_of_corosync(answer));
     add_takeovers(answer.said, facts);
     add_nodes(answer.said, Readings(facts).of("member", answer.member));
     add_fencing(answer.said, Readings(facts).of("member", answer.member));

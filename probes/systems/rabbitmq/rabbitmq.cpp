@@ -1,7 +1,6 @@
 // Measures the backlog of each queue of RabbitMQ, who leads its quorum queues, and whether its nodes see each
 // other. Asks every node for its view, and one of the largest part for the queues (permissions:
 // kRabbitmq.asks). Cannot see messages: none is ever taken out.
-#include "daemon/model/metric_names.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/member_metrics.hpp"
@@ -13,11 +12,9 @@
 namespace qw::probes {
 namespace {
 
-constexpr MetricFamily kRabbitmqSplit{
-    metric::kRabbitmqMetadataSplit, MetricType::gauge,
-    "1 if the node stores its metadata in Mnesia and is partitioned from another running node.", "member"};
-constexpr const MetricFamily* kRabbitmqFamilies[] = {&kRabbitmqSplit, &kRabbitmqDropped, &kRabbitmqHidden,
-                                                     &kMembersDown, &kMembersUnseen};
+constexpr const MetricFamily* kRabbitmqFamilies[] = {&signals::kMetadataSplit, &kRabbitmqDropped,
+                                                     &kRabbitmqHidden,         &kMembersDown,
+                                                     &kMembersUnseen,          &kAlarmActive};
 
 struct RabbitmqOptions {
   Access access;
@@ -57,8 +54,9 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
     auto self = co_await member.get("/api/overview?disable_stats=true&columns=node",
                                     &wire::parse_rabbitmq_self, deadline);
     if (!self) co_return std::unexpected(self.error());
-    auto nodes = co_await member.get("/api/nodes?columns=name,running,partitions,applications",
-                                     &wire::parse_rabbitmq_nodes, deadline);
+    auto nodes = co_await member.get(
+        "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm",
+        &wire::parse_rabbitmq_nodes, deadline);
     if (!nodes) co_return std::unexpected(nodes.error());
     co_return Said{member.name(), nodes->asked, {std::move(self->value), std::move(nodes->value)}};
   }
@@ -66,35 +64,62 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
   Facts read(std::span<const Said> answers) override {
     Facts facts;
     facts.traits = traits_;
-    std::set<std::string> answering;
     for (const auto& answer : answers) {
       same_.hear(answer.member, answer.said.self);
-      answering.insert(answer.said.self);
       // One address for several nodes may be a balancer, which is none of them.
       if (size() == 1 && answer.said.nodes.size() > 1) continue;
       std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
       names_[answer.said.self] = same_.stands_for(answer.member);
     }
-    for (const auto& answer : answers) add_view(answer, answering, facts);
+    for (const auto& answer : answers) facts.views.push_back(view_of(answer));
+    add_alarms(answers, facts);
     return facts;
   }
 
-  /// `partitions` stays empty during a cut, and after a short one for good.
-  static void add_view(const Said& answer, const std::set<std::string>& answering, Facts& facts) {
-    std::set<std::string> down, unseen;
-    bool mnesia = false;
-    for (const auto& node : answer.said.nodes) {
-      if (node.name == answer.said.self) {
-        mnesia = node.mnesia;
-        unseen.insert(node.partitions.begin(), node.partitions.end());
-      } else if (!node.running) {
-        (answering.contains(node.name) ? unseen : down).insert(node.name);
+  /// `partitions` stays empty during a partition, and permanently after a short one.
+  static ClusterView view_of(const Said& answer) {
+    const auto& nodes = answer.said.nodes;
+    const auto self = std::ranges::find(nodes, answer.said.self, &wire::RabbitmqNode::name);
+    const auto own = self != nodes.end() ? *self : wire::RabbitmqNode();
+    ClusterView view{.member = answer.member,
+                     .asked = answer.asked,
+                     .source = "rabbitmq",
+                     .node = answer.said.self,
+                     .lists_peers = true,
+                     .alive = 1,
+                     .nodes = static_cast<unsigned>(nodes.size())};
+    for (const auto& node : nodes) {
+      if (node.name == view.node) continue;
+      auto state = node.running ? PeerState::alive : PeerState::dead;
+      if (std::ranges::count(own.partitions, node.name) > 0) state = PeerState::partitioned;
+      if (state == PeerState::alive) ++*view.alive;
+      view.peers.push_back({.node = node.name, .state = state});
+    }
+    if (own.mnesia) {
+      view.source = "mnesia";
+      view.accepts_writes = true;
+    } else if (own.khepri) {
+      view.source = "khepri";
+      view.needs_majority = true;
+    }
+    return view;
+  }
+
+  /// An alarm on any node blocks the publishers on all nodes, so nodes that are not members count too.
+  void add_alarms(std::span<const Said> answers, Facts& facts) const {
+    std::map<std::string, const wire::RabbitmqNode*> nodes;
+    for (const auto& answer : answers) {
+      for (const auto& node : answer.said.nodes) {
+        if (node.running && (node.name == answer.said.self || !nodes.contains(node.name)))
+          nodes[node.name] = &node;
       }
     }
-    const auto out = Readings(facts).of("member", answer.member);
-    out.add(kMembersDown, down.size(), name_some(down));
-    out.add(kMembersUnseen, unseen.size(), name_some(unseen));
-    out.add(kRabbitmqSplit, mnesia && !unseen.empty());
+    for (const auto& [name, node] : nodes) {
+      const auto member = names_.find(name);
+      const auto out = Readings(facts).of("member", member != names_.end() ? member->second : name);
+      out.of("alarm", "memory").add(kAlarmActive, node->memory_alarm);
+      out.of("alarm", "disk").add(kAlarmActive, node->disk_alarm);
+    }
   }
 
   bool asks_cluster() const override { return true; }
@@ -164,7 +189,7 @@ const ProbeKind kRabbitmq{
     .summary = "RabbitMQ 3.10 to 4.x, through the management API",
     .measures =
         "Consumer lag of each queue and its cause, poison messages and dead letters; the leader of each "
-        "quorum queue and its offline or lagging members; network partitions.",
+        "quorum queue and its offline or lagging members; memory and disk alarms; network partitions.",
     .asks =
         "GET /api/overview and /api/nodes on every node; /api/queues, /api/vhosts, /api/exchanges and "
         "/api/bindings on one node. Requires the `monitoring` tag and, on each virtual host, permissions "

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "probes/common/certificate_watch.hpp"
+#include "probes/common/member_metrics.hpp"
 #include "probes/common/member_probe.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/text_client.hpp"
@@ -84,10 +85,16 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
                     .settling = kSettling,
                     .failover_time = 2 * kSettling};
     const auto* const leader = find_leader(answers);
-    const bool stands = has_quorum(answers);
     for (const auto& answer : answers) {
-      add_claim(answer, leader, stands, facts);
-      if (answer.said.state.mode && !answer.said.alone()) add_position(answer, facts);
+      add_claim(answer, leader, facts);
+      const bool serves = answer.said.state.mode.has_value();
+      if (serves ? !answer.said.alone() : leader != nullptr) add_position(answer, facts);
+      if (!may_be_hidden_leader(answer, answers))
+        facts.views.push_back({.member = answer.member,
+                               .asked = answer.asked,
+                               .source = "zab",
+                               .serving = serves,
+                               .reason = serves ? "" : "the server is not part of a quorum"});
       if (answer.said.followers.voters) add_membership(answer, facts);
       voters_ = answer.said.followers.voters.value_or(voters_);
     }
@@ -124,16 +131,15 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     return found;
   }
 
-  /// Whoever belongs to a quorum serves clients, but for a leader that leaves them to the others. So there is
-  /// none where a majority serves nobody; where fewer say so, one may stand among those that do not answer.
-  bool has_quorum(std::span<const ZookeeperAnswer> answers) const {
-    const auto serves = [](const ZookeeperAnswer& answer) { return answer.said.state.mode.has_value(); };
-    const auto refuses = [](const ZookeeperAnswer& answer) { return !answer.said.state.mode.has_value(); };
-    return std::ranges::any_of(answers, serves) ||
-           std::cmp_less_equal(std::ranges::count_if(answers, refuses), std::max(size(), voters_) / 2);
+  /// With leaderServes=no, the leader refuses clients just like a member outside the quorum.
+  static bool may_be_hidden_leader(const ZookeeperAnswer& answer, std::span<const ZookeeperAnswer> answers) {
+    const auto follows = [](const ZookeeperAnswer& one) { return one.said.state.mode && !one.said.leads(); };
+    const auto leads = [](const ZookeeperAnswer& one) { return one.said.leads(); };
+    return !answer.said.state.mode && std::ranges::any_of(answers, follows) &&
+           std::ranges::none_of(answers, leads);
   }
 
-  void add_claim(const ZookeeperAnswer& answer, const ZookeeperAnswer* leader, bool stands, Facts& facts) {
+  void add_claim(const ZookeeperAnswer& answer, const ZookeeperAnswer* leader, Facts& facts) {
     const auto& said = answer.said;
     LeadershipClaim claim;
     claim.member = answer.member;
@@ -147,8 +153,8 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
       // Each that stands alone has data of its own.
       claim.tenure.lineage = said.alone() ? "standalone " + answer.member : "ensemble";
     }
-    if (!stands) claim.claim = Claim::not_leader;
-    if (stands && claim.claim == Claim::not_leader) {
+    claim.refuses_clients = !said.state.mode;
+    if (claim.claim == Claim::not_leader) {
       // It serves only while it hears from a leader, and does not say from whom.
       claim.hears_leader = true;
       claim.names_leader = leader != nullptr;
@@ -166,7 +172,9 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     position.role = said.leads() ? Role::leader : Role::replica;
     position.unit = PositionUnit::entries;
     position.link = said.leads() ? Link::unknown : Link::up;
-    if (said.state.keeper) {
+    if (!said.state.mode) {
+      position.link = Link::down;
+    } else if (said.state.keeper) {
       position.lineage = "log";
       position.position = said.state.zxid;
     } else if (said.leads() || epoch_ == said.state.zxid >> kEpochShift) {
@@ -206,6 +214,8 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(access.tls, make);
 }
 
+constexpr const MetricFamily* kZookeeperFamilies[] = {&kMemberServing};
+
 void add_zookeeper_variables(RunbookVariables& variables) {
   variables.add("ZOOKEEPER_NODES", RunbookVariables::join(variables.addresses("members", kPort), " "));
 }
@@ -224,7 +234,7 @@ const ProbeKind kZookeeper{
         "Clocks. Which member is the leader, if the leader serves no clients (leaderServes=no). Voters "
         "missing from `members`, if `mntr` is not allowed. ClickHouse Keeper's epochs: its elections are "
         "counted from leader changes.",
-    .metrics = {},
+    .metrics = kZookeeperFamilies,
     .read = read,
     .runbook_variables = add_zookeeper_variables,
 };

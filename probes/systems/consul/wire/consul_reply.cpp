@@ -40,6 +40,15 @@ Result<ConsulSelf> parse_consul_self(std::string_view body) {
   out.term = raft.decimal("term");
   out.commit = raft.decimal("commit_index");
   out.leader = stats.inner("consul").name("leader_addr");
+  out.name_hash = stable_hash(member.text("Name"));
+  const auto configuration = raft.text("latest_configuration");
+  const auto status = member.if_count("Status");
+  out.joined = configuration != "[]";
+  // A leader removes itself from Raft several seconds before its gossip state changes.
+  out.leaving = (configuration.contains("ID:") && !configuration.contains(out.id) &&
+                 !configuration.contains(out.address)) ||
+                status == std::to_underlying(GossipState::leaving) ||
+                status == std::to_underlying(GossipState::left);
   if (!root.good()) return root.error();
   // This part may change with any version, so that what is wrong with it is no error.
   const auto timeout = parse_duration(root.inner("DebugConfig").text("ConsulRaftHeartbeatTimeout"));

@@ -24,6 +24,9 @@ struct ConsulSelf {
   std::string leader;  ///< an address; empty: it knows none
   /// After which a follower stands for election; nothing: not told.
   std::optional<Nanoseconds> heartbeat_timeout;
+  std::uint64_t name_hash = 0;  ///< as in GossipNode
+  bool joined = true;           ///< false: it has no Raft configuration yet
+  bool leaving = false;         ///< it has left the Raft configuration, or is leaving the gossip pool
 };
 /// Errors: rejected, for an agent that is no server; protocol.
 Result<ConsulSelf> parse_consul_self(std::string_view body);

@@ -58,12 +58,15 @@ class StatusReader {
     path_.emplace_back(element);
     if (path_.size() > kMostDepth || out_.nodes.size() > kMostNodes || out_.resources.size() > kMostResources)
       stop();
-    if (element == "current_dc") out_.quorate = has.is("with_quorum");
+    if (element == "current_dc") {
+      out_.quorate = has.is("with_quorum");
+      out_.has_dc = has["present"] != "false";
+    }
     if (element == "status") message_ = has["message"];
     if (element == "cluster_options") read_options(has);
     if (element == "node" && parent == "nodes")
-      out_.nodes[has.name("name")] = {has.is("online"), has.is("unclean"), has.is("standby"),
-                                      has.is("maintenance"), has.is("expected_up")};
+      out_.nodes[has.name("name")] = {has.is("online"),      has.is("unclean"),     has.is("standby"),
+                                      has.is("maintenance"), has.is("expected_up"), has["type"] == "remote"};
     if (element == "node" && parent == "resource" && running_ != nullptr)
       running_->nodes.insert(has.name("name"));
     if (element == "resource") read_resource(has);
@@ -83,6 +86,7 @@ class StatusReader {
   void read_options(Attributes has) {
     out_.fencing = has.is("stonith-enabled") || has.is("fencing-enabled");
     out_.maintenance = has.is("maintenance-mode");
+    out_.ignores_quorum = has["no-quorum-policy"] == "ignore";
     all_stopped_ = has.is("stop-all-resources");
     const auto timeout =
         std::max(parse_uint64(has["stonith-timeout-ms"]), parse_uint64(has["fencing-timeout-ms"]));

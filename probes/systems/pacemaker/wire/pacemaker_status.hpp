@@ -11,6 +11,7 @@ namespace qw::wire {
 struct PacemakerNode {
   bool online = false, unclean = false, standby = false, maintenance = false;
   bool expected = false;  ///< false: it was shut down in order, or fenced
+  bool remote = false;    ///< a Pacemaker Remote node, which has no vote
 };
 
 /// What one node at a time runs: a primitive, or the promoted role of a clone.
@@ -25,6 +26,8 @@ struct PacemakerResource {
 struct PacemakerStatus {
   std::string self;
   bool quorate = false, fencing = false, maintenance = false;
+  bool has_dc = false;          ///< false during the election of a DC, when `quorate` is not yet known
+  bool ignores_quorum = false;  ///< no-quorum-policy=ignore
   Nanoseconds fencing_timeout{};
   std::map<std::string, PacemakerNode> nodes;
   std::map<std::string, PacemakerResource> resources;

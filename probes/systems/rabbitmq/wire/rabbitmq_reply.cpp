@@ -49,9 +49,16 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {
   auto root = JsonReader::of(body);
   std::vector<RabbitmqNode> out;
   for (auto& node : root.list("")) {
-    const bool mnesia = std::ranges::any_of(
-        node.list("applications"), [](const JsonReader& one) { return one.if_name("name") == "mnesia"; });
-    out.push_back({node.name("name"), node.flag("running"), mnesia, node.names("partitions")});
+    const auto applications = node.list("applications");
+    const auto runs = [&applications](std::string_view name) {
+      return std::ranges::any_of(applications,
+                                 [name](const JsonReader& one) { return one.if_name("name") == name; });
+    };
+    const auto alarm = [&node](std::string_view key) {
+      return node.has(key) ? std::optional(node.flag(key)) : std::nullopt;
+    };
+    out.push_back({node.name("name"), node.flag("running"), runs("mnesia"), node.names("partitions"),
+                   runs("khepri"), alarm("mem_alarm"), alarm("disk_free_alarm")});
   }
   return root.finish(std::move(out));
 }

@@ -15,6 +15,8 @@ struct RabbitmqNode {
   bool running = false;
   bool mnesia = false;  ///< it keeps the metadata there, and not in Khepri
   std::vector<std::string> partitions;
+  bool khepri = false;  ///< Khepri is running; both are false while the node has no statistics
+  std::optional<bool> memory_alarm = std::nullopt, disk_alarm = std::nullopt;
 };
 Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body);
 

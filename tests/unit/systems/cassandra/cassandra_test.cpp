@@ -24,14 +24,13 @@ class CassandraNodes : public ::testing::Test {
       answers_.front().said.gossip = gossip_;
       answers_.front().asked = seen_.asked();
       Facts facts;
-      ring_.add(answers_, facts);
+      add_cassandra_ring(answers_, facts);
       seen_.round(facts);
     }
   }
 
   std::vector<Answer<CassandraSaid>> answers_;
   wire::SqlRows gossip_;
-  CassandraRing ring_;
   Judged seen_;
 };
 

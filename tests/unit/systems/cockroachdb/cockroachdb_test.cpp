@@ -25,6 +25,7 @@ TEST(Cockroachdb, ANodeThatDrainsIsNeitherDeadNorCutOff) {
   const TextCluster three(kCockroachdb, {roach(1, 3, "503 No"), roach(2, 3), roach(5, 3)});
   EXPECT_EQ(three.value("quorumwatch_member_serving"), 2);
   EXPECT_EQ(three.value("quorumwatch_members_down"), 0);
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
   EXPECT_EQ(three.value("quorumwatch_members_unseen"), 0);
   EXPECT_DOUBLE_EQ(
       count(three.round(), "quorumwatch_cockroachdb_clock_offset_ratio", "member", three.name(0)),
@@ -35,6 +36,7 @@ TEST(Cockroachdb, TellsASplitOfTheGossipAndADeadNode) {
   const TextCluster four(kCockroachdb, {roach(1, 1), roach(2, 3), roach(3, 3), {}});
   EXPECT_EQ(four.value("quorumwatch_members_unseen", "member", four.name(0)), 2);
   EXPECT_EQ(four.value("quorumwatch_members_down", "member", four.name(1)), 1);
+  EXPECT_EQ(four.value("quorumwatch_quorum_failures_tolerated"), 0);
 }
 
 TEST(Cockroachdb, AStalledLivenessRangeIsNotTheDeathOfAll) {
@@ -42,6 +44,7 @@ TEST(Cockroachdb, AStalledLivenessRangeIsNotTheDeathOfAll) {
       kCockroachdb,
       {roach(1, 0, "503 No", R"(requests_slow_lease{store="1",node_id="1"} 70)"), roach(2, 0, "503 No")});
   EXPECT_FALSE(two.value("quorumwatch_members_down"));
+  EXPECT_EQ(two.value("quorumwatch_quorum_failures_tolerated"), -2);
   EXPECT_EQ(two.value("quorumwatch_cockroachdb_unavailable_ranges"), 1);
 }
 

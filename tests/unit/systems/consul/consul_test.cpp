@@ -4,6 +4,7 @@
 
 #include "daemon/base/text.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
+#include "tests/judged.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -78,6 +79,54 @@ TEST(Consul, AServerThatComesBackAtANewAddressIsTheSame) {
   EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_elections_total"), 0);
   EXPECT_EQ(three.round().facts.claims[1].follows, three.name(0));
+}
+
+std::string with(std::string text, std::string_view from, std::string_view to) {
+  return text.replace(text.find(from), from.size(), to);
+}
+std::string with_configuration(const Server& server, std::string_view configuration) {
+  return with(self(server), R"("raft":{)",
+              fmt::format(R"("raft":{{"latest_configuration":"{}",)", configuration));
+}
+
+TEST(Consul, AReplacedServerIsNoEpochRegressionButAReplacedClusterIs) {
+  Datacenter three({says(http(self({.number = 1, .state = "Leader", .term = 9}))),
+                    says(http(self({.number = 2, .term = 9}))), says(http(self({.number = 3, .term = 9})))});
+  three.member(1) = says(http(self({.number = 2, .state = "Candidate", .leader = 0, .term = 10})));
+  three.look_again();
+  three.member(1) = says(http(with_configuration({.number = 2, .leader = 0, .term = 0}, "[]")));
+  three.member(2) = says(http(with(self({.number = 3, .leader = 0, .term = 1}), "id-3", "new")));
+  three.look_again();
+  three.member(1) = says(http(self({.number = 2, .term = 9})));
+  three.look_again();
+  EXPECT_EQ(three.value("quorumwatch_leader_epoch_regressions_total"), 0);
+  three.member(2) = says(http(with(self({.number = 3, .state = "Leader", .leader = 3}), "id-3", "new")));
+  three.member(0) = {};
+  three.look_again();
+  EXPECT_EQ(three.value("quorumwatch_leader_epoch_regressions_total"), 1);
+}
+
+TEST(Consul, ALeaderThatLeavesOnRequestCausesAPlannedElection) {
+  const auto planned = [](const Words& old_leader, int gossip_status) {
+    Datacenter three({says(http(with(self({.state = "Leader"}), R"("Addr")", R"("Name":"one","Addr")"))),
+                      says(http(self({.number = 2}))), says(http(self({.number = 3})))});
+    three.member(0) = old_leader;
+    three.member(1) = says(http(self({.number = 2, .state = "Leader", .leader = 2, .term = 4})));
+    three.member(1)["GET /v1/agent/members HTTP/1.1"] =
+        http(fmt::format(R"([{{"Name":"one","Status":{}}}])", gossip_status));
+    three.member(2) = says(http(self({.number = 3, .leader = 2, .term = 4})));
+    three.look_again();
+    return three.value("quorumwatch_leader_elections_total", "cause", "planned");
+  };
+  EXPECT_EQ(planned(says(http(with_configuration({.leader = 0}, "[{ID:id-2} {ID:id-3}]"))), 1), 1);
+  EXPECT_EQ(planned({}, 3), 1) << "left";
+  EXPECT_EQ(planned({}, 4), 0) << "failed";
+}
+
+TEST(Consul, AnOutageThatPredatesTheDaemonIsALostQuorum) {
+  const Datacenter three({says(http(self({.state = "Candidate", .leader = 0})), http("", "500 No")), {}, {}});
+  EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), -1);
 }
 
 TEST(Consul, ReadReplicasDoNotVote) {
@@ -178,11 +227,17 @@ TEST(Consul, RejectsASemaphoreAndHashesTheValueOfALock) {
 TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {
   using enum wire::GossipState;
   ConsulGossip gossip;
+  Judged seen;
   const auto lost_by_b = [&](const std::vector<wire::GossipNode>& a, const std::vector<wire::GossipNode>& b) {
-    gossip.hear({{"a", "dc1", &a}, {"b", "dc1", &b}}, {});
+    gossip.hear({{"a", "dc1", &a, seen.asked()}, {"b", "dc1", &b, seen.asked()}}, {});
     Facts facts;
-    gossip.add_readings("b", facts);
-    return facts.readings.back().value;
+    gossip.add_facts("a", facts);
+    gossip.add_facts("b", facts);
+    seen.round(facts);
+    seen.round(facts);  // between two polls of the gossip pool
+    EXPECT_EQ(seen("members_unseen"), seen("gossip_disputed_members"));
+    EXPECT_FALSE(seen("members_down"));
+    return seen("gossip_disputed_members", "member", "b");
   };
   EXPECT_EQ(lost_by_b({{1, alive}, {2, failed}}, {{1, failed}, {2, alive}}), 0) << "news is under way";
   EXPECT_EQ(lost_by_b({{1, alive}, {2, failed}}, {{1, failed}, {2, alive}}), 1);

@@ -42,6 +42,8 @@ TEST_F(PacemakerNodes, TwoQuorateSidesThatWaitForFencingAreNoSplit) {
   look();
   EXPECT_EQ(seen_("leaders"), 1);
   EXPECT_EQ(seen_("pacemaker_unclean_nodes"), 2);
+  EXPECT_EQ(seen_("split_brain"), 0);
+  EXPECT_FALSE(seen_("quorum_failures_tolerated"));
 }
 
 TEST_F(PacemakerNodes, ANodeWithoutQuorumKnowsNothingOfTheOthers) {
@@ -78,6 +80,25 @@ TEST_F(PacemakerNodes, ADeviceThatIsStoppedCannotFence) {
   says("a", R"(<resource id="ipmi" resource_agent="stonith:fence_ipmilan" active="false"/>)");
   look();
   EXPECT_EQ(seen_("pacemaker_fencing_ready"), 0);
+}
+
+TEST(PacemakerQuorum, FollowsWhatTheClusterReports) {
+  const auto tolerated = [](std::string_view dc, bool second_online, std::string_view policy = "stop") {
+    const auto text = fmt::format(R"(a
+<pacemaker-result><summary><current_dc {}/><cluster_options no-quorum-policy="{}"/></summary>
+<nodes><node name="a" online="true"/><node name="b" online="{}"/><node name="c"/>
+<node name="r" online="true" type="remote"/></nodes></pacemaker-result>)",
+                                  dc, policy, second_online);
+    const std::vector<Answer<wire::PacemakerStatus>> answers{
+        {"a", {}, wire::parse_pacemaker_status(text).value()}};
+    Judged seen;
+    seen.round(PacemakerCluster().read(answers));
+    return seen("quorum_failures_tolerated");
+  };
+  EXPECT_EQ(tolerated(R"(present="true" with_quorum="true")", true), 0);
+  EXPECT_EQ(tolerated(R"(present="true" with_quorum="false")", false), -1);
+  EXPECT_EQ(tolerated(R"(present="true" with_quorum="false")", false, "ignore"), std::nullopt);
+  EXPECT_EQ(tolerated(R"(present="false")", false), std::nullopt);
 }
 
 TEST(PacemakerStatus, WithoutAStateItNamesTheRights) {

@@ -43,6 +43,8 @@ TEST(Rabbitmq, ASplitOfMnesiaIsSeenWithEmptyPartitions) {
     TextCluster two(kRabbitmq, {node("a", "b"), node("b", "a")}, kUser);
     EXPECT_EQ(two.value("quorumwatch_members_unseen"), 2);
     EXPECT_EQ(two.value("quorumwatch_rabbitmq_metadata_split"), store == "mnesia" ? 2 : 0);
+    EXPECT_EQ(two.value("quorumwatch_split_brain").has_value(), store == "mnesia");
+    EXPECT_EQ(two.value("quorumwatch_quorum_failures_tolerated").value_or(0), store == "khepri" ? -1 : 0);
     two.member(1) = {{"GET /api/overview", http("", "503 No")}};
     two.look_again();
     EXPECT_EQ(two.value("quorumwatch_rabbitmq_metadata_split"), 0);
@@ -153,6 +155,18 @@ TEST(Rabbitmq, ADeadLetterQueueIsRecognizedOnAnotherPageThanItsSource) {
   uses.find(work, false);
   EXPECT_EQ(uses.find(failed, false).at(0), QueueUse::dead_letters);
   EXPECT_EQ(uses.find(failed, true).at(0), QueueUse::work);
+}
+
+TEST(Rabbitmq, AnAlarmIsReportedForEveryRunningNode) {
+  const std::string nodes = R"({"name":"a","running":true,"mem_alarm":true,"disk_free_alarm":false},)"
+                            R"({"name":"b","running":true,"mem_alarm":null},)"
+                            R"({"name":"c","running":true,"mem_alarm":false,"disk_free_alarm":true},)"
+                            R"({"name":"d","running":false,"mem_alarm":true})";
+  const TextCluster two(kRabbitmq, {broker("", "a", nodes), broker("", "b", nodes)}, kUser);
+  EXPECT_EQ(two.value("quorumwatch_alarm_active", "alarm", "memory"), 1);
+  EXPECT_EQ(two.value("quorumwatch_alarm_active", "member", two.name(0)), 1);
+  EXPECT_EQ(two.value("quorumwatch_alarm_active", "member", two.name(1)), std::nullopt);
+  EXPECT_EQ(two.value("quorumwatch_alarm_active", "member", "c"), 1);
 }
 
 }  // namespace

@@ -55,17 +55,28 @@ TEST(Zookeeper, NobodyLeadsWhereAMajorityServesNobody) {
   EXPECT_GT(three.value("quorumwatch_leader_absent_seconds"), 0);
 }
 
-TEST(Zookeeper, WhoServesNobodyIsUnknownWhereOthersMayLead) {
+TEST(Zookeeper, AnOutageThatPredatesTheDaemonIsALostQuorum) {
   Ensemble three({says(kElecting), {}, {}});
   EXPECT_TRUE(three.round().success);
-  EXPECT_EQ(three.value("quorumwatch_leaders"), std::nullopt);
-  EXPECT_EQ(three.value("quorumwatch_leader_absent_seconds"), std::nullopt);
-  EXPECT_EQ(three.value("quorumwatch_leader_claim"), std::nullopt);
+  EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), -1);
+  EXPECT_GT(three.value("quorumwatch_leader_absent_seconds"), 0);
+  EXPECT_EQ(three.value("quorumwatch_leaders"), std::nullopt) << "the other two may have a leader";
+}
+
+TEST(Zookeeper, AServerThatCannotRejoinHasItsLinkDown) {
+  Ensemble five({says(kElecting), srvr("leader"), srvr("follower"), srvr("follower"), srvr("follower")});
+  EXPECT_EQ(five.value("quorumwatch_replication_link_up", "member", five.name(0)), 0);
+  EXPECT_EQ(five.value("quorumwatch_member_serving", "member", five.name(0)), 0);
+  EXPECT_EQ(five.value("quorumwatch_member_serving"), 4);
+  EXPECT_EQ(five.value("quorumwatch_quorum_failures_tolerated"), 1);
 }
 
 TEST(Zookeeper, ALeaderWithoutClientsLeads) {
   Ensemble three({says(kElecting), srvr("follower"), srvr("follower")});
   EXPECT_EQ(three.value("quorumwatch_leader_absent_seconds"), 0);
+  EXPECT_EQ(three.value("quorumwatch_member_serving", "member", three.name(0)), std::nullopt);
+  EXPECT_EQ(three.value("quorumwatch_replication_link_up", "member", three.name(0)), std::nullopt);
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
 }
 

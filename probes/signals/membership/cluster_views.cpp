@@ -1,0 +1,89 @@
+#include "probes/signals/membership/cluster_views.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/base/name_some.hpp"
+#include "probes/signals/leadership/leadership.hpp"
+#include "probes/signals/membership/membership_metrics.hpp"
+
+namespace qw::signals {
+namespace {
+
+const MetricFamily& leadership_family(std::string_view name) {
+  return **std::ranges::find(Leadership::families(), name, &MetricFamily::name);
+}
+
+}  // namespace
+
+void ClusterViews::begin() {
+  first_look_ = true;
+  views_.clear();
+  unreachable_.clear();
+  readings_.clear();
+}
+
+/// Only the first probe of a round covers all members, and views must be compared with each other.
+void ClusterViews::observe(const Facts& facts) {
+  if (!std::exchange(first_look_, false)) return;
+  views_ = facts.views;
+  for (const auto& one : facts.unanswered) unreachable_.insert(one.member);
+  auto before = std::exchange(heartbeats_, {});
+  for (const auto& member : unreachable_) heartbeats_.insert(before.extract(member));
+  for (auto& view : views_) {
+    heartbeats_.insert(before.extract(view.member));
+    heartbeats_[view.member].resolve(view);
+  }
+}
+
+ScopeSamples ClusterViews::report(SteadyTime now) {
+  const auto missed = liveness_.compare(views_);
+  for (std::size_t i = 0; i < views_.size(); ++i) add_member(views_[i], missed[i]);
+  add_components();
+  ScopeSamples out;
+  if (const auto quorum = find_view_quorum(views_)) {
+    out.add(leadership_family(metric::kQuorumMembers), quorum->voters);
+    out.add(leadership_family(metric::kQuorumFailuresTolerated), quorum->failures_tolerated);
+  }
+  if (const auto split = split_.judge(views_, unreachable_, now))
+    out.add(leadership_family(metric::kSplitBrain), *split ? 1 : 0, {"kind", "unfenced"});
+  return out;
+}
+
+void ClusterViews::add_member(const ClusterView& view, const Missed& missed) {
+  const auto add = [&](const MetricFamily& family, std::size_t value, std::string detail = {}) {
+    readings_.push_back({&family, {{"member", view.member}}, static_cast<double>(value), std::move(detail)});
+  };
+  const auto add_nodes = [&](const MetricFamily& family, const std::optional<NodeList>& nodes) {
+    if (nodes) add(family, nodes->count, name_some(nodes->names));
+  };
+  if (view.serving) add(kMemberServing, *view.serving ? 1 : 0, *view.serving ? "" : view.reason);
+  add_nodes(kMembersDown, missed.down);
+  add_nodes(kMembersUnseen, missed.unseen);
+  add_nodes(kFailedReplacements, missed.failed_replacements);
+  // The same results under the names that they have had for single systems.
+  if (view.source == "serf") add_nodes(kGossipDisputed, missed.unseen);
+  if (missed.unseen && (view.source == "mnesia" || view.source == "khepri" || view.source == "rabbitmq"))
+    add(kMetadataSplit, view.source == "mnesia" && missed.unseen->count > 0 ? 1 : 0);
+}
+
+void ClusterViews::add_components() {
+  const auto is_mysql = [](const ClusterView& view) {
+    return view.source == "galera" || view.source == "group_replication";
+  };
+  if (std::ranges::none_of(views_, is_mysql)) return;
+  const auto sides = count_writing_sides(views_);
+  if (!sides) return;
+  readings_.push_back(
+      {&kPrimaryComponents,
+       {},
+       static_cast<double>(*sides),
+       *sides > 0 || unreachable_.empty()
+           ? ""
+           : fmt::format("{} of {} members are unreachable; if they are running, they may have a majority",
+                         unreachable_.size(), unreachable_.size() + views_.size())});
+}
+
+}  // namespace qw::signals

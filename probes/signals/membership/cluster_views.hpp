@@ -1,0 +1,37 @@
+#pragma once
+#include <map>
+#include <string>
+#include <vector>
+
+#include "probes/signals/common/scope_samples.hpp"
+#include "probes/signals/membership/heartbeats.hpp"
+#include "probes/signals/membership/liveness.hpp"
+#include "probes/signals/membership/sides.hpp"
+
+namespace qw::signals {
+
+/// The membership signal: which nodes are down or cut off, which members serve clients, and the quorum and
+/// split brain of clusters without a leader.
+class ClusterViews {
+ public:
+  void begin();
+  void observe(const Facts& facts);
+  /// Returns the samples that the leadership signal reports for clusters with a leader.
+  ScopeSamples report(SteadyTime now);
+  /// The other results of the last report(). Unlike samples, readings can name nodes and reasons.
+  const std::vector<Reading>& readings() const { return readings_; }
+
+ private:
+  void add_member(const ClusterView& view, const Missed& missed);
+  void add_components();
+
+  bool first_look_ = true;
+  std::vector<ClusterView> views_;
+  MemberNames unreachable_;
+  std::map<std::string, Heartbeats> heartbeats_;  ///< by member
+  Liveness liveness_;
+  SplitSides split_;
+  std::vector<Reading> readings_;
+};
+
+}  // namespace qw::signals
