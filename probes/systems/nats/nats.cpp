@@ -8,9 +8,11 @@
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/http_member.hpp"
+#include "probes/common/member_metrics.hpp"
 #include "probes/common/raft.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/common/same_server.hpp"
+#include "probes/systems/nats/nats_alarms.hpp"
 #include "probes/systems/nats/nats_backlogs.hpp"
 
 namespace qw::probes {
@@ -122,6 +124,7 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
                 "this server's consumers are not monitored because their list exceeds 16 MiB (about 10,000 "
                 "consumers): delete unused consumers, or spread them over more servers",
                 answer.member));
+      add_nats_alarms(answer, !too_large_.contains(answer.member), facts);
       if (answer.said.state.meta) add_groups(answer, facts);
     }
     for (const auto& answer : all) {
@@ -206,7 +209,9 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
 
   void finish(Facts& facts, bool second_look) override {
     same_.join(facts);
-    if (second_look) facts.backlogs.clear();
+    if (!second_look) return;
+    facts.backlogs.clear();
+    facts.readings.clear();
   }
 
   NatsOptions options_;
@@ -237,6 +242,8 @@ ProbeMaker read_nats(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
+constexpr const MetricFamily* kNatsFamilies[] = {&kAlarmActive};
+
 constexpr KnownProgram kNatsPrograms[] = {
     {.program = "nats-server",
      .listens_on = 4222,
@@ -253,13 +260,13 @@ const ProbeKind kNats{
     .summary = "NATS JetStream 2.9 and later, through the monitoring port",
     .measures =
         "The leader, term and failure tolerance of the meta group and of each stream; the lag of replicas, "
-        "durable consumers, mirrors and sources.",
+        "durable consumers, mirrors and sources; full storage and full streams.",
     .asks = "GET /jsz, /raftz and /varz on every server. No permissions are required.",
     .cannot_see =
         "Terms, if a server has no /raftz (2.9 and early 2.10). Consumers whose leader is not in `members`, "
         "ephemeral consumers, and accounts beyond the first 1,024. Unread messages that a stream's limits "
-        "removed.",
-    .metrics = {},
+        "removed. Account storage limits.",
+    .metrics = kNatsFamilies,
     .read = read_nats,
     .programs = kNatsPrograms,
 };

@@ -48,6 +48,11 @@ NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
   out.group = read_nats_group(from, "cluster", from.name("stream_raft_group"));
   out.messages = or_zero(from.if_inner("state"), "messages");
   out.last = or_zero(from.if_inner("state"), "last_seq");
+  out.bytes = or_zero(from.if_inner("state"), "bytes");
+  const auto config = from.if_inner("config");
+  out.max_messages = or_zero(config, "max_msgs");
+  out.max_bytes = or_zero(config, "max_bytes");
+  out.discards_new = config.if_name("discard") == "new";
   for (auto& consumer : from.list("consumer_detail"))
     out.consumers.push_back(read_nats_consumer(consumer, now));
   for (auto& source : from.list("sources"))
@@ -72,6 +77,8 @@ Result<NatsJetStream> parse_nats_jsz(std::string_view body) {
                     static_cast<unsigned>(std::min<std::uint64_t>(
                         or_zero(root.if_inner("meta_cluster"), "cluster_size"), kMaxJsonEntries)),
                     {}};
+  out.memory = {or_zero(root, "memory"), or_zero(root.if_inner("config"), "max_memory")};
+  out.files = {or_zero(root, "storage"), or_zero(root.if_inner("config"), "max_storage")};
   const auto now = parse_timestamp(root.text("now"));
   for (auto& account : root.list("account_details")) {
     for (auto& detail : account.list("stream_detail")) {

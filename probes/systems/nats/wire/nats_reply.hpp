@@ -48,6 +48,16 @@ struct NatsStream {
   std::uint64_t messages = 0, last = 0;
   std::vector<NatsConsumer> consumers;
   std::vector<NatsSource> sources;
+  std::uint64_t bytes = 0;
+  // From the stream's configuration, if that was requested. 0: no limit.
+  std::uint64_t max_messages = 0, max_bytes = 0;
+  bool discards_new = false;  ///< at a limit it rejects new messages instead of deleting old ones
+};
+
+/// A server's JetStream memory or file storage, in bytes.
+struct NatsStorage {
+  std::uint64_t used = 0;
+  std::uint64_t limit = 0;  ///< 0: not reported, or this kind of storage is disabled
 };
 
 struct NatsJetStream {
@@ -55,6 +65,7 @@ struct NatsJetStream {
   std::optional<NatsGroup> meta;  ///< nothing: the server is alone
   unsigned meta_size = 0;
   std::vector<NatsStream> streams;
+  NatsStorage memory = {}, files = {};
 };
 /// Errors too: rejected, where JetStream is off.
 Result<NatsJetStream> parse_nats_jsz(std::string_view body);

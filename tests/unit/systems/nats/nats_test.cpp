@@ -82,5 +82,32 @@ TEST(Nats, AMirrorOfAStreamThatWasMadeAnewStandsStill) {
   EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages", "consumer_group", "mirror M"), 9);
 }
 
+TEST(Nats, StorageIsFullWhenLessThanAMessageIsLeft) {
+  const auto alarm = [](std::uint64_t used, std::uint64_t limit) {
+    auto server = nats_server("a", "");
+    server["GET /jsz"] = http(fmt::format(
+        R"({{"server_id":"a","storage":{},"memory":0,"config":{{"max_storage":{},"max_memory":9}}}})", used,
+        limit));
+    return TextCluster(kNats, {server}).value("quorumwatch_alarm_active", "alarm", "storage");
+  };
+  EXPECT_EQ(alarm(900'000, 1'000'000), 0);
+  EXPECT_EQ(alarm(995'000, 1'000'000), 1);
+  EXPECT_EQ(alarm(1'004'000, 1'000'000), 1);
+  EXPECT_EQ(alarm(995'000'000'000, 1'000'000'000'000), 0);
+  EXPECT_EQ(alarm(0, 0), std::nullopt);
+}
+
+TEST(Nats, AStreamAtItsLimitIsFullOnlyIfItDiscardsNewMessages) {
+  const auto alarm = [](const std::string& config) {
+    const auto stream = R"({"name":"S","state":{"messages":10,"bytes":950},"config":{)" + config + "}}";
+    return TextCluster(kNats, {nats_server("a", kLedByA, stream)})
+        .value("quorumwatch_alarm_active", "alarm", "stream_full");
+  };
+  EXPECT_EQ(alarm(R"("discard":"old","max_msgs":10)"), 0);
+  EXPECT_EQ(alarm(R"("discard":"new","max_msgs":10,"max_bytes":-1)"), 1);
+  EXPECT_EQ(alarm(R"("discard":"new","max_msgs":-1,"max_bytes":1000)"), 1);
+  EXPECT_EQ(alarm(R"("discard":"new","max_msgs":11,"max_bytes":2000)"), 0);
+}
+
 }  // namespace
 }  // namespace qw::probes
