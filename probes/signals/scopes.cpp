@@ -14,11 +14,11 @@ namespace {
 
 constexpr MetricFamily kScopes{
     "quorumwatch_scopes", MetricType::gauge,
-    "Shards, partitions and locks of the target that were seen in the last round; absent where it has none.",
+    "Number of shards, partitions and locks seen in the last probe round. Absent if the target has none.",
     ""};
 constexpr MetricFamily kScopesLeftOut{
     metric::kScopesLeftOut, MetricType::gauge,
-    "Scopes that have no series, since 200 are exported at most and those in trouble go first.", ""};
+    "Scopes whose series were dropped. At most 200 scopes are exported, unhealthy ones first.", ""};
 constexpr const MetricFamily* kScopeFamilies[] = {&kScopes, &kScopesLeftOut};
 
 // A group keeps its counters through an outage of this length; one that is gone costs nothing after it.

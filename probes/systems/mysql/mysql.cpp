@@ -234,9 +234,10 @@ ProbeMaker read_mysql(config::Fields& fields) {
       fields, 3306, "Address of each server. Do not list routers or proxies. The default port is 3306.");
   options.login =
       read_login(fields, "A user with REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).", true);
-  fields.optional("sslmode", config::Choice{&options.sslmode, {"verify-full", "verify-ca"}},
-                  "With `tls`: verify-ca checks the certificate's CA but not its host name, as the "
-                  "certificate that MySQL generates requires.");
+  fields.optional(
+      "sslmode", config::Choice{&options.sslmode, {"verify-full", "verify-ca"}},
+      "Used with `tls`. verify-ca checks the certificate's CA but not its host name. Use it for the "
+      "certificate that MySQL generates.");
   const auto& tls = options.access.tls;
   fields.check("sslmode",
                options.sslmode != "verify-ca" || (!tls.ca_file.value.empty() && !tls.insecure_skip_verify),
