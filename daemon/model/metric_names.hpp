@@ -9,6 +9,7 @@ namespace qw::metric {
 inline constexpr std::string_view kAlarmActive = "quorumwatch_alarm_active";
 inline constexpr std::string_view kCassandraFailedReplacements = "quorumwatch_cassandra_failed_replacements";
 inline constexpr std::string_view kCassandraSchemaOdd = "quorumwatch_cassandra_schema_odd";
+inline constexpr std::string_view kCassandraStaleSeconds = "quorumwatch_cassandra_stale_seconds";
 inline constexpr std::string_view kCertificateFileNewer = "quorumwatch_certificate_file_newer";
 inline constexpr std::string_view kCertificateRefusedSeconds = "quorumwatch_certificate_refused_seconds";
 inline constexpr std::string_view kClockBoundSeconds = "quorumwatch_clock_bound_seconds";
@@ -91,6 +92,7 @@ inline constexpr std::string_view kPacemakerUnfencedTakeover = "quorumwatch_pace
 inline constexpr std::string_view kPostgresCommitsHanging = "quorumwatch_postgres_commits_hanging";
 inline constexpr std::string_view kPostgresReplayPaused = "quorumwatch_postgres_replay_paused";
 inline constexpr std::string_view kPostgresSlotLost = "quorumwatch_postgres_slot_lost";
+inline constexpr std::string_view kPostgresSlotRetainedBytes = "quorumwatch_postgres_slot_retained_bytes";
 inline constexpr std::string_view kProbeSuccess = "quorumwatch_probe_success";
 inline constexpr std::string_view kQuorumFailuresTolerated = "quorumwatch_quorum_failures_tolerated";
 inline constexpr std::string_view kQuorumMembers = "quorumwatch_quorum_members";
@@ -122,16 +124,32 @@ inline constexpr std::string_view kSplitBrainDivergedBytes = "quorumwatch_split_
 inline constexpr std::string_view kSplitBrainDivergedTransactions =
     "quorumwatch_split_brain_diverged_transactions";
 inline constexpr std::string_view kSplitBrainOverlapSeconds = "quorumwatch_split_brain_overlap_seconds";
+inline constexpr std::string_view kThresholdConsumerLagCriticalSeconds =
+    "quorumwatch_threshold_consumer_lag_critical_seconds";
+inline constexpr std::string_view kThresholdConsumerLagSeconds = "quorumwatch_threshold_consumer_lag_seconds";
+inline constexpr std::string_view kThresholdLeaderStalledSeconds =
+    "quorumwatch_threshold_leader_stalled_seconds";
+inline constexpr std::string_view kThresholdRebalances = "quorumwatch_threshold_rebalances";
+inline constexpr std::string_view kThresholdReplicationLagCriticalSeconds =
+    "quorumwatch_threshold_replication_lag_critical_seconds";
+inline constexpr std::string_view kThresholdReplicationLagSeconds =
+    "quorumwatch_threshold_replication_lag_seconds";
+inline constexpr std::string_view kThresholdRetentionMarginSeconds =
+    "quorumwatch_threshold_retention_margin_seconds";
+inline constexpr std::string_view kThresholdSlotRetainedBytes = "quorumwatch_threshold_slot_retained_bytes";
+inline constexpr std::string_view kThresholdStaleReadsSeconds = "quorumwatch_threshold_stale_reads_seconds";
 
 // Prefixes that select a group of metrics.
 inline constexpr std::string_view kClockPrefix = "quorumwatch_clock_";
 inline constexpr std::string_view kConsumerPartitionPrefix = "quorumwatch_consumer_partition_";
 inline constexpr std::string_view kConsumerPrefix = "quorumwatch_consumer_";
+inline constexpr std::string_view kLagExporterGroupPrefix = "kafka_consumergroup_";
 inline constexpr std::string_view kLeaderPrefix = "quorumwatch_leader";
 inline constexpr std::string_view kLockPrefix = "quorumwatch_lock_";
 inline constexpr std::string_view kQuorumPrefix = "quorumwatch_quorum_";
 inline constexpr std::string_view kReplicationPrefix = "quorumwatch_replication_";
 inline constexpr std::string_view kRttPrefix = "quorumwatch_rtt_";
 inline constexpr std::string_view kSplitBrainPrefix = "quorumwatch_split_brain";
+inline constexpr std::string_view kThresholdPrefix = "quorumwatch_threshold_";
 
 }  // namespace qw::metric
