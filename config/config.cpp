@@ -12,6 +12,7 @@
 #include "config/file_fields.hpp"
 #include "config/files.hpp"
 #include "config/reader.hpp"
+#include "config/tuning_fields.hpp"
 #include "config/values.hpp"
 #include "daemon/base/duration.hpp"
 #include "daemon/base/text.hpp"
@@ -54,6 +55,7 @@ class FileReader {
     alerting_fields(root, config_.alerting);
     reflector_fields(root, config_.reflector);
     rules_fields(root, config_.rules);
+    check_scrape_labels();
     journal_fields(root, config_.journal);
     recording_fields(root, config_.recording);
     placement_fields(root, config_.placement);
@@ -65,6 +67,8 @@ class FileReader {
     const auto before = reading_.problems.count();
     defaults_fields(fields, defaults);
     const Period period = read_period(fields, defaults);
+    default_thresholds_ = default_threshold_fields(fields);
+    config_.default_tuning = share({.labels = {}, .thresholds = default_thresholds_, .consumers = {}});
     // Wrong defaults are one problem; the targets are then checked against ours.
     if (reading_.problems.count() != before) return;
     config_.default_interval = period.interval;
@@ -87,6 +91,10 @@ class FileReader {
                                    .one_node = common.placement == kOneNode},
                         .plan = {},
                         .fingerprint = 0};
+    auto tuning = tuning_fields(fields, default_thresholds_);
+    note_labels(fields, tuning);
+    target.common.labels.insert(tuning.labels.begin(), tuning.labels.end());
+    target.common.tuning = share(std::move(tuning));
     if (kind != nullptr) {
       target.plan = kind->read(fields);
     } else if (fields.node() != nullptr) {
@@ -149,6 +157,24 @@ class FileReader {
         fmt::format("another {} target with this name is defined on line {}", common.system, first->second));
   }
 
+  void note_labels(const Reader& fields, const Tuning& tuning) {
+    const auto note = [&](const Labels& labels) {
+      for (const auto& [name, value] : labels) label_uses_.try_emplace(name, fields.place(), fields.path());
+    };
+    note(tuning.labels);
+    for (const auto& entry : tuning.consumers) note(entry.labels);
+  }
+
+  // Prometheus would rename the target's label to exported_NAME, and its alerts would differ from ours.
+  void check_scrape_labels() {
+    for (const auto& [name, use] : label_uses_) {
+      if (!config_.rules.scrape_labels.contains(name) || is_reserved_label(name)) continue;
+      reading_.problems.add(
+          use.first, use.second,
+          fmt::format("the label {} is also in rules.scrape_labels; choose another name", quote(name)));
+    }
+  }
+
   const Kind* find_kind(Reader& fields, std::string_view system) const {
     const auto found = std::ranges::find(kinds_, system, &Kind::system);
     if (found != kinds_.end()) return &*found;
@@ -161,7 +187,11 @@ class FileReader {
   }
 
   std::uint64_t fingerprint(const Node& node, const Period& period) const {
-    std::uint64_t hash = hash_node(node);
+    Node probed = node;
+    std::erase_if(probed.entries, [](const Entry& entry) {
+      return std::ranges::find(kTuningKeys, entry.key) != kTuningKeys.end();
+    });
+    std::uint64_t hash = hash_node(probed);
     mix(hash, static_cast<std::uint64_t>(period.interval.count()));
     mix(hash, static_cast<std::uint64_t>(period.timeout.count()));
     // The same relative path means another file when the configuration is another file.
@@ -175,6 +205,8 @@ class FileReader {
   std::span<const Kind> kinds_;
   std::vector<std::string_view> systems_;
   Config config_;
+  Thresholds default_thresholds_;
+  std::map<std::string, std::pair<Place, std::string>> label_uses_;   // the first target with each label
   std::map<std::pair<std::string, std::string>, std::size_t> names_;  // of a target, and its line
 };
 

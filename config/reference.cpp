@@ -6,6 +6,7 @@
 #include "config/config.hpp"
 #include "config/file_fields.hpp"
 #include "config/tls.hpp"
+#include "config/tuning_fields.hpp"
 #include "daemon/base/duration.hpp"
 
 namespace qw::config {
@@ -150,7 +151,10 @@ std::string print_reference(std::span<const Kind> kinds) {
 
   out += "## Top-level keys\n\n";
   describer.header();
-  describer.object("defaults", kDefaultsDoc, [&](Fields& fields) { defaults_fields(fields, defaults); });
+  describer.object("defaults", kDefaultsDoc, [&](Fields& fields) {
+    defaults_fields(fields, defaults);
+    default_threshold_fields(fields);
+  });
   out += fmt::format("| `targets` | list of mappings | required | {} |\n", cell(kTargetsDoc));
 
   AlertingOptions alerting;
@@ -170,6 +174,7 @@ std::string print_reference(std::span<const Kind> kinds) {
   describer.header();
   CommonFields common;
   target_fields(describer, common);
+  tuning_fields(describer, {});
 
   out += fmt::format("\n## {}\n\n", kTlsHeading);
   Describer whole(out, "", /*with_tls=*/true);

@@ -8,6 +8,7 @@
 
 #include "daemon/model/fact_members.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "probes/signals/tuning_samples.hpp"
 
 namespace qw::probes {
 namespace {
@@ -110,7 +111,8 @@ void keep_one_each(Round& round) {
 std::span<const MetricFamily* const> target_families() {
   static const auto kFamilies = [] {
     std::vector<const MetricFamily*> all{&kProbeSuccess, &kWarnings};
-    for (const auto part : {signals::Reachability::families(), signals::Gaps::families()})
+    for (const auto part :
+         {signals::Reachability::families(), signals::Gaps::families(), signals::tuning_families()})
       all.insert(all.end(), part.begin(), part.end());
     return all;
   }();
@@ -139,11 +141,13 @@ Task<Round> Target::measure(SteadyTime deadline) {
   ++rounds_;
   started_ = clock_.steady();
   at_ = clock_.wall();
+  if (samples_.tuning() != tuning_) samples_.set_tuning(tuning_);
   begin(round);
   judgement_.begin();
   const auto first_deadline = round.started + (deadline - round.started) / 100 * kFirstLookPercent;
   auto first = co_await probe_->ask(Question(), first_deadline);
   if (first) {
+    first->traits.consumers.tuning = round.tuning;
     judgement_.observe(*first);
     reachability_.observe(*first, round.started);
     if (exchanged_ && any_member_spoke(*first)) {
@@ -191,6 +195,7 @@ void Target::begin(Round& round) {
   round.number = rounds_;
   round.started = started_;
   round.at = at_;
+  round.tuning = samples_.tuning();
 }
 
 /// What was found before stays true where nobody can be asked again.
@@ -199,6 +204,7 @@ Task<bool> Target::look(Round& round, Question question, SteadyTime deadline) {
   auto member = question.only.empty() ? std::string() : question.only.front();
   auto seen = co_await probe_->ask(std::move(question), deadline);
   if (!seen) co_return false;
+  seen->traits.consumers.tuning = round.tuning;
   judgement_.observe(*seen);
   round.facts.append(std::move(*seen));
   note_look(round, about, std::move(member));
@@ -264,7 +270,8 @@ void Target::resume_absences() {
 void Target::finish(Round& round) {
   if (round.success && earlier_) resume_absences();
   samples_.add(kProbeSuccess, round.success ? 1 : 0);
-  const auto always_present = 1 + reachability_.report(samples_);
+  const auto labelled = signals::report_target_labels(samples_);
+  const auto always_present = 1 + labelled + reachability_.report(samples_);
   keep_one_each(round);
   const bool judged = round.success || !round.facts.unanswered.empty();
   if (judged) judgement_.report(round.finished, samples_);
@@ -273,6 +280,7 @@ void Target::finish(Round& round) {
   if (round.success) judgement_.add_gaps(round.facts.warnings);
   gaps_.report(round.facts.warnings, round.finished, samples_);
   samples_.add(kWarnings, static_cast<double>(round.facts.warnings.size()));
+  signals::report_thresholds(samples_);
   round.samples = samples_.take();
   round.layout = samples_.layout();
   if (round.success) return;

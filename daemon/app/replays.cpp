@@ -24,12 +24,13 @@ std::vector<std::uint64_t> fingerprints_of(const std::vector<rules::RuleGroup>& 
 }
 
 Result<ReplayedWeek> play_week(const std::string& folder, WallTime now, std::vector<rules::RuleGroup> groups,
-                               const rules::GroupSettings& settings, const std::stop_token& stop) {
+                               const rules::GroupSettings& settings, const replay::Tunings& tunings,
+                               const std::stop_token& stop) {
   const auto since = now - kWeek;
   const auto read = [&](recording::Reader& into) {
     return recording::read_folder(recording::recording_folder(folder), since, into);
   };
-  auto played = replay::play(read, since, {std::move(groups)}, settings, stop);
+  auto played = replay::play(read, since, {std::move(groups)}, settings, stop, tunings);
   if (!played) return std::unexpected(played.error());
   ReplayedWeek week{.made = now, .outcome = std::move(*played), .then = {}};
   if (!week.outcome.span.from) return week;
@@ -46,7 +47,7 @@ bool Replays::is_fresh(const std::vector<rules::RuleGroup>& groups) const {
 }
 
 Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleGroup> groups,
-                                     rules::GroupSettings settings) {
+                                     rules::GroupSettings settings, replay::Tunings tunings) {
   if (parts_.folder.empty())
     co_return net::text_reply(404, "recording is disabled because --storage.path is not set\n");
   const auto known = std::ranges::any_of(groups, [&](const rules::RuleGroup& group) {
@@ -56,7 +57,7 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
   if (!known) co_return net::text_reply(404, "no rule defines an alert with this name\n");
   const auto held = co_await one_->acquire();
   if (!held) co_return net::text_reply(503, "the daemon is shutting down\n");
-  if (!is_fresh(groups)) {
+  if (!is_fresh(groups) || tunings != tunings_) {
     if (!worker_) worker_.emplace(1);
     co_await parts_.recorder.flush();
     const auto began = parts_.clock.steady();
@@ -67,17 +68,20 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
       WallTime now;
       std::vector<rules::RuleGroup> groups;
       rules::GroupSettings settings;
+      replay::Tunings tunings;
       std::stop_token stop;
       Result<ReplayedWeek> week;
     };
     auto work = std::make_shared<Work>(parts_.folder, parts_.clock.wall(), std::move(groups),
-                                       std::move(settings), stop_.get_token(), ReplayedWeek());
+                                       std::move(settings), tunings, stop_.get_token(), ReplayedWeek());
     co_await worker_->run([work] {
-      work->week = play_week(work->folder, work->now, std::move(work->groups), work->settings, work->stop);
+      work->week = play_week(work->folder, work->now, std::move(work->groups), work->settings, work->tunings,
+                             work->stop);
     });
     if (!work->week) co_return net::text_reply(500, work->week.error().message() + "\n");
     week_ = std::make_shared<const ReplayedWeek>(std::move(*work->week));
     fingerprints_ = std::move(fingerprints);
+    tunings_ = std::move(tunings);
     const auto now = parts_.clock.steady();
     fresh_until_ = now + (now - began) * kOneIn;
   }

@@ -28,7 +28,7 @@ class Replays {
 
   /// /replay/NAME. Takes seconds the first time; then all alerts have their answer for a while.
   Task<net::ServerReply> page(std::string alert, std::vector<rules::RuleGroup> groups,
-                              rules::GroupSettings settings);
+                              rules::GroupSettings settings, replay::Tunings tunings);
 
  private:
   bool is_fresh(const std::vector<rules::RuleGroup>& groups) const;
@@ -38,6 +38,7 @@ class Replays {
   std::shared_ptr<async::Slots> one_ = std::make_shared<async::Slots>(1);  ///< plays at a time
   std::shared_ptr<const ReplayedWeek> week_;                               ///< null: nobody has asked yet
   std::vector<std::uint64_t> fingerprints_;                                ///< of the rules that it played
+  replay::Tunings tunings_;                                                ///< with which it played
   SteadyTime fresh_until_{};
   std::optional<async::WorkerPool> worker_;  ///< once somebody asks; goes first, and waits for what it does
 };

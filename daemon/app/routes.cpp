@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "daemon/app/runbook_now.hpp"
+#include "daemon/app/target_plan.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/export/query_json.hpp"
 #include "daemon/export/runbooks.hpp"
@@ -93,7 +94,8 @@ constexpr Route kRoutes[] = {
      [](Responders& by, ServerRequest request) {
        const auto& configuration = by.configuration;
        return by.replays.page(std::string(name_in(request, rules::kReplayPages)), by.rules.groups(),
-                              settings_of(configuration.config(), configuration.url()));
+                              settings_of(configuration.config(), configuration.url()),
+                              tunings_of(configuration.config()));
      }},
     {"/runbooks/NAME", kGet,
      "The alert's runbook, with details of its active instances. Without a name, lists all runbooks.",

@@ -36,7 +36,15 @@ Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& 
                                                     const probes::EarlierAbsences& earlier) {
   auto probe = make_probe(target.plan, id_of(target), context);
   if (!probe) return std::unexpected(probe.error());
-  return std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock, earlier);
+  auto made = std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock, earlier);
+  made->set_tuning(target.common.tuning);
+  return made;
+}
+
+replay::Tunings tunings_of(const config::Config& config) {
+  replay::Tunings out{.by_target = {}, .others = config.default_tuning};
+  for (const auto& target : config.targets) out.by_target.emplace(id_of(target), target.common.tuning);
+  return out;
 }
 
 probes::PortSystems port_systems(const config::Config& config) {
@@ -60,7 +68,8 @@ std::vector<schedule::Entry> make_entries(const config::Config& config, const pr
                        // Whoever has other members or secrets is asked by another probe, and is the same.
                        .members_fingerprint = target.members_fingerprint ^ target.secrets_fingerprint,
                        .make_probe = [plan = target.plan, id = id_of(target),
-                                      context] { return make_probe(plan, id, context); }});
+                                      context] { return make_probe(plan, id, context); },
+                       .tuning = target.common.tuning});
   }
   return entries;
 }

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "config/config.hpp"
+#include "daemon/replay/tunings.hpp"
 #include "daemon/schedule/scheduler.hpp"
 #include "probes/probe.hpp"
 
@@ -19,6 +20,8 @@ TargetId id_of(const config::TargetConfig& target);
 Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& target,
                                                     const probes::ProbeContext& context,
                                                     const probes::EarlierAbsences& earlier = {});
+
+replay::Tunings tunings_of(const config::Config& config);
 
 /// Which system is asked at which TCP port; where two share one, the first in the file has it.
 probes::PortSystems port_systems(const config::Config& config);

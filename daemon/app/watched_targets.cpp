@@ -5,6 +5,7 @@
 #include "daemon/app/handed_absences.hpp"
 #include "daemon/app/target_plan.hpp"
 #include "daemon/base/log.hpp"
+#include "daemon/model/tuning.hpp"
 
 namespace qw {
 
@@ -64,6 +65,11 @@ void WatchedTargets::adopt(config::Config& config, std::shared_ptr<members::Targ
   const bool first = config_ == nullptr;
   config_ = &config;
   ports_ = port_systems(config);
+  std::map<TargetId, Labels> labels;
+  for (const auto& target : config.targets) {
+    if (!target.common.labels.empty()) labels.emplace(id_of(target), target.common.tuning->labels);
+  }
+  parts_.self.set_target_labels(std::move(labels));
   members_.adopt(std::move(found));
   if (!first) return;
   const auto now = parts_.clock.steady();

@@ -8,6 +8,7 @@
 
 #include "daemon/app/chronicle.hpp"
 #include "daemon/app/rule_files.hpp"
+#include "daemon/app/target_plan.hpp"
 #include "daemon/base/duration.hpp"
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/text.hpp"
@@ -127,7 +128,8 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     return flags.target.empty() ? read_folder(recording::recording_folder(state), since, into)
                                 : recording::read_file(flags.target, into);
   };
-  const auto played = replay::play(read, since, std::move(tried), settings_of(inputs.config, ""));
+  const auto played = replay::play(read, since, std::move(tried), settings_of(inputs.config, ""), {},
+                                   tunings_of(inputs.config));
   if (!played) {
     err << fmt::format("quorumwatch: {}\n", played.error().message());
     return 1;

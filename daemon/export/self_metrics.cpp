@@ -127,6 +127,18 @@ ErrorKind main_reason(const Round& round) {
   return most == seen.end() ? ErrorKind::internal : most->first;
 }
 
+void add_target_labels(const std::map<TargetId, Labels>& labels, prometheus::ClientMetric& metric) {
+  TargetId id;
+  for (const auto& label : metric.label) {
+    if (label.name == "system") id.system = label.value;
+    if (label.name == "target") id.name = label.value;
+  }
+  const auto found = labels.find(id);
+  if (found == labels.end()) return;
+  for (const auto& [name, value] : found->second) metric.label.push_back({name, value});
+  std::ranges::sort(metric.label, {}, &prometheus::ClientMetric::Label::name);
+}
+
 }  // namespace
 
 struct SelfMetrics::Impl {
@@ -202,6 +214,8 @@ struct SelfMetrics::Impl {
   prometheus::Gauge& live_coroutines = add_gauge(registry, kLiveCoroutines).Add({});
   prometheus::Counter& log_dropped = add_counter(registry, kLogDropped).Add({});
   std::map<TargetId, Target> targets_by_id;
+  std::mutex labels_mutex;
+  std::shared_ptr<const std::map<TargetId, Labels>> target_labels;  ///< null if no target has labels
   std::mutex left_mutex;
   std::optional<Collected> left;
 };
@@ -244,6 +258,12 @@ void SelfMetrics::target_removed(const TargetId& id) {
   for (const auto& [kind, counter] : target.failures) impl_->failures.Remove(counter);
   for (const auto& [kind, counter] : target.unanswered) impl_->unanswered.Remove(counter);
   impl_->targets_by_id.erase(found);
+}
+
+void SelfMetrics::set_target_labels(std::map<TargetId, Labels> labels) {
+  auto shared = labels.empty() ? nullptr : std::make_shared<const decltype(labels)>(std::move(labels));
+  const std::lock_guard lock(impl_->labels_mutex);
+  impl_->target_labels = std::move(shared);
 }
 
 void SelfMetrics::loop_lag(Nanoseconds lag) {
@@ -303,6 +323,14 @@ void SelfMetrics::set_log_dropped(std::uint64_t lines) {
 
 std::vector<prometheus::MetricFamily> SelfMetrics::collect() const {
   auto families = impl_->registry.Collect();
+  std::unique_lock lock(impl_->labels_mutex);
+  const auto labels = impl_->target_labels;
+  lock.unlock();
+  if (labels) {
+    for (auto& family : families) {
+      for (auto& metric : family.metric) add_target_labels(*labels, metric);
+    }
+  }
   auto process = collect_process_metrics(impl_->start_time);
   std::ranges::move(process, std::back_inserter(families));
   return families;

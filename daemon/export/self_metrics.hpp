@@ -1,6 +1,7 @@
 #pragma once
 #include <prometheus/registry.h>
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,6 +26,8 @@ class SelfMetrics {
   /// _duration_seconds, _last_success_timestamp_seconds and so on, by target.
   void round_finished(const Round& round);
   void target_removed(const TargetId& id);
+  /// collect() adds these labels to every series of the target, whichever part of the daemon registered it.
+  void set_target_labels(std::map<TargetId, Labels> labels);
   void loop_lag(Nanoseconds lag);           ///< quorumwatch_event_loop_lag_seconds
   void wall_clock_jumped(Nanoseconds by);   ///< quorumwatch_wall_clock_jumps_total
   void task_failed(std::string_view task);  ///< quorumwatch_coroutine_failures_total

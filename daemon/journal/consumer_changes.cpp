@@ -10,6 +10,7 @@
 #include "daemon/model/consumers.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/stalled_owners.hpp"
+#include "daemon/model/tuning.hpp"
 
 namespace qw::journal {
 namespace {
@@ -119,6 +120,37 @@ std::set<std::string> open_names(const Findings& findings) {
   return out;
 }
 
+/// Only for configured thresholds. Without them, the consumer's status is the event.
+void find_lag_over_threshold(const Picked& samples, Findings& out) {
+  constexpr std::string_view kWhat = "consumer_lag";
+  // As for replication lag, so that lag near the threshold does not flap.
+  constexpr double kEndsBelow = 2.0 / 3;
+  const auto open = out.open_subjects(kWhat);
+  for (const auto* sample : samples.consumers) {
+    if (sample->series->family->name != metric::kConsumerLagSeconds) continue;
+    const auto pair = pair_of(*sample);
+    const auto set = samples.tuning ? samples.tuning->thresholds_of(pair.first, pair.second) : Thresholds();
+    const double critical = set.effective(Threshold::consumer_lag_critical);
+    const double threshold = std::min(set[Threshold::consumer_lag].value_or(critical), critical);
+    const bool is_open = !open.empty() && open.contains(name_of(pair));
+    if (!is_open && sample->value <= threshold) continue;
+    Evidence evidence{{std::string(metric::kConsumerLagSeconds), print_number(sample->value)}};
+    const auto lag = spoken_duration(sample->value);
+    if (sample->value <= threshold * kEndsBelow) {
+      out.fine(Kind::consumer, kWhat, name_of(pair), "consumer lag is down to " + lag, std::move(evidence));
+      continue;
+    }
+    const bool pages = sample->value > critical;
+    out.holds({.kind = Kind::consumer,
+               .severity = pages ? Severity::critical : Severity::warning,
+               .what = std::string(kWhat),
+               .subject = name_of(pair),
+               .text = fmt::format("{} behind; the threshold is {}", lag,
+                                   spoken_duration(pages ? critical : threshold)),
+               .evidence = std::move(evidence)});
+  }
+}
+
 void find_counts(const Picked& samples, Counters& counters, Findings& out) {
   for (const auto* sample : samples.rebalances) {
     const double count = counters.rise(*sample);
@@ -168,6 +200,7 @@ void find_consumers(const Round& round, const Picked& samples, Memory& memory, F
     for (const auto& row : rows_of(samples, wanted))
       find_status(row, backlogs[{row.group, row.topic}], stalled, out);
   }
+  find_lag_over_threshold(samples, out);
   find_counts(samples, memory.counters, out);
 }
 

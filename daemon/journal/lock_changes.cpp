@@ -4,12 +4,10 @@
 #include "daemon/journal/finders.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/replicas.hpp"
+#include "daemon/model/tuning.hpp"
 
 namespace qw::journal {
 namespace {
-
-/// In seconds, as in the shipped rule QuorumwatchLeaderStalled.
-constexpr double kStalledTooLong = 300;
 
 Findings::Finding finding_of(const Sample& sample, Kind kind, Severity severity, std::string_view what,
                              std::string text) {
@@ -50,7 +48,8 @@ void find_locks(const Picked& samples, Findings& out) {
     } else if (family == metric::kLockRisk) {
       const auto reason = sample.series->labels.get("reason");
       out.judge(sample.value, finding_of(sample, Kind::target, Severity::info, reason, risk_of(reason)));
-    } else if (family == metric::kLeaderStalledSeconds && sample.value > kStalledTooLong) {
+    } else if (family == metric::kLeaderStalledSeconds &&
+               sample.value > threshold_of(samples.tuning, Threshold::leader_stalled)) {
       auto finding = finding_of(sample, Kind::election, Severity::critical, "leader_stalled",
                                 "leader has made no progress for " + spoken_duration(sample.value));
       stalled.insert(finding.subject);

@@ -35,6 +35,7 @@ Picker::Topic Picker::topic_of(std::string_view family) {
 
 Picked Picker::pick(const Round& round) {
   Picked out;
+  out.tuning = round.tuning.get();
   const MetricFamily* family = nullptr;
   auto topic = Topic::none;
   for (const auto& sample : round.samples) {

@@ -15,6 +15,7 @@ struct Picked {
   std::vector<const Sample*> consumer_statuses;  ///< those that are 1
   std::vector<const Sample*> consumers;          ///< what else is said of groups and topics
   std::vector<const Sample*> rebalances, lost;
+  const Tuning* tuning = nullptr;  ///< of the round; null: the default thresholds apply
 };
 
 /// Sorts samples by their families, each of which it looks at once.

@@ -1,21 +1,18 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "daemon/base/duration.hpp"
 #include "daemon/journal/finders.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/replicas.hpp"
+#include "daemon/model/tuning.hpp"
 
 namespace qw::journal {
 namespace {
 
-/// Of the shipped rules QuorumwatchReplicationLag and QuorumwatchReplicationLagLong
-/// (dashboards/alerts/replication.rules.yml): what most teams accept to lose at most, and where catching up
-/// takes long.
-constexpr double kLong = 30;
-constexpr double kTooLong = 600;
-/// A lag that has been long is over only here, or one that hovers about the limit would begin with each
-/// round.
-constexpr double kShortAgain = 20;
+/// A lag event ends only below this fraction of the threshold, so that lag near the threshold does not flap.
+constexpr double kShortAgain = 2.0 / 3;
 
 Evidence evidence_of(const ReplicaRow& row) {
   Evidence out;
@@ -39,16 +36,19 @@ void find_link(const ReplicaRow& row, const std::string& member, Findings& out) 
              .evidence = evidence_of(row)});
 }
 
-void find_lag(const ReplicaRow& row, const std::string& member, Findings& out) {
+void find_lag(const ReplicaRow& row, const std::string& member, const Tuning* tuning, Findings& out) {
   if (!row.seconds) return;
-  const bool is_long = *row.seconds > kLong || (*row.seconds > kShortAgain && out.is_open("lag", member));
+  const double critical = threshold_of(tuning, Threshold::replication_lag_critical);
+  const double threshold = std::min(threshold_of(tuning, Threshold::replication_lag), critical);
+  const bool is_long =
+      *row.seconds > threshold || (*row.seconds > threshold * kShortAgain && out.is_open("lag", member));
   if (!is_long) {
     return out.fine(Kind::replication, "lag", member,
                     fmt::format("replication lag is down to {}", spoken_duration(*row.seconds)),
                     evidence_of(row));
   }
   out.holds({.kind = Kind::replication,
-             .severity = *row.seconds > kTooLong ? Severity::critical : Severity::warning,
+             .severity = *row.seconds > critical ? Severity::critical : Severity::warning,
              .what = "lag",
              .subject = member,
              .text = describe(row),
@@ -69,7 +69,7 @@ void find_replication(const Picked& samples, Findings& out) {
   for (const auto& row : replicas_of(samples.replication)) {
     const auto member = subject_of(name_in_scope(row.member, row.scope));
     find_link(row, member, out);
-    find_lag(row, member, out);
+    find_lag(row, member, samples.tuning, out);
   }
 }
 

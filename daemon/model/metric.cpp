@@ -9,6 +9,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/base/utf8.hpp"
 #include "daemon/model/page_layout.hpp"
+#include "daemon/model/tuning.hpp"
 
 namespace qw {
 namespace {
@@ -144,6 +145,7 @@ const Samples::Entry& Samples::find_or_make(const Wanted& wanted) {
   if (found != series_.end()) return *found;
   Labels all{{"system", system_}, {"target", target_}};
   for (const auto& label : wanted.labels) all.set(label.name, label.value);
+  if (tuning_) tuning_->add_labels(*wanted.family, all);
   auto series = std::make_shared<const Series>(
       Series{.family = wanted.family, .suffix = wanted.suffix, .labels = PackedLabels(all)});
   return *series_

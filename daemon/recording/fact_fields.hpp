@@ -42,7 +42,8 @@ inline constexpr std::array<std::string_view, 2> kFencing{"fenced", "unfenced"};
 inline constexpr std::array<std::string_view, 5> kConsumer{"unknown", "stable", "rebalancing", "empty",
                                                            "dead"};
 inline constexpr std::array<std::string_view, 4> kAbout{"members", "offsets", "reads", "trains"};
-inline constexpr std::array<std::string_view, 4> kUse{"work", "unread", "parking", "dead_letters"};
+inline constexpr std::array<std::string_view, 5> kUse{"work", "unread", "parking", "dead_letters",
+                                                      "delaying"};
 inline constexpr std::array<std::string_view, 4> kPeer{"unknown", "alive", "dead", "partitioned"};
 }  // namespace words
 constexpr Words words_of(PeerState) {

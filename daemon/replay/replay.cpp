@@ -17,10 +17,11 @@ struct Stopped {};
 }  // namespace
 
 Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<rules::RuleGroup>> rules,
-                     const rules::GroupSettings& settings, const std::stop_token& stop) {
+                     const rules::GroupSettings& settings, const std::stop_token& stop,
+                     const Tunings& tunings, const OnRound& on_round) {
   std::list<RuleThread> tried;
   for (auto& groups : rules) tried.emplace_back(std::move(groups), settings);
-  SignalPlayer signals;
+  SignalPlayer signals(tunings);
   Outcome out;
   auto& span = out.span;
   const auto take = [&](recording::Recorded recorded) {
@@ -31,6 +32,7 @@ Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<r
     span.to = std::max(span.to, round->at);
     ++span.rounds;
     span.targets.insert(round->target);
+    if (on_round) on_round(*round);
     for (auto& set : tried) set.hear(round);
   };
   recording::Reader reader({.find_family = find_family, .take = take});

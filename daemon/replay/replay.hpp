@@ -8,6 +8,7 @@
 
 #include "daemon/recording/reader.hpp"
 #include "daemon/replay/fired.hpp"
+#include "daemon/replay/tunings.hpp"
 #include "daemon/rules/rule_group.hpp"
 
 namespace qw::replay {
@@ -29,11 +30,15 @@ struct Outcome {
 /// Reads a recording (recording/files.hpp). Blocks.
 using Read = std::function<Result<void>(recording::Reader&)>;
 
+/// Receives each round with its samples, in order of time.
+using OnRound = std::function<void(const Round&)>;
+
 /// Takes a recording through the signals of today, and what comes of it through each set of rules. Blocks,
 /// 0.1 ms a round; more than one thread works on it. Rounds before `since` are left out. Errors: those of
 /// `read`; canceled, once `stop` is asked for.
 Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<rules::RuleGroup>> rules,
-                     const rules::GroupSettings& settings, const std::stop_token& stop = {});
+                     const rules::GroupSettings& settings, const std::stop_token& stop = {},
+                     const Tunings& tunings = {}, const OnRound& on_round = {});
 
 /// The daemon evaluated at other instants than a replay: an alert may begin or end so much earlier or later.
 inline constexpr Nanoseconds kSlack = std::chrono::minutes(1);

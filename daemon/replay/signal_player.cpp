@@ -25,7 +25,7 @@ struct SignalPlayer::Played {
   std::uint64_t last = 0;  ///< number of the round
 };
 
-SignalPlayer::SignalPlayer() = default;
+SignalPlayer::SignalPlayer(Tunings tunings) : tunings_(std::move(tunings)) {}
 SignalPlayer::~SignalPlayer() = default;
 
 RoundPtr SignalPlayer::play(recording::Recorded recorded) {
@@ -41,6 +41,7 @@ RoundPtr SignalPlayer::play(recording::Recorded recorded) {
       const bool recent = before && targets_.at(id)->clock.steady() - before->finished < probes::kSameAbsence;
       return recent ? probes::absences_in(*before) : probes::Absences();
     });
+    played->target.set_tuning(tunings_.of(was.target));
   }
   played->last = was.number;
   if (was.new_members) {

@@ -5,13 +5,14 @@
 
 #include "daemon/async/task.hpp"
 #include "daemon/recording/reader.hpp"
+#include "daemon/replay/tunings.hpp"
 
 namespace qw::replay {
 
 /// Takes recorded rounds through the signals of today, as if the members said it now.
 class SignalPlayer {
  public:
-  SignalPlayer();
+  explicit SignalPlayer(Tunings tunings = {});
   ~SignalPlayer();
   SignalPlayer(const SignalPlayer&) = delete;
   SignalPlayer& operator=(const SignalPlayer&) = delete;
@@ -22,6 +23,7 @@ class SignalPlayer {
  private:
   struct Played;
 
+  Tunings tunings_;
   asio::io_context io_{1};
   std::map<TargetId, std::unique_ptr<Played>> targets_;
   std::map<TargetId, RoundPtr> answered_;  ///< the last round of each that was, in whichever run

@@ -8,6 +8,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "daemon/model/metric_names.hpp"
 #include "daemon/promql/emptiness.hpp"
 #include "daemon/promql/parser.hpp"
 #include "daemon/rules/written_source.hpp"
@@ -225,7 +226,13 @@ SeriesThere ActiveGroup::series_there(const Rule& rule, const ActiveAlert& alert
   const auto agrees = [&alert](const promql::Source::Series& series) { return is_of(alert, series); };
   std::size_t there = 0;
   const promql::Times now{.start = query_time(), .end = query_time(), .step = 0};
-  const auto asks = promql::asks_of(*rule.expr, now, settings_.promql);
+  auto asks = promql::asks_of(*rule.expr, now, settings_.promql);
+  // A threshold that is not configured has no series, which does not mean that data is missing.
+  std::erase_if(asks, [](const promql::Ask& ask) {
+    return std::ranges::any_of(ask.matchers, [](const store::Matcher& matcher) {
+      return matcher.label == kNameLabel && matcher.value.starts_with(metric::kThresholdPrefix);
+    });
+  });
   for (const auto& ask : asks) {
     const auto found = source.fetch(ask.matchers, ask.from, ask.to, ask.need);
     there += std::ranges::any_of(*found, agrees) ? 1 : 0;

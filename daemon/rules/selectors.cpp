@@ -143,9 +143,13 @@ Millis longest_range(const Expr& expr) {
   return range_of(expr);
 }
 
+bool is_threshold(std::string_view metric) {
+  return metric.ends_with("_limit_seconds") || metric.starts_with(metric::kThresholdPrefix);
+}
+
 bool is_duration(std::string_view metric) {
   return metric.ends_with("_seconds") && !metric.ends_with("_timestamp_seconds") &&
-         !metric.ends_with("_time_seconds") && !metric.ends_with("_limit_seconds");
+         !metric.ends_with("_time_seconds") && !is_threshold(metric);
 }
 
 Millis longest_threshold(const Expr& expr) {
@@ -160,7 +164,7 @@ Millis longest_threshold(const Expr& expr) {
         std::ranges::any_of(selectors, [](const RuleSelector& one) { return is_duration(one.name()); });
     if (number && lasts && number->value > longest) longest = std::min(number->value, kDay);
     // A limit that is a series of its own may be any length.
-    const auto is_limit = [](const RuleSelector& one) { return one.name().ends_with("_limit_seconds"); };
+    const auto is_limit = [](const RuleSelector& one) { return is_threshold(one.name()); };
     if (lasts && std::ranges::any_of(selectors_of(limit), is_limit)) longest = kDay;
   };
   visit(expr, [&compare](const Expr& node) {

@@ -45,6 +45,9 @@ bool asks_for_absence(const promql::Expr& expr);
 /// The longest that the expression looks back by ranges, subqueries and offsets, lookback not included.
 promql::Millis longest_range(const promql::Expr& expr);
 
+/// Whether the metric is a threshold that rules compare other metrics with, and no measurement.
+bool is_threshold(std::string_view metric);
+
 /// Whether the metric tells how long something lasts: it ends in "_seconds" and is no time stamp.
 bool is_duration(std::string_view metric);
 

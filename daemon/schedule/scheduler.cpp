@@ -128,6 +128,7 @@ std::vector<Error> Scheduler::replace(std::vector<Entry> entries) {
     runner->members = members;
     runner->next_probe = std::move(probe);
   }
+  for (const auto& entry : entries) next.at(entry.id)->target->set_tuning(entry.tuning);
   auto old = std::exchange(state_->running, std::move(next));
   for (auto& [id, runner] : old) {
     const auto kept = state_->running.find(id);

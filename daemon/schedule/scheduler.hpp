@@ -29,6 +29,7 @@ struct Entry {
   /// Where only this differs, the running target goes on with another probe from its next round on.
   std::uint64_t members_fingerprint = 0;
   std::function<Result<std::unique_ptr<probes::Probe>>()> make_probe = {};  ///< called only for that
+  TuningPtr tuning = nullptr;  ///< also applies to a target that keeps running
 };
 
 /// Told what happens; all calls come on the loop.

@@ -8,6 +8,7 @@
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/replicas.hpp"
 #include "daemon/model/stalled_owners.hpp"
+#include "daemon/model/tuning.hpp"
 #include "daemon/status/drawings.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
@@ -29,6 +30,7 @@ struct Replica {
 struct Consumer {
   const Round* round;
   ConsumerRow row;
+  std::optional<double> exceeded;  ///< the highest lag threshold that the consumer is past
 };
 
 struct Replicas {
@@ -57,12 +59,25 @@ Replicas find_replicas(const store::Snapshot& snapshot) {
   return out;
 }
 
+std::optional<double> exceeded_threshold(const Round& round, const ConsumerRow& row) {
+  const auto set = round.tuning ? round.tuning->thresholds_of(row.group, row.topic) : Thresholds();
+  if (const auto critical = set[Threshold::consumer_lag_critical]; critical && row.seconds > critical)
+    return critical;
+  // As in QuorumwatchConsumerLagging: the default does not apply to a job that commits at its own pace.
+  const bool own_pace = row.status == ConsumerStatus::ok && !row.queue && row.members == 0.0;
+  if (own_pace && !set[Threshold::consumer_lag]) return std::nullopt;
+  const double warning = set.effective(Threshold::consumer_lag);
+  return row.seconds > warning ? std::optional(warning) : std::nullopt;
+}
+
 Consumers find_consumers(const store::Snapshot& snapshot) {
   Consumers out;
   for (const auto& round : snapshot.rounds) {
     for (auto& row : consumers_of(round->samples)) {
       ++out.all;
-      if (row.status < ConsumerStatus::parked) out.behind.push_back({round.get(), std::move(row)});
+      const auto exceeded = exceeded_threshold(*round, row);
+      if (row.status < ConsumerStatus::parked || exceeded)
+        out.behind.push_back({round.get(), std::move(row), exceeded});
     }
   }
   // Of thousands only the first are shown.
@@ -149,8 +164,10 @@ void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& s
   write_trend(html, trend);
   write_catch_up(html, row.catch_up_seconds);
   const auto cell = html.in("td", {{"data-n", "reason"}});
-  html.leaf("span", {{"class", "bad"}}, name(row.status));
-  html.text(": " + describe(row));
+  const bool only_lags = row.status == ConsumerStatus::ok;
+  html.leaf("span", {{"class", "bad"}}, only_lags ? "lagging" : name(row.status));
+  html.text(only_lags ? ": " : ": " + describe(row) + (consumer.exceeded ? "; " : ""));
+  if (consumer.exceeded) html.text("lag exceeds the threshold of " + duration(consumer.exceeded));
   const auto owners = describe_owners(stalled.of(row.group, row.topic));
   if (!owners.empty()) html.leaf("p", {{"class", "soft"}}, "Stalled " + owners);
 }

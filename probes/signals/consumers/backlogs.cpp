@@ -73,6 +73,16 @@ class QueueWriter {
   std::size_t written_ = 0;
 };
 
+void observe_queue(QueueProgress& progress, const Backlog& backlog, const ConsumerDetail& detail) {
+  const auto window = window_of(detail, backlog.group, backlog.topic);
+  const bool may_override = backlog.use == QueueUse::parking && detail.tuning;
+  const auto* entry = may_override ? detail.tuning->find(backlog.group, backlog.topic) : nullptr;
+  if (entry == nullptr || !entry->expects_consumers()) return progress.observe(backlog, window);
+  auto unparked = backlog;
+  unparked.use = QueueUse::work;
+  progress.observe(unparked, window);
+}
+
 }  // namespace
 
 void Backlogs::begin() {
@@ -95,7 +105,7 @@ void Backlogs::observe(const Facts& facts) {
     if (queues_.size() >= kMostQueues && !queues_.contains(key)) {
       ++unjudged_;
     } else if (auto& queue = queues_[key]; !std::exchange(queue.told, true)) {
-      queue.progress.observe(backlog, detail_.window);
+      observe_queue(queue.progress, backlog, detail_);
     }
   }
 }

@@ -81,7 +81,7 @@ bool perhaps_nothing_waits(const Group& group, const Consumer& consumer, const P
   return log && perhaps_no_message(group, consumer, place, place.position(*log), place.lag);
 }
 
-void judge(const Group& group, Consumer& consumer, Nanoseconds window, std::uint32_t round) {
+void judge(const Group& group, Consumer& consumer, ConsumerWindow window, std::uint32_t round) {
   using enum ConsumerStatus;
   if (consumer.is_forgotten()) {
     consumer.status = forgotten;
@@ -91,7 +91,8 @@ void judge(const Group& group, Consumer& consumer, Nanoseconds window, std::uint
   bool judged = false, known = true;
   std::uint64_t unread = 0;
   for (auto& place : consumer.places) {
-    const auto evidence = evidence_of(group, consumer, place, window, round);
+    auto evidence = evidence_of(group, consumer, place, window.length, round);
+    evidence.may_pause = window.allows_pauses;
     place.status = consumer.unsubscribed ? unsubscribed : signals::judge(evidence);
     known &= evidence.end_known;
     if (in_vain(place.status) && !evidence.perhaps_nothing) unread += place.lag;
@@ -102,7 +103,7 @@ void judge(const Group& group, Consumer& consumer, Nanoseconds window, std::uint
   // What a silent leader does not tell is as it was.
   if (known && !consumer.places.empty()) consumer.unread = unread;
   const bool recreated_now = consumer.log && consumer.log->recreated &&
-                             within(*consumer.log->recreated, group.asked.received, window);
+                             within(*consumer.log->recreated, group.asked.received, window.length);
   consumer.status = judged ? worst : uncommitted;
   if (recreated_now && consumer.status >= uncommitted && consumer.status != unsubscribed)
     consumer.status = recreated;

@@ -2,6 +2,7 @@
 #include <cstdint>
 
 #include "probes/signals/consumers/consumer_progress.hpp"
+#include "probes/signals/consumers/consumer_window.hpp"
 
 namespace qw::signals {
 
@@ -17,6 +18,6 @@ bool perhaps_no_message(const Group& group, const Consumer& consumer, const Plac
 bool perhaps_nothing_waits(const Group& group, const Consumer& consumer, const Place& place);
 
 /// Judges each partition and, by the worst of them, the group on the topic.
-void judge(const Group& group, Consumer& consumer, Nanoseconds window, std::uint32_t round);
+void judge(const Group& group, Consumer& consumer, ConsumerWindow window, std::uint32_t round);
 
 }  // namespace qw::signals

@@ -156,7 +156,7 @@ void ConsumerLag::State::take_up(const ConsumerGroup& told_group) {
   auto& group = *found->second;
   if (group.round == round && (group.state != ConsumerState::dead || told_group.state == ConsumerState::dead))
     return;
-  follow(group, told_group, logs, round, detail.window);
+  follow(group, told_group, logs, round, detail);
   now = std::max(now, told_group.asked.received);
 }
 
@@ -290,7 +290,7 @@ void ConsumerLag::State::judge_all() {
   for (auto& [name, group] : groups) {
     for (auto& consumer : group->consumers) {
       if (group->round == round) {
-        judge(*group, consumer, detail.window, round);
+        judge(*group, consumer, window_of(detail, name, consumer.topic), round);
         choose_partitions(*group, consumer, detail);
       } else {
         consumer.status = consumer.is_forgotten() ? ConsumerStatus::forgotten : ConsumerStatus::unknown;
@@ -333,10 +333,10 @@ void ConsumerLag::add_gaps(std::vector<Warning>& into) const {
                        "only 200,000 consumer groups and 50,000 topics are monitored: exclude some, or split "
                        "the target into several"));
   if (state_->unexported > 0)
-    into.push_back(
-        gap(GapPart::consumer_groups, GapReason::limit,
-            std::to_string(state_->unexported) + " consumer group and topic pairs have no series: raise "
-                                                 "'series_limit', or exclude groups or topics"));
+    into.push_back(gap(GapPart::consumer_groups, GapReason::limit,
+                       std::to_string(state_->unexported) +
+                           " consumer group and topic pairs have no series: raise "
+                           "'series_limit', or exclude groups or topics"));
 }
 
 std::span<const MetricFamily* const> ConsumerLag::families() {

@@ -291,7 +291,7 @@ const Consumer::Sums* Consumer::base() const {
 }
 
 void follow(Group& group, const ConsumerGroup& told, PartitionLogs& logs, std::uint32_t round,
-            Nanoseconds window) {
+            const ConsumerDetail& detail) {
   if (group.round != 0 && told.asked.received > group.asked.received) {
     group.interval = told.asked.received - group.asked.received;
   }
@@ -319,7 +319,7 @@ void follow(Group& group, const ConsumerGroup& told, PartitionLogs& logs, std::u
     auto& consumer = consumers[next++];
     consumer.log = logs.find(topic.topic);
     if (consumer.log && consumer.log->round != round) consumer.log = nullptr;
-    follow(group, consumer, topic, round, window);
+    follow(group, consumer, topic, round, window_of(detail, group.name, topic.topic).length);
   }
   // What it reads no more is gone; after a topic was made again its commits are gone too, but not the news.
   const auto now = group.asked.received;
@@ -329,7 +329,8 @@ void follow(Group& group, const ConsumerGroup& told, PartitionLogs& logs, std::u
     if (!group.commits && group.rebalances.going_on()) return consumer.round = round, false;
     notice_new_topic(consumer);
     const bool news =
-        consumer.log && consumer.log->recreated && within(*consumer.log->recreated, now, window);
+        consumer.log && consumer.log->recreated &&
+        within(*consumer.log->recreated, now, window_of(detail, group.name, consumer.topic).length);
     const bool keep = keep_forgotten(consumer, now);
     if (news || keep) consumer.round = round;
     return !news && !keep;

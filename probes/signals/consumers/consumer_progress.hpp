@@ -114,7 +114,7 @@ struct Group {
 
 /// Takes up what the coordinator told of a group, against the logs of the same round.
 void follow(Group& group, const ConsumerGroup& told, PartitionLogs& logs, std::uint32_t round,
-            Nanoseconds window);
+            const ConsumerDetail& detail);
 
 /// The coordinator does not know the group any more. Returns whether there is still something to say of it.
 bool forget(Group& group, SteadyTime now);

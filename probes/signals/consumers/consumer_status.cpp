@@ -41,7 +41,7 @@ ConsumerStatus judge_waiting(const ConsumerEvidence& e) {
     return e.members_known && !e.has_members ? judge_abandoned(e) : unknown;
   }
   if (e.open_transaction && (!e.members_known || e.has_members)) return blocked;
-  if (a_mark) return ok;
+  if (a_mark || (e.may_pause && !long_behind)) return ok;
   const bool abandoned = e.members_known && (!e.has_members || !e.assigned);
   if (abandoned) {
     // Without members somebody may commit all the same, at a pace of its own.

@@ -37,6 +37,7 @@ struct ConsumerEvidence {
   bool pace_known = true;   ///< false: nobody was ever a member, and two commits were not seen yet
   Nanoseconds interval{};   ///< between looks
   Nanoseconds window{};
+  bool may_pause = false;  ///< ConsumerWindow::allows_pauses
 };
 
 /// Never anything but ok while nothing waits and nothing has happened.

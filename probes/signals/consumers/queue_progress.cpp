@@ -19,11 +19,11 @@ std::uint64_t rise_of(std::optional<std::uint64_t> before, std::optional<std::ui
 
 }  // namespace
 
-void QueueProgress::observe(const Backlog& now, Nanoseconds window) {
+void QueueProgress::observe(const Backlog& now, ConsumerWindow window) {
   const auto before = std::exchange(last_, now);
   const auto at = now.asked.received;
   if (arrivals_.last() != nullptr) {
-    follow(before, window);
+    follow(before, window.length);
   } else {
     older_ = newer_ = {at, depth(), 0};
   }
@@ -36,7 +36,7 @@ void QueueProgress::observe(const Backlog& now, Nanoseconds window) {
     frozen_since_ = at;
   }
   arrivals_.add(at, out_ + depth());
-  if (at - newer_.at >= window) older_ = std::exchange(newer_, {at, depth(), out_});
+  if (at - newer_.at >= window.length) older_ = std::exchange(newer_, {at, depth(), out_});
   status_ = judge(window);
 }
 
@@ -77,16 +77,17 @@ void QueueProgress::count_repeats(const Step& step, Nanoseconds window) {
   repeats_.last = now();
 }
 
-ConsumerStatus QueueProgress::judge(Nanoseconds window) const {
+ConsumerStatus QueueProgress::judge(ConsumerWindow window) const {
   using enum ConsumerStatus;
   if (last_.use != QueueUse::work && last_.consumers.value_or(0) == 0)
     return last_.use == QueueUse::unread ? uncommitted : parked;
-  if (lost_at_ && now() - *lost_at_ < window) return lossy;
+  if (lost_at_ && now() - *lost_at_ < window.length) return lossy;
   const bool repeats =
       repeats_.looks >= kPoisonLooks && repeats_.messages / kPoisonDeliveries >= repeats_.most_held;
   // A message that kills its consumer leaves the queue without one most of the time.
   if (repeats) return poison;
-  const auto status = depth() == 0 ? ok : judge_waiting(window);
+  const bool pauses = window.allows_pauses && age().value < window.length;
+  const auto status = depth() == 0 || pauses ? ok : judge_waiting(window.length);
   return status != stopped && last_.deliveries >= kPoisonDeliveries ? poison : status;
 }
 

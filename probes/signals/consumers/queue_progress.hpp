@@ -3,6 +3,7 @@
 #include "daemon/model/consumers.hpp"
 #include "daemon/model/queue_facts.hpp"
 #include "probes/signals/common/position_history.hpp"
+#include "probes/signals/consumers/consumer_window.hpp"
 
 namespace qw::signals {
 
@@ -10,7 +11,7 @@ namespace qw::signals {
 class QueueProgress {
  public:
   /// `window`: how long a consumer may take for one message.
-  void observe(const Backlog& now, Nanoseconds window);
+  void observe(const Backlog& now, ConsumerWindow window);
 
   const Backlog& last() const { return last_; }
   /// Those that wait and those that are handed out.
@@ -50,7 +51,7 @@ class QueueProgress {
   void follow(const Backlog& before, Nanoseconds window);
   bool has_moved(const Backlog& before, const Step& step) const;
   void count_repeats(const Step& step, Nanoseconds window);
-  ConsumerStatus judge(Nanoseconds window) const;
+  ConsumerStatus judge(ConsumerWindow window) const;
   ConsumerStatus judge_waiting(Nanoseconds window) const;
   SteadyTime now() const { return last_.asked.received; }
 

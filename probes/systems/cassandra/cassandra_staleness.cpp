@@ -3,13 +3,14 @@
 #include <fmt/format.h>
 #include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/systems/cassandra/cassandra_gaps.hpp"
 
 namespace qw::probes {
 
-const MetricFamily kCassandraStale{"quorumwatch_cassandra_stale_seconds", MetricType::gauge,
+const MetricFamily kCassandraStale{metric::kCassandraStaleSeconds, MetricType::gauge,
                                    "Time since the acknowledgement of a QUORUM write that a read at ONE "
                                    "through this member does not return. Requires `staleness`.",
                                    "member"};

@@ -72,9 +72,12 @@ void NatsBacklogs::describe(const wire::NatsConsumer& consumer, Backlog& backlog
       std::max(options_.detail.window, consumer.unacknowledged > 0 ? consumer.ack_wait : Nanoseconds{});
   backlog.consumers =
       std::max<std::uint64_t>(consumer.listeners, consumer.silent.value_or(patience) < patience ? 1 : 0);
-  if (consumer.paused || !options_.worked.wants(backlog.topic) || !options_.worked.wants(consumer.name))
+  if (!options_.worked.wants(backlog.topic) || !options_.worked.wants(consumer.name))
     backlog.use = QueueUse::parking;
-  if (consumer.paused) backlog.consumers.reset();
+  if (consumer.paused) {
+    backlog.use = QueueUse::delaying;
+    backlog.consumers.reset();
+  }
 
   // Deliveries that did not move it on in the stream were repeated ones; behind a filter these are at least
   // so many.

@@ -24,7 +24,7 @@ const MetricFamily kPostgresSlotActive{
     "quorumwatch_postgres_slot_active", MetricType::gauge,
     "1 if the replication slot is in use. Absent for a standby's synchronized copy of a slot on the primary.",
     "member slot"};
-const MetricFamily kPostgresSlotRetained{"quorumwatch_postgres_slot_retained_bytes", MetricType::gauge,
+const MetricFamily kPostgresSlotRetained{metric::kPostgresSlotRetainedBytes, MetricType::gauge,
                                          "WAL that the server retains for the replication slot.",
                                          "member slot"};
 const MetricFamily kPostgresSlotLost{

@@ -53,7 +53,8 @@ std::vector<QueueUse> RabbitmqUses::find(const std::vector<wire::RabbitmqQueue>&
                         (queue.expires || (!targets.empty() && is_consumed(targets.front())));
     const bool parks =
         delays || !worked_.wants(queue.name) || !worked_.wants(rabbitmq_topic(queue.vhost, queue.name));
-    out.push_back(parks ? QueueUse::parking : QueueUse::work);
+    const auto parked_use = delays ? QueueUse::delaying : QueueUse::parking;
+    out.push_back(parks ? parked_use : QueueUse::work);
     if (!parks) ways.insert(&targets);
   }
   for (const auto* targets : ways) dead_.insert(targets->begin(), targets->end());

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "daemon/model/tuning.hpp"
 #include "tests/unit/journal/rounds.hpp"
 
 namespace qw::journal {
@@ -41,6 +42,27 @@ TEST(Watch, AFirstRoundHasConditionsAndNothingThatHappened) {
   EXPECT_THAT(words(watch.on_round(other.good(0))), ElementsAre("began no_leader"));
   ASSERT_EQ(watch.conditions().size(), 1U);
   EXPECT_EQ(watch.conditions()[0].since, wall(0));
+}
+
+TEST(Watch, LagEventsFollowTheConfiguredThresholds) {
+  auto tuning = std::make_shared<Tuning>();
+  tuning->thresholds[Threshold::replication_lag] = 120;
+  tuning->thresholds[Threshold::replication_lag_critical] = 200;
+  tuning->thresholds[Threshold::consumer_lag_critical] = 200;
+  Watch watch;
+  Rounds rounds;
+  const auto at_lag = [&](int second, double lag) {
+    rounds.say("replication_lag_seconds", lag, {{"member", "b:1"}});
+    auto round = rounds.say("consumer_lag_seconds", lag, {{"topic", "jobs"}}).good(second);
+    round.tuning = tuning;
+    return words(watch.on_round(round));
+  };
+  EXPECT_THAT(at_lag(0, 100), IsEmpty());
+  EXPECT_THAT(at_lag(60, 150), ElementsAre("began lag b:1"));
+  EXPECT_THAT(at_lag(120, 250), UnorderedElementsAre("happened lag b:1", "began consumer_lag jobs"));
+  for (const auto& condition : watch.conditions()) EXPECT_EQ(condition.severity, Severity::critical);
+  EXPECT_THAT(at_lag(180, 190), IsEmpty());
+  EXPECT_THAT(at_lag(240, 70), UnorderedElementsAre("ended lag b:1", "ended consumer_lag jobs"));
 }
 
 TEST(Watch, AnElectionIsToldWithItsCauseItsEpochAndWhoLeadsNow) {

@@ -1,4 +1,5 @@
 #include "probes/target.hpp"
+#include "daemon/model/tuning.hpp"
 #include "daemon/model/warnings.hpp"
 #include "tests/round_values.hpp"
 
@@ -115,6 +116,71 @@ TEST_F(TargetTest, ARoundSaysWhenItWasAndWhatWasFound) {
   EXPECT_THAT(lines(round),
               testing::Contains("quorumwatch_test_alarms{alarm=\"nospace\",member=\"a\",system=\"redis\","
                                 "target=\"sessions\"} 1"));
+}
+
+Facts two_queues(SteadyTime now) {
+  Facts facts;
+  facts.readings = {{.family = &kAlarms, .labels = {{"member", "a"}}, .value = 0}};
+  for (const auto* group : {"nightly", "payments"})
+    facts.backlogs.push_back({.topic = "jobs", .group = group, .asked = {now, now}, .consumers = 1});
+  return facts;
+}
+
+TuningPtr two_teams() {
+  auto tuning = std::make_shared<Tuning>();
+  tuning->labels = {{"env", "prod"}, {"team", "shop"}};
+  tuning->thresholds[Threshold::consumer_lag] = 30;
+  auto& entry = tuning->consumers.emplace_back();
+  entry.match = *Pattern::compile("night.*");
+  entry.thresholds[Threshold::consumer_lag] = 21600;
+  entry.labels = {{"team", "data"}};
+  return tuning;
+}
+
+TEST_F(TargetTest, EverySeriesHasTheLabelsOfItsTargetOrConsumer) {
+  target.set_tuning(two_teams());
+  script.answers.push_back(two_queues(clock.now));
+  const auto round = measure();
+  for (const auto& sample : round.samples) {
+    const auto& labels = sample.series->labels;
+    EXPECT_EQ(labels.get("env"), "prod") << line_prefix(*sample.series);
+    EXPECT_EQ(labels.get("team"), labels.get("consumer_group") == "nightly" ? "data" : "shop")
+        << line_prefix(*sample.series);
+  }
+  EXPECT_EQ(value(round, "quorumwatch_threshold_consumer_lag_seconds", "team", "data"), 21600);
+  EXPECT_EQ(value(round, "quorumwatch_threshold_consumer_lag_seconds", "team", "shop"), 30);
+  EXPECT_FALSE(value(round, "quorumwatch_threshold_consumer_lag_critical_seconds"));
+
+  script.answers.push_back(fail(ErrorKind::refused, "down"));
+  const auto failed = measure();
+  EXPECT_EQ(value(failed, "quorumwatch_probe_success", "team", "shop"), 0);
+  EXPECT_EQ(value(failed, "quorumwatch_target_labels", "team", "shop"), 1);
+}
+
+TEST_F(TargetTest, RemovingTheTuningRestoresThePlainSeries) {
+  const auto series = [this](TuningPtr tuning) {
+    target.set_tuning(std::move(tuning));
+    script.answers.push_back(two_queues(clock.now));
+    std::vector<std::string> out;
+    const auto round = measure();
+    out.reserve(round.samples.size());
+    for (const auto& sample : round.samples) out.push_back(line_prefix(*sample.series));
+    return out;
+  };
+  const auto plain = series(nullptr);
+  EXPECT_THAT(plain, testing::Not(testing::Contains(HasSubstr("quorumwatch_threshold_"))));
+  EXPECT_NE(series(two_teams()), plain);
+  EXPECT_EQ(series(nullptr), plain);
+}
+
+TEST_F(TargetTest, NoLeaderReplacesTheDerivedLimit) {
+  auto tuning = std::make_shared<Tuning>();
+  tuning->thresholds[Threshold::no_leader] = 123;
+  target.set_tuning(tuning);
+  Facts facts;
+  facts.claims = {claim("a", Claim::leader)};
+  script.answers.push_back(facts);
+  EXPECT_EQ(value(measure(), "quorumwatch_leader_absent_limit_seconds"), 123);
 }
 
 TEST_F(TargetTest, RoundsAreCounted) {

@@ -114,6 +114,19 @@ TEST(RuleEngine, AnAlertOfAMemberThatIsSilentIsUnknown) {
   EXPECT_EQ(firing(), "");
 }
 
+TEST(RuleEngine, AThresholdThatIsNotConfiguredIsNotMissingData) {
+  Bench bench(
+      "  - {alert: A, expr: lag > quorumwatch_threshold_lag or (lag > 5 unless "
+      "quorumwatch_threshold_lag)}\n");
+  bench.add("lag{member=\"a\",system=\"s\",target=\"t\"} 9 1");
+  bench.health.targets = {{.system = "s", .target = "t", .answered = true, .names = nullptr}};
+  bench.health.targets[0].silent = {"a"};
+  bench.step(0);
+  ASSERT_EQ(bench.engine.alerts(kStart, {}).size(), 1U);
+  bench.step(1);
+  EXPECT_TRUE(bench.engine.alerts(kStart, {}).at(0)->ends_at) << "the leader still reports the lag";
+}
+
 TEST(RuleEngine, UnchangedAlertsAreMadeOnceAndChangedOnesAnew) {
   Bench bench("  - {alert: A, expr: m > 0, annotations: {s: '{{ $value }}', n: '{{ $labels.x }}'}}\n");
   bench.add("m{x=\"1\"} 1 1 2 2");

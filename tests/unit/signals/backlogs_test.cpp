@@ -1,4 +1,5 @@
 #include <gmock/gmock.h>
+#include "daemon/model/tuning.hpp"
 #include "daemon/model/warnings.hpp"
 #include "tests/judged.hpp"
 
@@ -20,11 +21,19 @@ class Queue : public ::testing::Test {
       said_.asked = seen_.asked();
       Facts facts;
       facts.backlogs = {said_};
+      facts.traits.consumers.tuning = tuning_;
       seen_.round(facts);
     }
     return name(consumers_of(seen_.last().samples).at(0).status);
   }
 
+  ConsumerTuning& add_entry(std::string_view match) {
+    auto& entry = tuning_->consumers.emplace_back();
+    entry.match = *Pattern::compile(match);
+    return entry;
+  }
+
+  std::shared_ptr<Tuning> tuning_ = std::make_shared<Tuning>();
   probes::Judged seen_;
   Backlog said_{.topic = "jobs", .unacknowledged = 0, .consumers = 2};
 };
@@ -55,6 +64,27 @@ TEST_F(Queue, WithoutConsumersItIsStoppedUnlessItHasNoneOnPurpose) {
   EXPECT_EQ(pass(1), "parked");
   EXPECT_EQ(seen_("consumer_dead_letters"), 40);
   EXPECT_FALSE(seen_("consumer_lag_seconds"));
+}
+
+TEST_F(Queue, AScheduledJobIsStoppedOnlyOnceItsBacklogIsOlderThanItsWindow) {
+  add_entry("jo.*").window = 1h;
+  said_.consumers = 0;
+  pass(1, 20);
+  EXPECT_EQ(pass(719), "ok");
+  EXPECT_EQ(seen_("consumer_lag_seconds"), 3595);
+  EXPECT_EQ(pass(1), "stopped");
+}
+
+TEST_F(Queue, ALagThresholdOverridesParkedButNotADelayQueue) {
+  auto& entry = add_entry("jobs");
+  entry.labels = {{"team", "data"}};
+  said_.consumers = 0;
+  said_.use = QueueUse::parking;
+  EXPECT_EQ(pass(3, 20), "parked");
+  entry.thresholds[Threshold::consumer_lag] = 60;
+  EXPECT_EQ(pass(1), "stopped");
+  said_.use = QueueUse::delaying;
+  EXPECT_EQ(pass(1), "parked");
 }
 
 TEST_F(Queue, WhoFetchesOneByOneIsAConsumer) {

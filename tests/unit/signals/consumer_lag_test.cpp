@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/tuning.hpp"
 #include "steady_consumer.hpp"
 
 namespace qw::signals {
@@ -47,6 +48,21 @@ TEST_F(Steady, ADeadConsumerIsStoppedWithinTwoIntervals) {
   story.group("g").leave();
   EXPECT_LE(until("stopped", 0), 2);
   EXPECT_EQ(story.value("consumer_members{consumer_group=g}"), 0);
+}
+
+TEST_F(Steady, AScheduledJobIsStoppedOnlyOnceItsLagIsLongerThanItsWindow) {
+  auto tuning = std::make_shared<Tuning>();
+  auto& entry = tuning->consumers.emplace_back();
+  entry.topic = *Pattern::compile("t");
+  entry.window = std::chrono::minutes(10);
+  story.detail.tuning = tuning;
+  intervals(12);
+  story.group("g").leave();
+  for (int i = 0; i < 115; ++i) {
+    interval(0);
+    ASSERT_EQ(story.status(), "ok") << i;
+  }
+  EXPECT_LE(until("stopped", 0), 8);
 }
 
 TEST_F(Steady, ASlowConsumerIsToldFromAStalledOne) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "daemon/model/tuning.hpp"
 #include "daemon/status/sections.hpp"
 #include "tests/sanitized.hpp"
 #include "tests/unit/status/markup.hpp"
@@ -337,6 +338,23 @@ TEST(Behind, ShowsOnlyWhatIsBehindWithSparklineAndTimeToCatchUp) {
   EXPECT_HAS(html, "<svg class=\"spark\"");
   EXPECT_HAS(html, "aria-label=\"lag over the last 1 min: now 30 s, peak 1 min\"");
   EXPECT_HAS_NOT(text, "fine");
+}
+
+TEST(Behind, AConsumerPastItsThresholdIsNotKeepingUp) {
+  Maker kafka("kafka", "events");
+  auto tuning = std::make_shared<Tuning>();
+  auto& entry = tuning->consumers.emplace_back();
+  entry.match = *Pattern::compile("nightly");
+  entry.thresholds[Threshold::consumer_lag] = 21600;
+  kafka.round.tuning = tuning;
+  for (const std::string_view group : {"billing", "nightly"}) {
+    kafka.samples.add(kConsumerStatus, 1, {{"consumer_group", group}, {"topic", "t"}, {"status", "ok"}});
+    kafka.samples.add(kConsumerLag, 3600, {{"consumer_group", group}, {"topic", "t"}});
+  }
+  const auto text = text_of(section(view_of({kafka.make()}), "part-consumers"));
+  EXPECT_HAS(text, "billing on t");
+  EXPECT_HAS(text, "lag exceeds the threshold of 10 min");
+  EXPECT_HAS_NOT(text, "nightly");
 }
 
 TEST(Behind, SaysWhyAConsumerIsBehind) {

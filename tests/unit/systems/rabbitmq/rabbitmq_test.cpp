@@ -109,7 +109,7 @@ TEST(Rabbitmq, InACircleOfRetriesTheWorkQueueStillNeedsConsumers) {
   uses.set_bindings(bindings);
   uses.find(queues);
   queues[0].consumers = 0;
-  EXPECT_THAT(uses.find(queues), ::testing::ElementsAre(QueueUse::work, QueueUse::parking, QueueUse::work,
+  EXPECT_THAT(uses.find(queues), ::testing::ElementsAre(QueueUse::work, QueueUse::delaying, QueueUse::work,
                                                         QueueUse::dead_letters));
 }
 

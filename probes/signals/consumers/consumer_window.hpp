@@ -1,0 +1,23 @@
+#pragma once
+#include <string_view>
+
+#include "daemon/model/consumer_facts.hpp"
+#include "daemon/model/tuning.hpp"
+
+namespace qw::signals {
+
+/// The window over which one group or queue is evaluated.
+struct ConsumerWindow {
+  Nanoseconds length{};
+  /// Set by an entry of `consumers`. The consumer may then be absent or idle until its backlog is this old.
+  bool allows_pauses = false;
+};
+
+inline ConsumerWindow window_of(const ConsumerDetail& detail, std::string_view group,
+                                std::string_view topic) {
+  const auto* entry = detail.tuning ? detail.tuning->find(group, topic) : nullptr;
+  if (entry == nullptr || !entry->window) return {.length = detail.window};
+  return {.length = *entry->window, .allows_pauses = true};
+}
+
+}  // namespace qw::signals

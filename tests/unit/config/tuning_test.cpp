@@ -1,0 +1,72 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cmath>
+
+#include "config/config.hpp"
+#include "config/tuning_fields.hpp"
+#include "toy_kinds.hpp"
+
+namespace qw::config {
+namespace {
+
+using enum Threshold;
+
+Loaded load_lake(const std::string& keys, const std::string& top = "") {
+  return load_text(top + "\ntargets: [{system: lake, name: a, members: [x], " + keys + "}]", "qw.yml",
+                   toy::kinds());
+}
+
+TargetConfig tuned_lake(const std::string& keys, const std::string& top = "") {
+  const auto loaded = load_lake(keys, top);
+  for (const auto& problem : loaded.problems) ADD_FAILURE() << problem.print();
+  return loaded.config.targets.at(0);
+}
+
+TEST(Tuning, IsAbsentUnlessSomethingIsSet) {
+  EXPECT_EQ(tuned_lake("").common.tuning, nullptr);
+  EXPECT_EQ(tuned_lake("labels: {}, thresholds: {}, consumers: []").common.tuning, nullptr);
+}
+
+TEST(Tuning, TheMostSpecificValueAndTheFirstMatchWin) {
+  const auto target = tuned_lake(
+      "labels: {team: shop}, thresholds: {consumer_lag: 30s, slot_retained_bytes: 1GiB}, consumers: ["
+      "{match: 'night.*', topic: audit, thresholds: {consumer_lag: 1h}},"
+      "{match: 'night.*', thresholds: {consumer_lag: 6h}}, {match: '.*ly', thresholds: {rebalances: 3}}]",
+      "defaults: {thresholds: {consumer_lag: 5m, replication_lag: 1m}}");
+  EXPECT_THAT(target.common.labels, testing::ElementsAre(testing::Pair("team", "shop")));
+  const auto& tuning = *target.common.tuning;
+  EXPECT_EQ(tuning.thresholds[replication_lag], 60);
+  EXPECT_EQ(tuning.thresholds[slot_retained_bytes], 1U << 30U);
+  EXPECT_EQ(tuning.thresholds_of("payments", "orders")[consumer_lag], 30);
+  EXPECT_EQ(tuning.thresholds_of("nightly", "audit")[consumer_lag], 3600);
+  EXPECT_EQ(tuning.thresholds_of("nightly", "orders")[consumer_lag], 21600);
+  EXPECT_EQ(tuning.thresholds_of("nightly", "orders").effective(rebalances), 10);
+  EXPECT_EQ(tuning.thresholds_of("", "nightly")[consumer_lag], 21600) << "a queue without groups";
+  EXPECT_EQ(tuning.thresholds_of("payments", "nightly")[consumer_lag], 30) << "`match` is not for topics";
+  EXPECT_EQ(tuning.thresholds_of("fortnight", "orders")[consumer_lag], 30) << "patterns are anchored";
+}
+
+TEST(Tuning, AcceptedLagDoesNotPageByAnInheritedThreshold) {
+  const auto target = tuned_lake(
+      "thresholds: {consumer_lag_critical: 2m, replication_lag: 1h}, consumers: ["
+      "{match: nightly, thresholds: {consumer_lag: 6h}}, {match: mail, thresholds: {consumer_lag: 1m}}]");
+  const auto& tuning = *target.common.tuning;
+  EXPECT_TRUE(std::isinf(tuning.thresholds_of("nightly", "t").effective(consumer_lag_critical)));
+  EXPECT_EQ(tuning.thresholds_of("mail", "t")[consumer_lag_critical], 120);
+  EXPECT_TRUE(std::isinf(tuning.thresholds.effective(replication_lag_critical)));
+
+  const auto strict =
+      tuned_lake("thresholds: {replication_lag: 5s}", "defaults: {thresholds: {replication_lag: 1h}}");
+  EXPECT_EQ(strict.common.tuning->thresholds.effective(replication_lag_critical), 600);
+}
+
+TEST(Tuning, AChangeKeepsTheTargetRunning) {
+  EXPECT_EQ(tuned_lake("labels: {a: b}, thresholds: {no_leader: 1m}, consumers: [{match: x}]",
+                       "defaults: {thresholds: {consumer_lag: 5m}}")
+                .fingerprint,
+            tuned_lake("").fingerprint);
+}
+
+}  // namespace
+}  // namespace qw::config
