@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "config/files.hpp"
+#include "config/unicode_space.hpp"
 #include "daemon/base/ascii.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/utf8.hpp"
@@ -273,12 +274,8 @@ std::optional<Stop> find_mistake(std::string_view line, std::size_t number) {
   const auto indent = std::min(line.find_first_not_of(" \t"), line.size());
   if (const auto tab = line.substr(0, indent).find('\t'); tab != std::string_view::npos)
     return Stop{at(tab), "tab in the indentation; YAML requires spaces"};
-  for (const std::string_view blank : {"\u00a0", "\u2007", "\u202f", "\u3000", "\u200b", "\ufeff"}) {
-    if (const auto found = line.find(blank); found != std::string_view::npos)
-      return Stop{
-          at(found),
-          "no-break or other Unicode space, often pasted from a web page; replace it with a regular space"};
-  }
+  if (const auto found = find_unicode_space(line); found != std::string_view::npos)
+    return Stop{at(found), std::string(kUnicodeSpace)};
   auto key = indent;
   while (line.substr(key).starts_with("- "))
     key = std::min(line.find_first_not_of(' ', key + 1), line.size());

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "config/unicode_space.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
 
@@ -32,6 +33,8 @@ std::string expected(std::string_view what, const Node& got) {
   const auto colon = got.text.find(':');
   const bool glued = what == "a mapping" && colon != std::string::npos && colon + 1 < got.text.size() &&
                      got.text[colon + 1] != '/';
+  if (find_unicode_space(got.text) != std::string_view::npos)
+    return fmt::format("expected {}, got {}, which contains a {}", what, text, kUnicodeSpace);
   return fmt::format("expected {}, got {}{}{}", what, text, got.quoted ? " in quotes" : "",
                      glued ? "; a space is missing after the colon" : "");
 }
@@ -75,6 +78,10 @@ std::vector<const Entry*> MappingKeys::unknown() const {
 void MappingKeys::finish(Problems& problems, std::string_view path) const {
   for (const Entry* entry : unknown()) {
     if (problems.full()) return;
+    if (find_unicode_space(entry->key) != std::string_view::npos) {
+      problems.add(entry->place, path, kUnicodeSpace);
+      continue;
+    }
     // In braces "password:secret" is one key.
     if (const auto colon = entry->key.find(':'); colon != std::string::npos) {
       problems.add(entry->place, path,

@@ -38,6 +38,16 @@ std::optional<std::uint64_t> parse_size(std::string_view text) {
   return *number * unit->bytes;
 }
 
+/// A token is sent in an HTTP header, which can carry neither surrounding whitespace nor a line break.
+Result<Secret> as_token(const Secret& secret) {
+  const auto token = trim(secret.reveal());
+  if (token.empty()) return fail(ErrorKind::config, "the token consists only of whitespace");
+  if (std::ranges::any_of(token, [](unsigned char c) { return (c < ' ' && c != '\t') || c == '\x7f'; }))
+    return fail(ErrorKind::config,
+                "the token contains a line break or control character; put it on one line");
+  return Secret(std::string(token));
+}
+
 constexpr const char* kNotRepeated =
     "no such file (the value is not shown, because it may be the secret itself)";
 
@@ -126,6 +136,8 @@ class ValueReader {
     if (!path.empty()) note_file(path);
     auto secret = read_secret(node_.text, reading_.file);
     if (!secret && may_be_the_secret(path)) return problem(kNotRepeated);
+    if (!secret) return problem(secret.error().message());
+    if (path_.ends_with("token_file")) secret = as_token(*secret);
     if (!secret) return problem(secret.error().message());
     mix(reading_.outside, stable_hash(secret->reveal()));
     if (!path.empty()) reading_.files.back().has_blank = trim(secret->reveal()) != secret->reveal();

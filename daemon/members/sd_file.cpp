@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 #include <set>
 
 #include "config/document.hpp"
+#include "config/unicode_space.hpp"
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"
 
@@ -33,13 +35,28 @@ class JsonToYaml {
         continue;
       }
       if (c == '"') quoted_ = !quoted_;
+      if (!quoted_ && !comment_ && begins_comment()) comment_ = at_;
       out_ += c == '\t' && !quoted_ ? ' ' : c;
       ++at_;
     }
     return std::move(out_);
   }
 
+  /// After convert(): where the first `//` or `/*` outside a string begins.
+  std::optional<config::Place> comment() const {
+    if (!comment_) return std::nullopt;
+    const auto before = text_.substr(0, *comment_);
+    return config::Place{static_cast<std::size_t>(std::ranges::count(before, '\n')) + 1,
+                         before.size() - (before.rfind('\n') + 1) + 1};
+  }
+
  private:
+  bool begins_comment() const {
+    const auto rest = text_.substr(at_);
+    // An unquoted URL is a different mistake.
+    return rest.starts_with("/*") || (rest.starts_with("//") && !text_.substr(0, at_).ends_with(':'));
+  }
+
   void escape() {
     const auto high = unit(at_);
     const auto low = unit(at_ + kEscape);
@@ -79,6 +96,7 @@ class JsonToYaml {
   std::string out_;
   std::size_t at_ = 0;
   bool quoted_ = false;
+  std::optional<std::size_t> comment_;
 };
 
 class SdReader {
@@ -92,7 +110,7 @@ class SdReader {
       return {};
     }
     if (root->kind != Node::Kind::list) {
-      problems_.add(root->place, "", "expected a list of mappings, each with 'targets' and 'labels'");
+      wrong(*root, "", "expected a list of mappings, each with 'targets' and 'labels'");
       return {};
     }
     for (std::size_t i = 0; i < root->items.size(); ++i) read_group(*root->items[i], join_path("", i));
@@ -104,7 +122,7 @@ class SdReader {
  private:
   void read_group(const Node& group, const std::string& path) {
     if (group.kind != Node::Kind::mapping)
-      return problems_.add(group.place, path, "expected a mapping with 'targets' and 'labels'");
+      return wrong(group, path, "expected a mapping with 'targets' and 'labels'");
     std::set<std::string_view> seen;
     for (const auto& entry : group.entries) {
       if (!seen.insert(entry.key).second) {
@@ -122,7 +140,7 @@ class SdReader {
 
   void read_targets(const Node& list, const std::string& path) {
     if (list.kind == Node::Kind::nothing) return;
-    if (list.kind != Node::Kind::list) return problems_.add(list.place, path, "expected a list of addresses");
+    if (list.kind != Node::Kind::list) return wrong(list, path, "expected a list of addresses");
     for (std::size_t i = 0; i < list.items.size() && found_.size() <= kMaxAddresses; ++i) {
       const auto& item = *list.items[i];
       if (!is_text(item) || item.text.empty() || item.text.size() > kLongestAddress) {
@@ -135,12 +153,17 @@ class SdReader {
 
   void check_labels(const Node& labels, const std::string& path) {
     if (labels.kind == Node::Kind::nothing) return;
-    if (labels.kind != Node::Kind::mapping)
-      return problems_.add(labels.place, path, "expected a mapping of strings");
+    if (labels.kind != Node::Kind::mapping) return wrong(labels, path, "expected a mapping of strings");
     for (const auto& entry : labels.entries) {
       const bool good = is_text(*entry.value) || entry.value->kind == Node::Kind::nothing;
       if (!good) problems_.add(entry.value->place, join_path(path, entry.key), "expected a string");
     }
+  }
+
+  /// A no-break space after a colon or dash turns a mapping or list into a string.
+  void wrong(const Node& node, const std::string& path, std::string_view expectation) {
+    const bool odd = config::find_unicode_space(node.text) != std::string_view::npos;
+    problems_.add(node.place, path, odd ? config::kUnicodeSpace : expectation);
   }
 
   /// In JSON a number is no text.
@@ -162,11 +185,19 @@ SdFile read_sd_file(std::string_view text, const std::string& file) {
   }
   const bool json = lower_case(file).ends_with(".json");
   config::Document document;
-  const bool read = json ? config::parse_document(JsonToYaml(text).convert(), document, problems)
+  JsonToYaml converter(text);
+  const bool read = json ? config::parse_document(converter.convert(), document, problems)
                          : config::parse_document(text, document, problems);
   if (read) out.addresses = SdReader(problems, json).read(document.root());
   out.problems = problems.take();
-  if (!out.problems.empty()) out.addresses.clear();
+  if (out.problems.empty()) return out;
+  out.addresses.clear();
+  if (const auto comment = converter.comment()) {
+    // The other problems only follow from it.
+    config::Problems cause(file);
+    cause.add(*comment, "", "JSON does not allow comments; remove the comment, or use a YAML file");
+    out.problems = cause.take();
+  }
   return out;
 }
 

@@ -45,6 +45,22 @@ TEST(Secrets, ComeFromAFileBesideTheConfiguration) {
   }
 }
 
+TEST(Secrets, ATokenIsTrimmedAndMustFitOnOneLine) {
+  const ScratchFolder folder;
+  const auto file =
+      folder.write("qw.yml", "targets: []\nalertmanagers: [{url: 'http://a', bearer_token_file: t}]");
+  folder.write("t", " abc\r\n   \n");
+  const auto trimmed = load_file(file, toy::kinds());
+  ASSERT_TRUE(trimmed.problems.empty()) << trimmed.problems[0].print();
+  EXPECT_EQ(trimmed.config.alerting.alertmanagers.at(0).bearer_token.value.reveal(), "abc");
+  EXPECT_FALSE(trimmed.config.secrets.at(0).has_blank);
+  folder.write("t", "abc\ndef\n");
+  EXPECT_EQ(load_file(file, toy::kinds()).problems.at(0).text,
+            "the token contains a line break or control character; put it on one line");
+  folder.write("t", "  \n");
+  EXPECT_EQ(load_file(file, toy::kinds()).problems.at(0).text, "the token consists only of whitespace");
+}
+
 TEST(Secrets, AFileOfAnotherEncodingIsNamed) {
   const ScratchFolder folder;
   const auto file = folder.write("password", std::string("\xFF\xFEp\0a\0", 6));

@@ -76,6 +76,20 @@ TEST(SdFile, RefusesWithPlaces) {
   EXPECT_THAT(read("", "sd.json"), ElementsAre("sd.json: the file is empty; write [] for no members"));
 }
 
+TEST(SdFile, NamesANoBreakSpace) {
+  for (const auto* text : {"- targets: [a]\n  labels:\n    env:\u00a0prod\n", "- targets:\u00a0[a]\n"})
+    EXPECT_THAT(read(text), ElementsAre(HasSubstr("no-break or other Unicode space"))) << text;
+}
+
+TEST(SdFile, NamesACommentInJson) {
+  for (const auto* comment : {"// note: old", "/* old */"}) {
+    EXPECT_THAT(
+        read(fmt::format("[\n  {}\n  {{\"targets\": [\"a:1\"]}}\n]", comment), "sd.json"),
+        ElementsAre("sd.json:2:3: JSON does not allow comments; remove the comment, or use a YAML file"));
+  }
+  EXPECT_THAT(read(R"([{"targets": ["a:1"], "labels": {"path": "a//b/*"}}])", "sd.json"), ElementsAre("a:1"));
+}
+
 TEST(SdFile, RefusesHalfAFile) {
   EXPECT_THAT(read("[{\"targets\": [\"a:1\", \"b:", "sd.json"),
               ElementsAre("sd.json:2:1: not YAML: unclosed quote at the end of the document"));
