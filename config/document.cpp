@@ -276,6 +276,8 @@ std::optional<Stop> find_mistake(std::string_view line, std::size_t number) {
     return Stop{at(tab), "tab in the indentation; YAML requires spaces"};
   if (const auto found = find_unicode_space(line); found != std::string_view::npos)
     return Stop{at(found), std::string(kUnicodeSpace)};
+  if (line.substr(indent).starts_with("```"))
+    return Stop{at(indent), "Markdown code fence; remove the lines of backticks"};
   auto key = indent;
   while (line.substr(key).starts_with("- "))
     key = std::min(line.find_first_not_of(' ', key + 1), line.size());
