@@ -167,6 +167,10 @@ Result<void> add_compare(Flags& flags, const std::string& value) {
   flags.compare.push_back(value);
   return {};
 }
+Result<void> set_suggest(Flags& flags, const std::string& /*value*/) {
+  flags.suggest = true;
+  return {};
+}
 Result<void> set_anonymous(Flags& flags, const std::string& /*value*/) {
   flags.anonymous = true;
   return {};
@@ -245,6 +249,12 @@ const std::vector<Flag>& all_flags() {
        "second, complete rule set; only the alerts that differ are shown; repeatable",
        true,
        add_compare,
+       {Command::replay}},
+      {"suggest",
+       "",
+       "propose thresholds for noisy lag alerts; --since then defaults to 7d",
+       false,
+       set_suggest,
        {Command::replay}},
       {"root",
        "DIR",

@@ -50,6 +50,7 @@ struct Flags {
   std::vector<std::string> targets;       ///< of record: "name" or "system/name"; empty: all
   std::vector<std::string> rules;         ///< of replay; empty: those of the configuration
   std::vector<std::string> compare;       ///< of replay: other rules; empty: none
+  bool suggest = false;                   ///< of replay
   bool anonymous = false;                 ///< of record
   std::optional<Nanoseconds> record_for;  ///< how long from now on
   bool lint_fatal = false;                ///< warnings of check-rules are an error

@@ -13,6 +13,7 @@
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/commands/inputs.hpp"
+#include "daemon/commands/suggest.hpp"
 #include "daemon/commands/text_table.hpp"
 #include "daemon/evaluation/rule_service.hpp"
 #include "daemon/recording/files.hpp"
@@ -93,6 +94,17 @@ void print_differences(const std::vector<Fired>& first, const std::vector<Fired>
   out << (table.size() > 0 ? table.print(false) : "Both rule sets fire the same alerts.\n");
 }
 
+int print_suggestions(const Replayer& play, const replay::Tunings& tunings, std::ostream& out,
+                      std::ostream& err) {
+  const auto text = suggest_thresholds(play, tunings);
+  if (!text) {
+    err << fmt::format("quorumwatch: {}\n", text.error().message());
+    return 1;
+  }
+  out << *text << std::flush;
+  return out ? 0 : 1;
+}
+
 bool load(const std::vector<std::string>& files, std::vector<rules::RuleGroup>& into, std::ostream& err) {
   auto loaded = load_rules(files);
   for (const auto& problem : loaded.problems) err << problem.print() << '\n';
@@ -109,6 +121,10 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
            "(/var/lib/quorumwatch for the systemd service)\n";
     return kBadUsage;
   }
+  if (flags.suggest && !flags.compare.empty()) {
+    err << "quorumwatch: --suggest cannot be combined with --compare\n";
+    return kBadUsage;
+  }
   Inputs inputs;
   if (!read_inputs(flags, inputs)) return kBadUsage;
   std::vector<rules::RuleGroup> compared;
@@ -122,14 +138,17 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   if (!compared.empty()) tried.push_back(std::move(compared));
 
   const SystemClock clock;
-  const auto since =
-      flags.target.empty() ? clock.wall() - flags.since.value_or(std::chrono::hours(1)) : WallTime();
+  const std::chrono::hours by_default(flags.suggest ? 7 * 24 : 1);
+  const auto since = flags.target.empty() ? clock.wall() - flags.since.value_or(by_default) : WallTime();
   const auto read = [&](recording::Reader& into) {
     return flags.target.empty() ? read_folder(recording::recording_folder(state), since, into)
                                 : recording::read_file(flags.target, into);
   };
-  const auto played = replay::play(read, since, std::move(tried), settings_of(inputs.config, ""), {},
-                                   tunings_of(inputs.config));
+  const auto play = [&](const replay::Tunings& tunings, const replay::OnRound& on_round) {
+    return replay::play(read, since, tried, settings_of(inputs.config, ""), {}, tunings, on_round);
+  };
+  if (flags.suggest) return print_suggestions(play, tunings_of(inputs.config), out, err);
+  const auto played = play(tunings_of(inputs.config), {});
   if (!played) {
     err << fmt::format("quorumwatch: {}\n", played.error().message());
     return 1;
