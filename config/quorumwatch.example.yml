@@ -12,6 +12,8 @@ defaults:
   interval: 5s
   # Timeout of a whole probe round, including DNS lookups and connecting. Must not exceed the interval.
   timeout: 2s
+  # Alert thresholds. A target can override them.
+  thresholds: {replication_lag: 30s, replication_lag_critical: 10m}
 
 targets:
   # etcd: list the client address of every member. A load balancer would hide which member is the leader.
@@ -67,6 +69,12 @@ targets:
     controllers: [10.0.3.1:9093, 10.0.3.2:9093, 10.0.3.3:9093]
     # Only one of the daemons in `placement` below probes this target, because lag is the same from anywhere.
     placement: one_node
+    # Added to the target's series and alerts, for routing in Alertmanager.
+    labels: {team: payments}
+    thresholds: {consumer_lag: 30s, consumer_lag_critical: 2m}
+    # Overrides by consumer group. The first match applies.
+    consumers:
+      - {match: "orders-nightly-.*", thresholds: {consumer_lag: 6h}, consumer_window: 26h, labels: {team: data}}
     # Excluded groups are not queried.
     groups: {include: ["orders-.*"], exclude: []}
     # tls: {ca_file: kafka-ca.crt}

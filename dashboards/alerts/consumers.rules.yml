@@ -56,22 +56,38 @@ groups:
             {{ $labels.topic }} more slowly than messages are produced.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
       # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
+      # A configured threshold applies to such a job too.
       - alert: QuorumwatchConsumerLagging
         expr: >-
-          max without (instance, node, pod) (quorumwatch_consumer_lag_seconds) > 600
+          max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
+          or (quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
           unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
-          and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
+          and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)))
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Consumer lag exceeds 10 minutes.
+          summary: Consumer lag exceeds the warning threshold.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
             behind on {{ $labels.topic }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
+      # Has no default: only a team knows which lag is worth a page.
+      - alert: QuorumwatchConsumerLagLong
+        expr: max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds)
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: Consumer lag exceeds the critical threshold.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
+            behind on {{ $labels.topic }}.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
       # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
       - alert: QuorumwatchRetentionOvertakes
-        expr: min without (instance, node, pod) (quorumwatch_consumer_retention_seconds) < 3600 and on (system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
+        expr: >-
+          min without (instance, node, pod) (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
+          or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
+          and on (system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -99,7 +115,9 @@ groups:
             {{ $labels.topic }}, because the topic was {{ $labels.status }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTopicTruncated
       - alert: QuorumwatchRebalanceStorm
-        expr: max without (instance, node, pod) (increase(quorumwatch_consumer_rebalances_total[15m])) > 10
+        expr: >-
+          max without (instance, node, pod) (increase(quorumwatch_consumer_rebalances_total[15m]) > last_over_time(quorumwatch_threshold_rebalances[15m])
+          or (increase(quorumwatch_consumer_rebalances_total[15m]) > 10 unless last_over_time(quorumwatch_threshold_rebalances[15m])))
         labels: {severity: warning}
         annotations:
           summary: Consumer group is rebalancing too often.

@@ -64,8 +64,11 @@ groups:
           description: >-
             The 99th percentile scheduling delay of the event loop is {{ $value | humanizeDuration }}, so measurements are delayed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
+      # Keeps the configured labels of a target. For a target without any, the alert has only `system` and `target`.
       - alert: QuorumwatchRoundsMissed
-        expr: sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m])) > 3
+        expr: >-
+          (sum without (instance, node, pod) (increase(quorumwatch_probe_rounds_missed_total[15m])) and on (system, target) quorumwatch_target_labels
+          or on (system, target) sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m]))) > 3
         labels: {severity: warning}
         annotations:
           summary: quorumwatch skipped probe rounds of a target.

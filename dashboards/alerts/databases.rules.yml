@@ -139,7 +139,9 @@ groups:
 
       # Every probe round writes, so a healthy node is never two rounds behind.
       - alert: QuorumwatchStaleReads
-        expr: max without (instance, node, pod) (quorumwatch_cassandra_stale_seconds) > 10
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_cassandra_stale_seconds > quorumwatch_threshold_stale_reads_seconds
+          or (quorumwatch_cassandra_stale_seconds > 10 unless quorumwatch_threshold_stale_reads_seconds))
         for: 1m
         labels: {severity: warning}
         annotations:

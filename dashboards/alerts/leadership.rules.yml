@@ -247,7 +247,9 @@ groups:
 
       # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
       - alert: QuorumwatchLeaderStalled
-        expr: quorumwatch_leader_stalled_seconds > 300
+        expr: >-
+          quorumwatch_leader_stalled_seconds > quorumwatch_threshold_leader_stalled_seconds
+          or (quorumwatch_leader_stalled_seconds > 300 unless quorumwatch_threshold_leader_stalled_seconds)
         labels: {severity: critical}
         annotations:
           summary: Leader is not making progress.

@@ -54,7 +54,7 @@ _BY_SIGNALS = {
     **dict.fromkeys(("NoLeader", "ElectionStorm"), _LEADERS | {"kubernetes"}),
     **dict.fromkeys(("QuorumLost", "QuorumAtRisk"), _RAFT | {"redis", "mysql", "cockroachdb", "pacemaker"}),
     **dict.fromkeys(("ReplicationLag", "ReplicationLagLong"), _REPLICATED),
-    **dict.fromkeys(("ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging"), _QUEUES | {"kafka"}),
+    **dict.fromkeys(("ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "ConsumerLagLong"), _QUEUES | {"kafka"}),
     **dict.fromkeys(("ConsumerForgotten", "ConsumerBlocked", "RetentionOvertakes", "TopicTruncated", "RebalanceStorm"), {"kafka"}),
     **dict.fromkeys(("DeadLettersPileUp", "DeadLettersStuck"), {"rabbitmq"}),
 }

@@ -107,7 +107,7 @@ tests:
             exp_annotations:
               description: "kafka broken: shop is 11m 40s behind on orders."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              summary: "Consumer lag exceeds 10 minutes."
+              summary: "Consumer lag exceeds the warning threshold."
   - name: QuorumwatchRetentionOvertakes
     interval: 1m
     input_series:
@@ -230,7 +230,7 @@ tests:
             exp_annotations:
               description: "kafka moves: shop is 11m 40s behind on orders."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              summary: "Consumer lag exceeds 10 minutes."
+              summary: "Consumer lag exceeds the warning threshold."
       - {alertname: QuorumwatchConsumerLagging, eval_time: 8m, exp_alerts: *moves}
   - name: QuorumwatchCanaryFails
     interval: 1m
@@ -256,3 +256,69 @@ tests:
       - {series: 'quorumwatch_consumer_members{system="kafka",target="k",consumer_group="flink"}', values: "0x30"}
     alert_rule_test:
       - {alertname: QuorumwatchConsumerLagging, eval_time: 25m, exp_alerts: []}
+  - name: QuorumwatchConsumerLagging with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "45x40"}
+      - {series: 'quorumwatch_threshold_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "30x40"}
+      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "7200x40"}
+      - {series: 'quorumwatch_threshold_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "21600x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchConsumerLagging
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {consumer_group: "g", severity: "warning", system: "kafka", target: "strict", team: "a", topic: "t"}
+            exp_annotations:
+              description: "kafka strict: g is 45s behind on t."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
+              summary: "Consumer lag exceeds the warning threshold."
+  - name: QuorumwatchConsumerLagLong with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "150x40"}
+      - {series: 'quorumwatch_threshold_consumer_lag_critical_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "120x40"}
+      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "7200x40"}
+      - {series: 'quorumwatch_threshold_consumer_lag_critical_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "Inf Inf Inf"}
+    alert_rule_test:
+      - alertname: QuorumwatchConsumerLagLong
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {consumer_group: "g", severity: "critical", system: "kafka", target: "strict", team: "a", topic: "t"}
+            exp_annotations:
+              description: "kafka strict: g is 2m 30s behind on t."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
+              summary: "Consumer lag exceeds the critical threshold."
+  - name: QuorumwatchRetentionOvertakes with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_consumer_retention_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "7200x40"}
+      - {series: 'quorumwatch_threshold_retention_margin_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "10800x40"}
+      - {series: 'quorumwatch_consumer_retention_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "1800x40"}
+      - {series: 'quorumwatch_threshold_retention_margin_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "600x40"}
+      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "5x40"}
+      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "5x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchRetentionOvertakes
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {consumer_group: "g", severity: "critical", system: "kafka", target: "strict", team: "a", topic: "t"}
+            exp_annotations:
+              description: "kafka strict: in 2h 0m 0s, retention may delete messages of t that group g has not consumed."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes"
+              summary: "Retention is about to delete unconsumed messages."
+  - name: QuorumwatchRebalanceStorm with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_consumer_rebalances_total{system="kafka",consumer_group="g",target="strict",team="a"}', values: "0+0.2x40"}
+      - {series: 'quorumwatch_threshold_rebalances{system="kafka",consumer_group="g",target="strict",team="a"}', values: "3x40"}
+      - {series: 'quorumwatch_consumer_rebalances_total{system="kafka",consumer_group="g",target="lenient",team="a"}', values: "0+1x40"}
+      - {series: 'quorumwatch_threshold_rebalances{system="kafka",consumer_group="g",target="lenient",team="a"}', values: "50x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchRebalanceStorm
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {consumer_group: "g", severity: "warning", system: "kafka", target: "strict", team: "a"}
+            exp_annotations:
+              description: "kafka strict: group g rebalanced about 6 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
+              summary: "Consumer group is rebalancing too often."

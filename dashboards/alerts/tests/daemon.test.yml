@@ -202,7 +202,9 @@ tests:
   - name: QuorumwatchRoundsMissed
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_probe_rounds_missed_total{system="etcd",target="broken"}', values: "0+1x20"}
+      - {series: 'quorumwatch_probe_rounds_missed_total{system="etcd",target="broken",job="q"}', values: "0+1x20"}
+      - {series: 'quorumwatch_probe_rounds_missed_total{system="etcd",target="owned",team="a",instance="n1"}', values: "0+1x20"}
+      - {series: 'quorumwatch_target_labels{system="etcd",target="owned",team="a",instance="n1"}', values: "1x20"}
       - {series: 'quorumwatch_probe_rounds_missed_total{system="etcd",target="fine"}', values: "0x5 1x20"}
       - {series: 'quorumwatch_probe_rounds_missed_total{system="etcd",target="unknown"}', values: "0 stale"}
     alert_rule_test:
@@ -212,6 +214,11 @@ tests:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
               description: "etcd broken: about 15 probe rounds were skipped in the last 15 minutes, because the previous round was still running or the daemon was delayed."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
+              summary: "quorumwatch skipped probe rounds of a target."
+          - exp_labels: {severity: "warning", system: "etcd", target: "owned", team: "a"}
+            exp_annotations:
+              description: "etcd owned: about 15 probe rounds were skipped in the last 15 minutes, because the previous round was still running or the daemon was delayed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
   - name: QuorumwatchConfigNotLoaded

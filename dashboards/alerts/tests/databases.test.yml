@@ -209,3 +209,19 @@ tests:
       - {alertname: QuorumwatchMemberNotServing, eval_time: 15m, exp_alerts: []}
       - {alertname: QuorumwatchRangesUnavailable, eval_time: 15m, exp_alerts: []}
       - {alertname: QuorumwatchViewsDiffer, eval_time: 15m, exp_alerts: []}
+  - name: QuorumwatchStaleReads with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_cassandra_stale_seconds{system="cassandra",member="c1",target="strict",team="a"}', values: "5x40"}
+      - {series: 'quorumwatch_threshold_stale_reads_seconds{system="cassandra",member="c1",target="strict",team="a"}', values: "2x40"}
+      - {series: 'quorumwatch_cassandra_stale_seconds{system="cassandra",member="c1",target="lenient",team="a"}', values: "20x40"}
+      - {series: 'quorumwatch_threshold_stale_reads_seconds{system="cassandra",member="c1",target="lenient",team="a"}', values: "60x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchStaleReads
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {member: "c1", severity: "warning", system: "cassandra", target: "strict", team: "a"}
+            exp_annotations:
+              description: "cassandra strict: reads at ONE through c1 do not return data written 5s ago."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
+              summary: "Cassandra reads at consistency level ONE return stale data."

@@ -438,3 +438,19 @@ tests:
       - {series: 'quorumwatch_leader_elections_total{system="consul",target="crashed",cause="failed"}', values: "0 4x20"}
     alert_rule_test:
       - {alertname: QuorumwatchUnplannedElections, eval_time: 15m, exp_alerts: []}
+  - name: QuorumwatchLeaderStalled with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_leader_stalled_seconds{system="application",member="a1",target="strict",team="a"}', values: "45x40"}
+      - {series: 'quorumwatch_threshold_leader_stalled_seconds{system="application",member="a1",target="strict",team="a"}', values: "30x40"}
+      - {series: 'quorumwatch_leader_stalled_seconds{system="application",member="a1",target="lenient",team="a"}', values: "900x40"}
+      - {series: 'quorumwatch_threshold_leader_stalled_seconds{system="application",member="a1",target="lenient",team="a"}', values: "3600x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchLeaderStalled
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {member: "a1", severity: "critical", system: "application", target: "strict", team: "a"}
+            exp_annotations:
+              description: "application strict: a1 reports that it is the leader, but its progress value has not changed for 45s."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled"
+              summary: "Leader is not making progress."
