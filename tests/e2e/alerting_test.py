@@ -1,0 +1,175 @@
+#!/usr/bin/python3
+"""A minimal configuration pages: real Redis servers, the built-in rules, and a real Alertmanager with the shipped alertmanager.yml."""
+import http.server
+import json
+import os
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+import urllib.request
+
+import yaml
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "bench"))
+from labs import until  # noqa: E402
+from measured import BUILD, ROOT, Daemon, Program  # noqa: E402
+
+PATIENCE = 90
+SPLIT_BRAIN = "QuorumwatchSplitBrain"
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+def redis(port, *command):
+    return subprocess.run(["redis-cli", "-p", str(port), *command], capture_output=True, text=True, check=False).stdout
+
+
+def get(url):
+    """The response body, or an empty string while the server is not ready."""
+    try:
+        with urllib.request.urlopen(url, timeout=10) as reply:
+            return reply.read().decode()
+    except OSError:
+        return ""
+
+
+class Webhooks(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.received += [(self.path.lstrip("/"), alert["status"], alert["labels"]) for alert in body["alerts"]]
+        self.send_response(200)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+class Alerting(unittest.TestCase):
+    def setUp(self):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="qw-alerting-"))
+        self.config = os.path.join(self.folder, "quorumwatch.yml")
+        self.webhooks = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Webhooks)
+        self.webhooks.received = []
+        threading.Thread(target=self.webhooks.serve_forever, daemon=True).start()
+        self.addCleanup(self.webhooks.server_close)
+        self.addCleanup(self.webhooks.shutdown)
+
+        with open(os.path.join(ROOT, "deploy/alertmanager.yml"), encoding="utf-8") as file:
+            routes = file.read().replace("https://hooks.example", f"http://127.0.0.1:{self.webhooks.server_port}")
+        self.write("alertmanager.yml", routes.replace("group_wait: 10s", "group_wait: 0s").replace("group_interval: 5m", "group_interval: 1s"))
+        address = f"127.0.0.1:{free_port()}"
+        self.alertmanager = "http://" + address
+        self.start("prometheus-alertmanager", f"--config.file={self.folder}/alertmanager.yml", f"--storage.path={self.folder}/alertmanager",
+                   "--cluster.listen-address=", f"--web.listen-address={address}")
+        until(lambda: get(self.alertmanager + "/-/ready"), PATIENCE, "Alertmanager did not start")
+
+    def start(self, *command):
+        program = Program(command, os.path.join(self.folder, "servers.log"))
+        self.addCleanup(program.stop)
+        return program
+
+    def start_redis(self, *options):
+        port = free_port()
+        server = self.start("redis-server", "--port", str(port), "--bind", "127.0.0.1", "--save", "", "--dir", self.folder,
+                            "--dbfilename", f"{port}.rdb", "--repl-diskless-sync-delay", "0", *options)
+        until(lambda: "PONG" in redis(port, "ping"), PATIENCE, "Redis did not start")
+        return server, port
+
+    def write(self, name, text):
+        with open(os.path.join(self.folder, name), "w", encoding="utf-8") as file:
+            file.write(text)
+
+    def configure(self, targets, more=""):
+        self.write("quorumwatch.yml", f"targets: [{targets}]\nalertmanagers: [{{url: '{self.alertmanager}'}}]\n{more}")
+
+    def command(self, code, *words):
+        done = subprocess.run([os.path.join(BUILD, "quorumwatch"), *words, "--config.file=" + self.config], capture_output=True, text=True,
+                              check=False, timeout=PATIENCE)
+        self.assertEqual(code, done.returncode, done.stdout + done.stderr)
+        return done
+
+    def notified(self, receiver, status="firing", **labels):
+        until(lambda: any((to, state) == (receiver, status) and labels.items() <= got.items() for to, state, got in self.webhooks.received),
+              PATIENCE, lambda: f"{receiver} did not get {status} {labels}: {self.webhooks.received}")
+
+    def test_a_split_brain_pages_until_its_alert_is_disabled(self):
+        primary_server, primary = self.start_redis()
+        replica_server, replica = self.start_redis("--replicaof", "127.0.0.1", str(primary))
+        until(lambda: "master_link_status:up" in redis(replica, "info", "replication"), PATIENCE, "the replica did not connect")
+        target = f"{{system: redis, name: sessions, members: ['127.0.0.1:{primary}', '127.0.0.1:{replica}']}}"
+        self.configure(target)
+        self.command(0, "once", "--fail-on=warning")
+        daemon = Daemon(self.folder, self.config)
+        self.addCleanup(daemon.stop)
+        self.notified("dead-mans-switch", alertname="QuorumwatchWatchdog")
+
+        redis(replica, "replicaof", "no", "one")
+
+        def write_to_both():
+            for port in (primary, replica):
+                redis(port, "incr", "counter")
+            return SPLIT_BRAIN in get(self.alertmanager + "/api/v2/alerts")
+
+        until(write_to_both, PATIENCE, "no split brain alert")
+        self.notified("pager", alertname=SPLIT_BRAIN, target="sessions")
+        self.assertEqual({"pager"}, {to for to, _, labels in self.webhooks.received if labels["alertname"] == SPLIT_BRAIN})
+        self.assertIn("SPLIT BRAIN", self.command(0, "once").stdout)
+        self.assertIn("critical: redis sessions", self.command(3, "once", "--fail-on=critical").stderr)
+
+        self.configure(target, f"rules: {{overrides: {{{SPLIT_BRAIN}: {{labels: {{team: payments}}}}}}}}")
+        daemon.get("/-/reload", method="POST")
+        self.notified("payments-pager", alertname=SPLIT_BRAIN)
+        self.configure(target, f"rules: {{overrides: {{{SPLIT_BRAIN}: {{enabled: false}}}}}}")
+        daemon.process.send_signal(signal.SIGHUP)
+        self.notified("payments-pager", "resolved", alertname=SPLIT_BRAIN)
+        self.assertNotIn(f'"{SPLIT_BRAIN}"', daemon.get("/api/v1/rules").decode())
+
+        # One member down is a warning. No leader is critical, and so is a failed probe, whose exit code would otherwise be 1.
+        replica_server.stop()
+        self.command(0, "once", "--fail-on=critical")
+        self.command(3, "once", "--fail-on=warning")
+        redis(primary, "replicaof", "127.0.0.1", str(replica))
+        self.assertIn("no leader", self.command(3, "once", "--fail-on=critical").stderr)
+        primary_server.stop()
+        self.command(1, "once")
+        self.command(3, "once", "--fail-on=critical")
+
+    def test_a_test_alert_takes_the_route_of_its_target(self):
+        self.configure("{system: host, name: plain}, {system: host, name: shop, labels: {team: payments}}, {system: host, name: muted}",
+                       "alerting:\n  external_labels: {site: east}\n  relabel: [{source_labels: [target], regex: muted, action: drop}]\n")
+        for target, flags, receiver in (("plain", [], "tickets"), ("plain", ["--severity=critical"], "pager"),
+                                        ("shop", [], "payments-tickets"), ("shop", ["--severity=critical"], "payments-pager"),
+                                        ("plain", ["--label=team=payments"], "payments-tickets")):
+            with self.subTest(receiver=receiver, flags=flags):
+                self.assertIn(f"accepted, routed to {receiver}\n", self.command(0, "test-alert", target, *flags).stdout)
+                self.notified(receiver, alertname="QuorumwatchTestAlert", system="host", target=target, site="east")
+        self.assertIn("alerting.relabel drops it", self.command(1, "test-alert", "muted").stderr)
+        self.assertIn("did you mean 'plain'?", self.command(2, "test-alert", "plaim").stderr)
+        self.alertmanager += "/wrong-path"
+        self.configure("{system: host, name: plain}")
+        self.assertIn("HTTP 404", self.command(1, "test-alert", "plain").stderr)
+
+    def test_prometheus_accepts_the_effective_rules(self):
+        self.configure("", "rules:\n  external_url: https://watch.example/\n  overrides:\n"
+                           "    QuorumwatchReplicationLag: {for: 5m, labels: {severity: critical}}\n    QuorumwatchClockUnproved: {enabled: false}\n")
+        printed = self.command(0, "rules").stdout
+        self.write("effective.yml", printed)
+        subprocess.run(["promtool", "check", "rules", "--lint-fatal", os.path.join(self.folder, "effective.yml")], check=True, capture_output=True)
+        alerts = {rule.get("alert"): rule for group in yaml.safe_load(printed)["groups"] for rule in group["rules"]}
+        self.assertNotIn("QuorumwatchClockUnproved", alerts)
+        lag = alerts["QuorumwatchReplicationLag"]
+        self.assertEqual(("5m", "critical"), (lag["for"], lag["labels"]["severity"]))
+        self.assertEqual("https://watch.example/runbooks/QuorumwatchReplicationLag", lag["annotations"]["runbook_url"])
+
+
+if __name__ == "__main__":
+    unittest.main()
