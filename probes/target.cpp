@@ -148,6 +148,7 @@ Task<Round> Target::measure(SteadyTime deadline) {
   auto first = co_await probe_->ask(Question(), first_deadline);
   if (first) {
     first->traits.consumers.tuning = round.tuning;
+    judgement_.derive(*first);
     judgement_.observe(*first);
     reachability_.observe(*first, round.started);
     if (exchanged_ && any_member_spoke(*first)) {
@@ -205,6 +206,7 @@ Task<bool> Target::look(Round& round, Question question, SteadyTime deadline) {
   auto seen = co_await probe_->ask(std::move(question), deadline);
   if (!seen) co_return false;
   seen->traits.consumers.tuning = round.tuning;
+  judgement_.derive(*seen);
   judgement_.observe(*seen);
   round.facts.append(std::move(*seen));
   note_look(round, about, std::move(member));

@@ -13,6 +13,7 @@ class Judged {
 
   void round(Facts facts, Nanoseconds then = std::chrono::seconds(5)) {
     judgement_.begin();
+    judgement_.derive(facts);
     judgement_.observe(facts);
     judgement_.report(now_, samples_);
     judgement_.add_readings(facts.readings);

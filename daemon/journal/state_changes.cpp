@@ -43,6 +43,8 @@ constexpr State kStates[] = {
      "canary_lost", "canary messages were acknowledged but never consumed"},
     {metric::kPostgresCommitsHanging, "", Wrong::when_not_zero, Kind::replication, Severity::critical,
      "commits_hang", "commits are blocked waiting for synchronous standbys"},
+    {metric::kMysqlCommitsHanging, "", Wrong::when_not_zero, Kind::replication, Severity::critical,
+     "commits_hang", "commits are blocked"},
     {metric::kPostgresSlotLost, "slot", Wrong::when_not_zero, Kind::replication, Severity::critical,
      "slot_lost", "WAL required by the replication slot has been removed"},
     {metric::kPostgresReplayPaused, "", Wrong::when_not_zero, Kind::replication, Severity::info,

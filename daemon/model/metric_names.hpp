@@ -77,6 +77,7 @@ inline constexpr std::string_view kMembersOfAnotherCluster = "quorumwatch_member
 inline constexpr std::string_view kMembersUnseen = "quorumwatch_members_unseen";
 inline constexpr std::string_view kMultipathIoWaits = "quorumwatch_multipath_io_waits";
 inline constexpr std::string_view kMultipathLeftover = "quorumwatch_multipath_leftover";
+inline constexpr std::string_view kMysqlCommitsHanging = "quorumwatch_mysql_commits_hanging";
 inline constexpr std::string_view kMysqlPrimaryComponents = "quorumwatch_mysql_primary_components";
 inline constexpr std::string_view kMysqlReplicationStopped = "quorumwatch_mysql_replication_stopped";
 inline constexpr std::string_view kNotificationsErrorsTotal = "quorumwatch_notifications_errors_total";

@@ -91,6 +91,7 @@ void SameServer::join(Facts& facts) const {
   rename(facts.memberships, names);
   rename(facts.views, names);
   rename(facts.positions, names);
+  rename(facts.writers, names);
   rename(facts.round_trips, names);
   rename(facts.clocks, names);
   rename(facts.clock_states, names);

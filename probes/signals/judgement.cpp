@@ -6,6 +6,7 @@ namespace qw::signals {
 
 void Judgement::begin() {
   views_.begin();
+  writers_.begin();
   scopes_.begin();
   lock_claims_.begin();
   consumer_lag_.begin();
@@ -63,6 +64,7 @@ void Judgement::add_readings(std::vector<Reading>& into) const {
 }
 
 void Judgement::add_gaps(std::vector<Warning>& into) const {
+  writers_.add_hints(into);
   scopes_.add_gaps(into);
   consumer_lag_.add_gaps(into);
   backlogs_.add_gaps(into);

@@ -12,6 +12,7 @@
 #include "probes/signals/round_trip/round_trip.hpp"
 #include "probes/signals/round_trip/safety_margin.hpp"
 #include "probes/signals/scopes.hpp"
+#include "probes/signals/writers/writers.hpp"
 
 namespace qw::signals {
 
@@ -20,6 +21,8 @@ class Judgement {
  public:
   /// A new round begins.
   void begin();
+  /// Adds the claims and positions of members that do not know their own role. Before each observe().
+  void derive(Facts& facts) { writers_.derive(facts); }
   /// One look; called once for the whole target and once for each second look of the round, in the order of
   /// asking.
   void observe(const Facts& facts);
@@ -47,6 +50,7 @@ class Judgement {
 
  private:
   ClusterViews views_;
+  Writers writers_;
   Scopes scopes_;
   LockClaims lock_claims_;
   ConsumerLag consumer_lag_;

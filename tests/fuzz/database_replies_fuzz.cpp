@@ -5,16 +5,23 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "probes/signals/writers/transactions.hpp"
 #include "probes/systems/cassandra/wire/cql.hpp"
 #include "probes/systems/cockroachdb/wire/cockroachdb_vars.hpp"
 #include "probes/systems/mysql/wire/mysql_gtid.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  for (const auto& gtids : {qw::wire::Gtids::of_mysql(text), qw::wire::Gtids::of_mariadb(text, "0-1-5")}) {
-    if (gtids && (gtids->count_beyond(*gtids, "1") != 0 || gtids->count_of(*gtids, "1") != gtids->count()))
-      std::abort();
+  for (const auto& gtids :
+       {qw::wire::parse_mysql_gtids(text), qw::wire::parse_mariadb_gtids(text, "0-1-5")}) {
+    if (!gtids) continue;
+    std::vector<qw::TransactionRange> ranges;
+    for (const auto& one : *gtids)
+      ranges.push_back({one.origin, one.stream, one.first, one.last, one.applied});
+    const qw::signals::Transactions set(ranges);
+    if (set.count_beyond(set, "1") != 0 || set.count_of(set, "1") != set.count()) std::abort();
   }
+  if (qw::wire::count_owned_gtids(text, "1") > size) std::abort();
   if (const auto head = qw::wire::cql::read_head(text.substr(0, qw::wire::cql::kHeadBytes)))
     static_cast<void>(qw::wire::cql::read_body(*head, text.substr(qw::wire::cql::kHeadBytes)));
   static_cast<void>(qw::wire::parse_cockroach_vars(text));

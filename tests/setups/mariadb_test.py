@@ -33,6 +33,26 @@ class Mariadb(MysqlCluster):
         daemon.shows("sum(q_leader_elections_total)", SWITCH_OVERS)
         daemon.is_quiet(ElectionStorm="more than ten switch-overs in a minute")
         self.second_writer(daemon)
+        self.semi_sync_without_replicas(daemon, "rpl_semi_sync_master")
+        self.dual_primary_pair(daemon)
+
+    def dual_primary_pair(self, daemon):
+        first, second, _ = self.at
+        split = 'q_split_brain{kind="unfenced"} == 1'
+        mysql.follow(first, second)
+        daemon.shows(f'q_replication_link_up{{member="{first}:3306"}}', 1)
+        for member in (first, second):
+            sql(member, "SET GLOBAL read_only = 0")
+        daemon.shows("q_leader_claim")
+        for member in (first, second):
+            sql(member, "STOP REPLICA")
+        for row, member in enumerate((first, second), 1000):
+            sql(member, f"SET gtid_domain_id = {row}; INSERT INTO lab.t VALUES ({row})")
+        daemon.shows(split, 1)
+        for member in (first, second):
+            sql(member, "START REPLICA")
+        daemon.shows(split)
+        daemon.shows('ALERTS{alertname=~"Quorumwatch(SplitBrain|NoLeader)"}')
 
     def test_mariadb_with_tls_and_without_rights(self):
         self.at = first, _, third = self.servers("mysql", "--tls")

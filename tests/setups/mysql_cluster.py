@@ -1,4 +1,6 @@
 """What the set-ups of MariaDB, Galera and MySQL share."""
+from concurrent.futures import ThreadPoolExecutor
+
 from watching import Watching, mysql, printed
 
 sql = mysql.sql
@@ -32,3 +34,21 @@ class MysqlCluster(Watching):
         daemon.says("a replication thread is stopped: .*?(Duplicate entry|failed executing transaction)")
         daemon.raises("ErrantTransactions")
         self.assert_metrics_are_sound(daemon)
+
+    def semi_sync_without_replicas(self, daemon, prefix):
+        """`prefix` starts the names of the server's variables."""
+        primary = self.at[0]
+        sql(primary, f"SET GLOBAL {prefix}_timeout = 3600000, GLOBAL {prefix}_enabled = 1")
+        daemon.shows("q_mysql_semi_sync_active", 1)
+        with ThreadPoolExecutor() as pool:
+            commit = pool.submit(sql, primary, WRITE)
+            try:
+                daemon.raises("CommitsHang", primary)
+                daemon.says("no semi-synchronous replica acknowledges")
+            finally:
+                sql(primary, f"SET GLOBAL {prefix}_enabled = 0")
+            commit.result()
+        sql(primary, f"SET GLOBAL {prefix}_timeout = 1, GLOBAL {prefix}_enabled = 1;" + WRITE)
+        daemon.raises("SemiSyncFallback", primary)
+        daemon.shows("max(q_mysql_commits_hanging)", 0)
+        sql(primary, f"SET GLOBAL {prefix}_enabled = 0")

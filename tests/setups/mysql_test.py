@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """MySQL with a second writer, and a replication group that loses its primary."""
-from mysql_cluster import MysqlCluster
+from mysql_cluster import MysqlCluster, sql
 from watching import main
 
 MYSQL = ("--version", "9.6.0")
@@ -12,6 +12,8 @@ class Mysql(MysqlCluster):
         daemon.shows("q_replication_lag_entries", 0, 0)
         daemon.is_quiet()
         self.second_writer(daemon)
+        sql(self.at[0], "INSTALL PLUGIN rpl_semi_sync_source SONAME 'semisync_source.so'")
+        self.semi_sync_without_replicas(daemon, "rpl_semi_sync_source")
 
     def test_mysql_group_fences_its_old_primary(self):
         daemon = self.cluster(*MYSQL, "--group")

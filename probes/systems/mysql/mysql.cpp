@@ -9,6 +9,7 @@
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/member_metrics.hpp"
 #include "probes/common/same_server.hpp"
+#include "probes/signals/writers/writer_metrics.hpp"
 #include "probes/systems/mysql/mysql_connection.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/systems/mysql/mysql_replication.hpp"
@@ -22,13 +23,15 @@ constexpr std::string_view kMysqlVariables =
     "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version','server_uuid','server_id','hostname','port',"
     "'datadir','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_provider',"
     "'wsrep_node_name','wsrep_sync_wait','group_replication_group_name','group_replication_single_primary_"
-    "mode')";
+    "mode','rpl_semi_sync_master_enabled','rpl_semi_sync_source_enabled')";
 constexpr std::string_view kMysqlStatus =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime','Slave_running','wsrep_cluster_status',"
     "'wsrep_cluster_size','wsrep_cluster_state_uuid','wsrep_incoming_addresses','wsrep_local_state',"
     "'wsrep_ready','wsrep_local_recv_queue','wsrep_flow_control_paused_ns','Com_insert',"
-    "'Com_insert_select','Com_update','Com_update_multi','Com_delete','Com_delete_multi','Com_replace','Com_"
-    "load')";
+    "'Com_insert_select','Com_update','Com_update_multi','Com_delete','Com_delete_multi','Com_replace',"
+    "'Com_load','Binlog_cache_use','Binlog_stmt_cache_use','Ongoing_anonymous_transaction_count',"
+    "'Rpl_semi_sync_master_status','Rpl_semi_sync_master_wait_sessions','Rpl_semi_sync_master_yes_tx',"
+    "'Rpl_semi_sync_source_status','Rpl_semi_sync_source_wait_sessions','Rpl_semi_sync_source_yes_tx')";
 constexpr std::string_view kMysqlNow =
     "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) AS micros";
 constexpr std::string_view kMysqlGroupMembers = "SELECT * FROM performance_schema.replication_group_members";
@@ -39,6 +42,7 @@ constexpr std::string_view kAuroraLag =
 struct MysqlOptions {
   Access access;
   Login login;
+  std::vector<std::string> never_primary;
   std::string sslmode = "verify-full";
   std::string clock_profile = "default";
 };
@@ -143,19 +147,25 @@ class MysqlLook {
     const auto statement =
         no_wait + std::string(kMysqlNow) +
         (mariadb ? ", @@global.gtid_binlog_state AS logged, @@global.gtid_slave_pos AS applied"
-                 : ", @@global.gtid_executed AS logged");
+                 : ", @@global.gtid_executed AS logged, @@global.gtid_owned AS owned");
     if (skips(statement, GapPart::replication)) co_return;
     const auto told = co_await rows(statement);
     const auto row = told && !told->empty() ? told->front() : wire::SqlRow();
     last_.add_timing(answer_.member, "mysql", parse_uint64(row["micros"]), std::chrono::microseconds(1),
                      said().besides);
-    if (!told || said().is_aurora() || (!mariadb && said().values["gtid_mode"] != "ON")) co_return;
-    auto gtids = mariadb ? wire::Gtids::of_mariadb(row["logged"], row["applied"])
-                         : wire::Gtids::of_mysql(row["logged"]);
+    if (!told || said().is_aurora()) co_return;
+    if (!mariadb && said().values["gtid_mode"] != "ON") {
+      said().committing = parse_uint64(said().values["ongoing_anonymous_transaction_count"]);
+      co_return;
+    }
+    if (!mariadb && !said().is_grouped())
+      said().committing = wire::count_owned_gtids(row["owned"], said().origin());
+    auto gtids = mariadb ? wire::parse_mariadb_gtids(row["logged"], row["applied"])
+                         : wire::parse_mysql_gtids(row["logged"]);
     if (gtids) {
       said().gtids = std::move(*gtids);
     } else {
-      warn(GapPart::replication, GapReason::unreadable, gtids.error().message());
+      warn(GapPart::replication, gap_reason(gtids.error()), gtids.error().message());
     }
   }
 
@@ -178,13 +188,15 @@ class MysqlLook {
 class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
  public:
   Mysql(const Clock& clock, std::deque<MysqlConnection> members, const MysqlOptions& options)
-      : MemberProbe(clock, std::move(members)), options_(options), same_(options.access) {}
+      : MemberProbe(clock, std::move(members)),
+        options_(options),
+        same_(options.access),
+        replication_(options.never_primary) {}
 
   void inherit(Probe& before) override {
     auto* const other = dynamic_cast<Mysql*>(&before);
     if (other == nullptr) return;
-    replication_ = std::move(other->replication_);
-    replication_.keep_only(options_.access.members);
+    replication_.inherit(other->replication_, options_.access.members);
     for (auto& member : clients()) {
       const auto same = std::ranges::find(other->clients(), member.name(), &MysqlConnection::name);
       if (same != other->clients().end()) member.inherit(*same);
@@ -228,12 +240,27 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
   MysqlReplication replication_;
 };
 
+void read_never_primary(config::Fields& fields, MysqlOptions& options) {
+  fields.optional("never_primary", &options.never_primary,
+                  "Members that are never promoted, such as a reporting replica with its own schema. Their "
+                  "writes count neither as a split brain nor as errant transactions.");
+  for (auto& member : options.never_primary) {
+    const auto address = net::HostPort::parse(member, 3306);
+    const bool listed =
+        address && (options.access.found || std::ranges::count(options.access.members, *address) > 0);
+    fields.check("never_primary", listed,
+                 "'" + sanitize(member) + "' is not a member: use an address that is listed in 'members'");
+    if (address) member = address->print();
+  }
+}
+
 ProbeMaker read_mysql(config::Fields& fields) {
   MysqlOptions options;
   options.access = read_access(
       fields, 3306, "Address of each server. Do not list routers or proxies. The default port is 3306.");
   options.login =
       read_login(fields, "A user with REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).", true);
+  read_never_primary(fields, options);
   fields.optional(
       "sslmode", config::Choice{&options.sslmode, {"verify-full", "verify-ca"}},
       "Used with `tls`. verify-ca checks the certificate's CA but not its host name. Use it for the "
@@ -255,7 +282,8 @@ ProbeMaker read_mysql(config::Fields& fields) {
 
 constexpr const MetricFamily* kMysqlFamilies[] = {
     &kDivergedTransactions,       &kMysqlStopped, &kMysqlWritable, &kMemberServing, &kMysqlGroupSize,
-    &signals::kPrimaryComponents, &kGaleraState,  &kGaleraPaused,  &kGaleraQueue};
+    &signals::kPrimaryComponents, &kGaleraState,  &kGaleraPaused,  &kGaleraQueue,   &kMysqlSemiSync,
+    &kMysqlCommitsHanging};
 
 constexpr std::string_view kMysqlAdvice = "Add the other servers and a user. See `quorumwatch probes mysql`.";
 constexpr KnownProgram kMysqlPrograms[] = {
@@ -271,15 +299,17 @@ const ProbeKind kMysql{
     .summary = "MySQL 8.0 to 9 and MariaDB 10.6 to 11: replication, Group Replication, Galera, Aurora",
     .measures =
         "Which servers are writable and which is the primary, replica lag in transactions and seconds, "
-        "stopped replication threads and their errors, and errant transactions. In multi-primary clusters: "
-        "which members have a majority, which are synced, and Galera flow control.",
+        "stopped replication threads and their errors, errant transactions, hanging commits and "
+        "semi-synchronous fallback. In multi-primary clusters: which members have a majority, which are "
+        "synced, and Galera flow control.",
     .asks =
         "SHOW GLOBAL VARIABLES and STATUS (no privilege), SHOW REPLICA STATUS (REPLICATION CLIENT, or "
         "REPLICA MONITOR in MariaDB) and, with Group Replication, "
         "performance_schema.replication_group_members (SELECT).",
     .cannot_see =
-        "Writes that are not in a binary log, and errant transactions that another server wrote. Without "
-        "GTIDs, on Aurora and in multi-primary clusters, the lag is self-reported and a lower bound.",
+        "Writes that are not in a binary log, and errant transactions that another server wrote. In MariaDB "
+        "and Group Replication, commits that hang on a full binary log disk. Without GTIDs, on Aurora and in "
+        "multi-primary clusters, the lag is self-reported and a lower bound.",
     .metrics = kMysqlFamilies,
     .read = read_mysql,
     .threads_ended = &wait_for_handshake_turns,

@@ -6,7 +6,7 @@
 
 namespace qw::probes {
 
-MysqlChannel read_mysql_channel(const wire::SqlRow& row) {
+ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
   // MySQL 8.0.22 renamed the columns; MariaDB did not.
   const auto either = [&row](std::string_view now, std::string_view before) {
     return row[now].empty() ? row[before] : row[now];
@@ -21,11 +21,11 @@ MysqlChannel read_mysql_channel(const wire::SqlRow& row) {
   // The statement that failed has people's data in it.
   const auto reason = either("last_sql_error", "last_io_error");
   return {.address = net::HostPort(sanitize(either("source_host", "master_host")), port).print(),
-          .source = sanitize(uuid.empty() ? row["master_server_id"] : uuid),
+          .origin = sanitize(uuid.empty() ? row["master_server_id"] : uuid),
           .receives = receiver == "Yes",
           .applies = either("replica_sql_running", "slave_sql_running") == "Yes",
           .connecting = receiver != "Yes" && receiver != "No",
-          .reason = sanitize(reason.substr(0, reason.find(". Query: ")), 400),
+          .error = sanitize(reason.substr(0, reason.find(". Query: ")), 400),
           .behind = time(either("seconds_behind_source", "seconds_behind_master")),
           .delay = time(row["sql_delay"])};
 }

@@ -6,26 +6,18 @@
 namespace qw::probes {
 
 /// One row of SHOW REPLICA STATUS.
-struct MysqlChannel {
-  std::string address,
-      source;  ///< whom it copies: as it was told to, and that one's id when it last connected
-  bool receives = false, applies = false;
-  bool connecting = false;  ///< it tries to receive
-  std::string reason = {};  ///< the server's, for a thread that does not run
-  std::optional<Nanoseconds> behind = std::nullopt, delay = std::nullopt;
-
-  bool runs() const { return receives && applies; }
-};
-MysqlChannel read_mysql_channel(const wire::SqlRow& row);
+ReplicationChannel read_mysql_channel(const wire::SqlRow& row);
 
 /// What one server said.
 struct MysqlSaid {
   wire::SqlRow values;  ///< global variables and status, by their names in lower case
   std::optional<wire::Gtids> gtids = std::nullopt;  ///< nothing: it keeps none
   /// Nothing for each of these: a right is missing.
-  std::optional<std::vector<MysqlChannel>> channels = std::nullopt;
+  std::optional<std::vector<ReplicationChannel>> channels = std::nullopt;
   std::optional<wire::SqlRows> group = std::nullopt;
   std::optional<Nanoseconds> aurora_lag = std::nullopt;
+  std::optional<std::uint64_t> committing =
+      std::nullopt;    ///< transactions that have a GTID but are not committed
   Facts besides = {};  ///< its round trip, its clock and warnings
 
   bool is_on(std::string_view name) const {

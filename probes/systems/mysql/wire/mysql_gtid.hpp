@@ -1,40 +1,27 @@
 #pragma once
-#include <map>
-#include <optional>
+#include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 #include "daemon/base/error.hpp"
 
 namespace qw::wire {
 
-/// Which transactions a server has. MySQL tells a set for each server that wrote; MariaDB the last number of
-/// each in a domain, within which all servers count on together.
-class Gtids {
- public:
-  /// gtid_executed: "uuid:1-5:7:tag:1-2,uuid:1". Errors: protocol.
-  static Result<Gtids> of_mysql(std::string_view executed);
-  /// gtid_binlog_state and gtid_slave_pos: "0-1-9,0-2-12". Errors: protocol.
-  static Result<Gtids> of_mariadb(std::string_view logged, std::string_view applied);
-
-  bool empty() const { return sets_.empty() && domains_.empty(); }
-  std::uint64_t count() const;
-  /// How many of the leader's it has. `self` is its server_uuid or server_id.
-  std::uint64_t count_of(const Gtids& leader, const std::string& self) const;
-  /// How many that the server `origin` wrote the other one lacks; in MariaDB at least so many.
-  std::uint64_t count_beyond(const Gtids& other, const std::string& origin) const;
-
- private:
-  using Set = std::vector<std::pair<std::uint64_t, std::uint64_t>>;  ///< first and last, in order
-  struct Domain {
-    std::map<std::string, std::uint64_t> last;  ///< by server
-    std::uint64_t applied = 0;                  ///< as a replica
-    std::uint64_t top(std::string_view without = "") const;
-    std::uint64_t beyond(const Domain& other, const std::string& origin) const;
-  };
-  std::uint64_t count_shared(const std::string& name, const Set& with) const;
-
-  std::map<std::string, Set> sets_;  ///< by "uuid" or "uuid:tag"
-  std::map<std::string, Domain> domains_;
+/// MySQL lists intervals per server. MariaDB lists only the last number of each server in a domain.
+struct GtidRange {
+  std::string origin;       ///< server_uuid or server_id
+  std::string stream;       ///< tag or domain
+  std::uint64_t first = 0;  ///< 0 in MariaDB
+  std::uint64_t last = 0;
+  bool applied = false;  ///< from gtid_slave_pos
 };
+using Gtids = std::vector<GtidRange>;
+
+/// MySQL's gtid_executed: "uuid:1-5:7:tag:1-2,uuid:1". Errors: protocol, too_large.
+Result<Gtids> parse_mysql_gtids(std::string_view executed);
+/// MariaDB's gtid_binlog_state and gtid_slave_pos: "0-1-9,0-2-12". Errors: protocol, too_large.
+Result<Gtids> parse_mariadb_gtids(std::string_view logged, std::string_view applied);
+/// The number of GTIDs of one server in MySQL's gtid_owned: "uuid:8#38:7#39,uuid:1#40".
+std::uint64_t count_owned_gtids(std::string_view owned, std::string_view uuid);
 
 }  // namespace qw::wire

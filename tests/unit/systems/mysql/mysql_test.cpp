@@ -8,24 +8,43 @@ namespace {
 
 using namespace std::chrono_literals;
 
+signals::Transactions set_of(const Result<wire::Gtids>& gtids) {
+  std::vector<TransactionRange> ranges;
+  for (const auto& one : gtids.value())
+    ranges.push_back({one.origin, one.stream, one.first, one.last, one.applied});
+  return signals::Transactions(ranges);
+}
+
 class MysqlServers : public ::testing::Test {
  protected:
   MysqlSaid& add(const std::string& name, bool writable, std::string_view executed = "a:1-9",
                  const std::string& source = "") {
     auto& said =
         servers_[name] = {.values = {{{"server_uuid", name}, {"read_only", writable ? "OFF" : "ON"}}},
-                          .gtids = wire::Gtids::of_mysql(executed).value()};
+                          .gtids = wire::parse_mysql_gtids(executed).value()};
     auto& channels = said.channels.emplace();
     if (!source.empty()) channels.push_back({source + ".internal:3306", source, true, true});
     return said;
   }
-  MysqlChannel& channel(const std::string& name) { return servers_[name].channels.value().at(0); }
+  ReplicationChannel& channel(const std::string& name) { return servers_[name].channels.value().at(0); }
+  void set(const std::string& name, const std::string& variable, int value) {
+    servers_[name].values.values[variable] = std::to_string(value);
+  }
+  void add_without_gtids(const std::string& name, int logged, const std::string& source = "") {
+    add(name, true, "", source).gtids.reset();
+    set(name, "binlog_cache_use", logged);
+  }
+  void write(const std::string& name, std::string_view executed) {
+    servers_[name].gtids = wire::parse_mysql_gtids(executed).value();
+  }
   void look(int rounds = 2) {
     for (int i = 0; i < rounds; ++i) {
       std::vector<MysqlAnswer> answers;
       for (const auto& [name, said] : servers_) answers.push_back({name, seen_.asked(), said});
       Facts facts;
       replication_.add(answers, facts);
+      for (const auto& name : silent_)
+        facts.unanswered.push_back({name, seen_.asked(), Error(ErrorKind::timeout, "timed out")});
       add_mysql_groups(answers, answers.size() + unreachable_, facts);
       seen_.round(facts);
     }
@@ -33,6 +52,7 @@ class MysqlServers : public ::testing::Test {
 
   std::map<std::string, MysqlSaid> servers_;
   std::size_t unreachable_ = 0;
+  std::vector<std::string> silent_;
   MysqlReplication replication_;
   Judged seen_;
 };
@@ -70,7 +90,7 @@ TEST_F(MysqlServers, AWritableReplicaLeadsOnlyOnceItWritesApart) {
   channel("b").receives = false;
   look();
   EXPECT_EQ(seen_("split_brain"), 0);
-  servers_["b"].gtids = wire::Gtids::of_mysql("a:1-9,b:1-2").value();
+  servers_["b"].gtids = wire::parse_mysql_gtids("a:1-9,b:1-2").value();
   look();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
@@ -88,7 +108,7 @@ TEST_F(MysqlServers, TransactionsFromBeforeTheFirstProbeMakeNoSecondPrimary) {
   channel("b").applies = false;
   look();
   EXPECT_EQ(seen_("leaders"), 1);
-  servers_["b"].gtids = wire::Gtids::of_mysql("a:1-9,b:1-2").value();
+  servers_["b"].gtids = wire::parse_mysql_gtids("a:1-9,b:1-2").value();
   look();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
@@ -120,6 +140,7 @@ TEST_F(MysqlServers, ADetachedReplicaTakesOverFromAPrimaryThatIsGone) {
   add("b", true, "a:1-9", "a");
   look();
   servers_.erase("a");
+  silent_ = {"a"};
   add("b", true);
   look(4);
   EXPECT_EQ(seen_("leader_claim", "member", "b"), 1);
@@ -207,22 +228,225 @@ TEST_F(MysqlServers, WithoutRightsAndGtidsNothingIsMadeUp) {
   EXPECT_FALSE(seen_("replication_lag_seconds"));
 }
 
+TEST_F(MysqlServers, AReplicaThatIsDetachedAtTheFirstProbeIsASecondPrimaryOnlyOnceItWrites) {
+  add("a", true, "a:1-9,z:1-3");
+  add("0", true, "a:1-7,z:1-3,0:1");
+  look();
+  EXPECT_EQ(seen_("leaders"), 1);
+  EXPECT_EQ(seen_("leader_claim", "member", "a"), 1);
+  EXPECT_EQ(seen_("replication_link_up", "member", "0"), 0);
+  write("a", "a:1-10,z:1-3");
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 0);
+  write("0", "a:1-7,z:1-3,0:1-2");
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
+TEST_F(MysqlServers, AWrongGuessAtTheFirstProbeIsCorrectedWithoutASplitBrain) {
+  add("former", true, "former:1-900");
+  add("primary", true, "former:1-900,primary:1-5");
+  look();
+  write("primary", "former:1-900,primary:1-6");
+  look();
+  EXPECT_EQ(seen_("leader_claim", "member", "primary"), 1);
+  EXPECT_EQ(seen_("leader_claim", "member", "former"), 0);
+  EXPECT_EQ(seen_("split_brain_overlaps_total", "kind", "unfenced"), 0);
+}
+
+TEST_F(MysqlServers, AReplicaThatIsMadeWritableForARestoreIsNoSecondPrimaryUntilItIsFollowed) {
+  add("a", true);
+  add("b", false, "a:1-9", "a");
+  look();
+  add("b", true);
+  look(4);
+  EXPECT_EQ(seen_("leaders"), 1);
+  add("c", false, "a:1-9", "b");
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
+TEST_F(MysqlServers, WithoutGtidsADetachedReplicaIsASecondPrimaryOnlyOnceItWrites) {
+  add_without_gtids("a", 50);
+  add_without_gtids("b", 40, "a");
+  look(1);
+  add_without_gtids("b", 50);  // it applied more before it was detached
+  look();
+  EXPECT_EQ(seen_("leaders"), 1);
+  EXPECT_EQ(seen_("replication_link_up", "member", "b"), 0);
+  set("b", "binlog_cache_use", 51);
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
+TEST_F(MysqlServers, WithoutGtidsWorkingOffTheRelayLogIsNoWrite) {
+  add_without_gtids("a", 50);
+  for (int logged = 10; logged < 15; ++logged) {
+    add_without_gtids("b", logged, "a");
+    channel("b").receives = logged == 10;
+    channel("b").behind = 30s;
+    look(1);
+    EXPECT_EQ(seen_("leaders"), 1);
+  }
+}
+
+TEST_F(MysqlServers, AMemberThatIsNeverPrimaryMayWrite) {
+  replication_ = MysqlReplication({"b"});
+  add("a", true);
+  add("b", true, "a:1-9,b:1", "a");
+  look();
+  channel("b").receives = channel("b").applies = false;
+  write("b", "a:1-9,b:1-5");
+  look();
+  EXPECT_EQ(seen_("leaders"), 1);
+  EXPECT_FALSE(seen_("split_brain_diverged_transactions", "member", "b"));
+  EXPECT_EQ(seen_("replication_link_up", "member", "b"), 0);
+}
+
+TEST_F(MysqlServers, ADualPrimaryPairIsSplitOnceBothWriteAndNeitherReceives) {
+  add("a", true, "a:1-9,b:1-2", "b");
+  add("b", true, "a:1-9,b:1-2", "a");
+  look();
+  EXPECT_FALSE(seen_("leaders"));
+  channel("a").receives = channel("b").receives = false;
+  write("a", "a:1-12,b:1-2");
+  look();
+  EXPECT_EQ(seen_("split_brain").value_or(0), 0);
+  write("b", "a:1-9,b:1-4");
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+  EXPECT_EQ(seen_("split_brain_diverged_transactions", "member", "a"), 3);
+  EXPECT_EQ(seen_("split_brain_diverged_transactions", "member", "b"), 2);
+  add("a", true, "a:1-12,b:1-4", "b");
+  add("b", true, "a:1-12,b:1-4", "a");
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced").value_or(0), 0);
+  EXPECT_FALSE(seen_("leader_absent_seconds"));
+}
+
+TEST_F(MysqlServers, APrimaryMayAlsoReplicateFromOutsideTheTarget) {
+  add("a", true, "a:1-9,x:1-5", "x");
+  add("b", false, "a:1-9,x:1-5", "a");
+  look();
+  write("a", "a:1-9,x:1-6");
+  look();
+  EXPECT_EQ(seen_("leader_claim", "member", "a"), 0) << "so far it only relays";
+  write("a", "a:1-10,x:1-6");
+  look();
+  EXPECT_EQ(seen_("leader_claim", "member", "a"), 1);
+  EXPECT_EQ(seen_("replication_lag_entries", "member", "b"), 2);
+  channel("a").applies = false;
+  add("b", true, "a:1-9,x:1-5,b:1");
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+  EXPECT_EQ(seen_("replication_link_up", "member", "a"), 0);
+}
+
+TEST_F(MysqlServers, APrimaryWithALeftoverChannelLeadsOnceItWrites) {
+  add("b", true, "a:1-9,b:1", "a");
+  channel("b").receives = channel("b").applies = false;
+  look();
+  write("b", "a:1-9,b:1-2");
+  look();
+  EXPECT_EQ(seen_("leader_claim", "member", "b"), 1);
+  EXPECT_FALSE(seen_("replication_link_up"));
+}
+
+TEST_F(MysqlServers, TheFurthestReplicaIsKnownBeyondTheLastAnswerOfThePrimary) {
+  add("a", true);
+  add("b", false, "a:1-9", "a");
+  add("c", false, "a:1-9", "a");
+  look();
+  servers_.erase("a");
+  silent_ = {"a"};
+  write("b", "a:1-11");
+  write("c", "a:1-12");
+  channel("b").receives = channel("c").receives = false;
+  look();
+  EXPECT_EQ(seen_("replication_furthest_ahead", "member", "b"), 0);
+  EXPECT_EQ(seen_("replication_furthest_ahead", "member", "c"), 1);
+  EXPECT_FALSE(seen_("replication_lag_seconds"));
+}
+
+TEST_F(MysqlServers, SemiSynchronousCommitsHangOnlyIfNoneIsAcknowledged) {
+  add("a", true);
+  for (const auto* variable : {"enabled", "status", "wait_sessions"})
+    set("a", std::string("rpl_semi_sync_source_") + variable, 1);
+  for (int acknowledged = 0; acknowledged < 3; ++acknowledged) {
+    set("a", "rpl_semi_sync_source_yes_tx", acknowledged);
+    look(1);
+    EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
+  }
+  look(1);
+  EXPECT_EQ(seen_("mysql_commits_hanging"), 1);
+  EXPECT_EQ(seen_("mysql_semi_sync_active"), 1);
+  set("a", "rpl_semi_sync_source_wait_sessions", 0);
+  set("a", "rpl_semi_sync_source_status", 0);
+  look(1);
+  EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
+  EXPECT_EQ(seen_("mysql_semi_sync_active"), 0);
+}
+
+TEST_F(MysqlServers, CommitsHangIfTheBinaryLogDoesNotGrow) {
+  for (int last = 10; last < 13; ++last) {
+    add("a", true, "a:1-" + std::to_string(last)).committing = 2;
+    look(1);
+    EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
+  }
+  look(1);
+  EXPECT_EQ(seen_("mysql_commits_hanging"), 2);
+}
+
+TEST_F(MysqlServers, WithoutGtidsALongReplicatedTransactionIsNoHangingCommit) {
+  add_without_gtids("b", 40, "a");
+  servers_["b"].committing = 1;
+  look();
+  EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
+  servers_["b"].channels.reset();
+  look();
+  EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
+}
+
+TEST_F(MysqlServers, TheVerdictsInARecordingAreReplaced) {
+  add("a", true);
+  add("b", true, "a:1-9", "a");
+  look();
+  auto recorded = seen_.last().facts;
+  for (auto& claim : recorded.claims) claim.claim = Claim::leader;
+  Judged again;
+  again.round(recorded);
+  EXPECT_EQ(again("leader_claim", "member", "b"), 0);
+  EXPECT_EQ(again.last().facts.claims.size(), 2U);
+  EXPECT_EQ(again.last().facts.readings.size(), recorded.readings.size());
+}
+
 TEST(MysqlChannel, TheReasonLeavesTheStatementOut) {
-  EXPECT_EQ(read_mysql_channel({{{"last_sql_error", "Error 1146. Query: 'INSERT secret'"}}}).reason,
+  EXPECT_EQ(read_mysql_channel({{{"last_sql_error", "Error 1146. Query: 'INSERT secret'"}}}).error,
             "Error 1146");
 }
 
 TEST(Gtids, SetsHaveHolesAndTags) {
-  const auto one = wire::Gtids::of_mysql("a:1-5:7:night:1-2,\nb:3").value();
+  const auto one = set_of(wire::parse_mysql_gtids("a:1-5:7:night:1-2,\nb:3"));
   EXPECT_EQ(one.count(), 9U);
-  EXPECT_EQ(one.count_beyond(wire::Gtids::of_mysql("a:2-7").value(), "a"), 3U);
-  for (const auto* bad : {"a", "a:5-1", "a:1-5:3", "a:0", "a:"})
-    EXPECT_FALSE(wire::Gtids::of_mysql(bad)) << bad;
+  EXPECT_EQ(one.count_beyond(set_of(wire::parse_mysql_gtids("a:2-7")), "a"), 3U);
+  for (const auto* bad : {"a", "a:5-1", "a:1-5:3", "a:1-5,a:3", "a:0", "a:"})
+    EXPECT_FALSE(wire::parse_mysql_gtids(bad)) << bad;
+}
+
+TEST(Gtids, AreLimitedInNumber) {
+  std::string text = "a";
+  for (int i = 1; i <= 20'001; ++i) text += ":" + std::to_string(2 * i);
+  EXPECT_EQ(wire::parse_mysql_gtids(text).error().kind(), ErrorKind::too_large);
+}
+
+TEST(Gtids, OnlyThoseOfTheServerItselfCountAsOwned) {
+  EXPECT_EQ(wire::count_owned_gtids("b:1#40,\na:8#38:7#39", "a"), 2U);
+  EXPECT_EQ(wire::count_owned_gtids("", "a"), 0U);
 }
 
 TEST(Gtids, AFormerLeaderOfMariadbIsNotErrantWhereItsSuccessorLogsNoUpdates) {
-  const auto former = wire::Gtids::of_mariadb("0-1-9", "0-3-25").value(),
-             leader = wire::Gtids::of_mariadb("0-3-30", "0-2-20").value();
+  const auto former = set_of(wire::parse_mariadb_gtids("0-1-9", "0-3-25")),
+             leader = set_of(wire::parse_mariadb_gtids("0-3-30", "0-2-20"));
   EXPECT_EQ(former.count_beyond(leader, "1"), 0U);
   EXPECT_EQ(former.count_of(leader, "1"), 25U);
 }

@@ -1,0 +1,47 @@
+#pragma once
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "daemon/model/writer_facts.hpp"
+
+namespace qw::signals {
+
+/// The transactions that one server has. They are numbered either per origin, or per stream by all origins
+/// together; in the second case only the last number of each origin is known.
+class Transactions {
+ public:
+  Transactions() = default;
+  /// The ranges of one origin and stream must be in ascending order.
+  explicit Transactions(std::span<const TransactionRange> ranges);
+
+  bool empty() const { return sets_.empty() && streams_.empty(); }
+  std::uint64_t count() const;
+  /// How many of the leader's transactions this server has. `self` is this server's origin.
+  std::uint64_t count_of(const Transactions& leader, std::string_view self) const;
+  /// How many transactions from `origin` the other server lacks. A lower bound if numbers are shared.
+  std::uint64_t count_beyond(const Transactions& other, std::string_view origin) const;
+  /// A number that grows with each new transaction from `origin`.
+  std::uint64_t progress_of(std::string_view origin) const;
+
+ private:
+  using Name = std::pair<std::string, std::string>;                  ///< origin and stream
+  using Set = std::vector<std::pair<std::uint64_t, std::uint64_t>>;  ///< first and last
+  struct Stream {
+    std::map<std::string, std::uint64_t, std::less<>> last;  ///< by origin
+    std::uint64_t applied = 0;                               ///< as a replica
+    std::uint64_t last_of(std::string_view origin) const;
+    std::uint64_t top(std::string_view without = "") const;
+    std::uint64_t beyond(const Stream& other, std::string_view origin) const;
+  };
+  std::uint64_t count_shared(const Name& name, const Set& with) const;
+
+  std::map<Name, Set> sets_;
+  std::map<std::string, Stream> streams_;
+};
+
+}  // namespace qw::signals

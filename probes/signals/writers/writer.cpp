@@ -1,0 +1,60 @@
+#include "probes/signals/writers/writer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace qw::signals {
+namespace {
+
+/// Then every transaction that the server logs is its own.
+bool applies_nothing(const WriterState& state) {
+  return state.channels_known && std::ranges::all_of(state.channels, [](const ReplicationChannel& one) {
+           return !one.applies || (!one.receives && one.behind <= Nanoseconds{});
+         });
+}
+
+bool has_failed(const ReplicationChannel& channel) {
+  return channel.connecting || !channel.error.empty();
+}
+
+}  // namespace
+
+bool Writer::is_following() const {
+  if (!state.channels_known) return state.replicating;
+  return has_source() && std::ranges::all_of(state.channels, &ReplicationChannel::runs);
+}
+
+void Writer::hear(const WriterState& next) {
+  const auto before = std::exchange(state, next);
+  transactions = Transactions(state.transactions);
+  state.transactions = {};
+  const bool first = before.member.empty();
+  const bool unbound = state.writable && !is_following();
+  // A restart resets read_only to its configured value, which is no promotion.
+  const bool restarted = state.uptime < before.uptime;
+  const bool was_closed = !first && !before.writable && !restarted;
+  promoted = unbound && (promoted || was_closed);
+
+  const auto arrived = has_source() ? transactions.progress_of(state.channels.front().origin) : 0;
+  const bool fed = std::exchange(received, arrived) < arrived;
+  if (fed) starved_since.reset();
+  opened = state.writable && (was_closed || (opened && !fed));
+
+  const auto own_before = own;
+  if (state.transactions_known) {
+    own = transactions.progress_of(state.origin);
+  } else if (before.logged && state.logged > before.logged && !restarted && applies_nothing(before) &&
+             applies_nothing(state)) {
+    own += *state.logged - *before.logged;
+  }
+  const bool comparable = !first && before.transactions_known == state.transactions_known;
+  const bool follows = !unbound && !opened;
+  just_wrote = comparable && own > own_before;
+  writes_as_replica = state.writable && !leads && (writes_as_replica || (follows && just_wrote));
+  // `own` falls at RESET MASTER.
+  if (follows || !comparable || own < baseline) baseline = own;
+  broken_at_start = unbound && (first ? std::ranges::any_of(state.channels, has_failed) : broken_at_start);
+  was_replica = !leads && (was_replica || has_source());
+}
+
+}  // namespace qw::signals
