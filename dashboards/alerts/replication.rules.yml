@@ -51,17 +51,31 @@ groups:
             only to the older of two leaders. Save these writes now, because they are lost when that member starts to follow the new leader.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
-      # PostgreSQL only. Commits with synchronous_commit=local never wait, however few standbys there are.
+      # PostgreSQL commits with synchronous_commit=local never wait, however few standbys there are.
       - alert: QuorumwatchCommitsHang
-        expr: max without (instance, node, pod) (quorumwatch_postgres_commits_hanging) > 0
+        expr: max without (instance, node, pod) (quorumwatch_postgres_commits_hanging or quorumwatch_mysql_commits_hanging) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: PostgreSQL commits are blocked waiting for synchronous standbys.
+          summary: Commits on the primary are blocked.
           description: >-
-            postgres {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for synchronous standbys that are
-            missing or not responding.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for
+            {{ if eq $labels.system "mysql" }}a semi-synchronous replica, or for the binary log's disk. The status page shows which.
+            {{- else }}synchronous standbys that are missing or not responding.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
+      # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
+      - alert: QuorumwatchSemiSyncFallback
+        expr: >-
+          min without (instance, node, pod) (quorumwatch_mysql_semi_sync_active) == 0
+          unless on (system, target, member) quorumwatch_leader_claim == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: MySQL semi-synchronous replication has fallen back to asynchronous.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
+            fails now, its latest commits may be lost.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
       - alert: QuorumwatchSlotLost
         expr: max without (instance, node, pod) (quorumwatch_postgres_slot_lost) == 1
         labels: {severity: critical}

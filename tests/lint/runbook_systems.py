@@ -44,6 +44,7 @@ _BY_SIGNALS = {
     "EpochRegression": _RAFT | {"redis", "postgres", "application"},
     "LeaderViewsDisagree": _LEADERS - {"application"},
     "ReplicationLinkDown": {"etcd", "consul", "redis", "postgres", "mysql", "zookeeper"},
+    "CommitsHang": {"postgres", "mysql"},
     "DivergedWrites": {"redis", "postgres"},
     "ConsumerPoisoned": _QUEUES,
     "MessagesLost": {"kafka", "redis"},

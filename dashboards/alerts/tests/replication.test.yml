@@ -76,7 +76,7 @@ tests:
             exp_annotations:
               description: "postgres broken: 3 commit(s) on db1:5432 are waiting for synchronous standbys that are missing or not responding."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
-              summary: "PostgreSQL commits are blocked waiting for synchronous standbys."
+              summary: "Commits on the primary are blocked."
   - name: QuorumwatchReplicationHidden
     interval: 1m
     input_series:
@@ -143,3 +143,35 @@ tests:
               description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute. No leader is reachable. No replica has applied more than db3:5432."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
               summary: "Replication link from a replica to its leader is down."
+  - name: QuorumwatchCommitsHang in MySQL
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_mysql_commits_hanging{system="mysql",target="broken",member="db1:3306"}', values: "3x10"}
+      - {series: 'quorumwatch_mysql_commits_hanging{system="mysql",target="fine",member="db1:3306"}', values: "0x10"}
+    alert_rule_test:
+      - alertname: QuorumwatchCommitsHang
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {member: "db1:3306", severity: "critical", system: "mysql", target: "broken"}
+            exp_annotations:
+              description: "mysql broken: 3 commit(s) on db1:3306 are waiting for a semi-synchronous replica, or for the binary log's disk. The status page shows which."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
+              summary: "Commits on the primary are blocked."
+  - name: QuorumwatchSemiSyncFallback
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_mysql_semi_sync_active{system="mysql",target="broken",member="db1:3306"}', values: "0x10"}
+      - {series: 'quorumwatch_leader_claim{system="mysql",target="broken",member="db1:3306"}', values: "1x10"}
+      - {series: 'quorumwatch_mysql_semi_sync_active{system="mysql",target="fine",member="db1:3306"}', values: "1x10"}
+      - {series: 'quorumwatch_mysql_semi_sync_active{system="mysql",target="fine",member="db2:3306"}', values: "0x10"}
+      - {series: 'quorumwatch_leader_claim{system="mysql",target="fine",member="db2:3306"}', values: "0x10"}
+      - {series: 'quorumwatch_mysql_semi_sync_active{system="mysql",target="unknown",member="db1:3306"}', values: "0 stale"}
+    alert_rule_test:
+      - alertname: QuorumwatchSemiSyncFallback
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {member: "db1:3306", severity: "warning", system: "mysql", target: "broken"}
+            exp_annotations:
+              description: "mysql broken: db1:3306 no longer waits for a replica to acknowledge its commits. If it fails now, its latest commits may be lost."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback"
+              summary: "MySQL semi-synchronous replication has fallen back to asynchronous."
