@@ -19,22 +19,27 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
       # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
+      # A quorumwatch_threshold_* series exists only if `thresholds` sets it. Otherwise the default applies.
       - alert: QuorumwatchReplicationLag
-        expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 30
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
+          or (quorumwatch_replication_lag_seconds > 30 unless quorumwatch_threshold_replication_lag_seconds))
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Replication lag exceeds 30 seconds.
+          summary: Replication lag exceeds the warning threshold.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
             {{ $value | humanizeDuration }} behind its leader.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       - alert: QuorumwatchReplicationLagLong
-        expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 600
-        for: 1m
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
+          or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
+        for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Replication lag exceeds 10 minutes.
+          summary: Replication lag exceeds the critical threshold.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
             {{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
@@ -99,7 +104,10 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
       # An inactive slot retains WAL until the disk is full. 10 GiB is more than accumulates during a restart.
       - alert: QuorumwatchSlotHoldsLog
-        expr: max without (instance, node, pod) (quorumwatch_postgres_slot_retained_bytes) > 10737418240 and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
+          or (quorumwatch_postgres_slot_retained_bytes > 10737418240 unless quorumwatch_threshold_slot_retained_bytes))
+          and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -31,7 +31,7 @@ tests:
             exp_annotations:
               description: "postgres broken: db2:5432 is 1m 30s behind its leader."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
-              summary: "Replication lag exceeds 30 seconds."
+              summary: "Replication lag exceeds the warning threshold."
   - name: QuorumwatchReplicationLagLong
     interval: 1m
     input_series:
@@ -46,7 +46,7 @@ tests:
             exp_annotations:
               description: "postgres broken: db2:5432 is 1h 0m 0s behind its leader and may have to be rebuilt."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
-              summary: "Replication lag exceeds 10 minutes."
+              summary: "Replication lag exceeds the critical threshold."
   - name: QuorumwatchDivergedWrites
     interval: 1m
     input_series:
@@ -175,3 +175,53 @@ tests:
               description: "mysql broken: db1:3306 no longer waits for a replica to acknowledge its commits. If it fails now, its latest commits may be lost."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback"
               summary: "MySQL semi-synchronous replication has fallen back to asynchronous."
+  - name: QuorumwatchReplicationLag with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_replication_lag_seconds{system="postgres",member="db2",target="strict",team="a"}', values: "10x40"}
+      - {series: 'quorumwatch_threshold_replication_lag_seconds{system="postgres",member="db2",target="strict",team="a"}', values: "5x40"}
+      - {series: 'quorumwatch_replication_lag_seconds{system="postgres",member="db2",target="lenient",team="a"}', values: "90x40"}
+      - {series: 'quorumwatch_threshold_replication_lag_seconds{system="postgres",member="db2",target="lenient",team="a"}', values: "120x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchReplicationLag
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {member: "db2", severity: "warning", system: "postgres", target: "strict", team: "a"}
+            exp_annotations:
+              description: "postgres strict: db2 is 10s behind its leader."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
+              summary: "Replication lag exceeds the warning threshold."
+  - name: QuorumwatchReplicationLagLong with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_replication_lag_seconds{system="postgres",member="db2",target="strict",team="a"}', values: "90x40"}
+      - {series: 'quorumwatch_threshold_replication_lag_critical_seconds{system="postgres",member="db2",target="strict",team="a"}', values: "60x40"}
+      - {series: 'quorumwatch_replication_lag_seconds{system="postgres",member="db2",target="lenient",team="a"}', values: "900x40"}
+      - {series: 'quorumwatch_threshold_replication_lag_critical_seconds{system="postgres",member="db2",target="lenient",team="a"}', values: "Inf Inf Inf"}
+    alert_rule_test:
+      - alertname: QuorumwatchReplicationLagLong
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {member: "db2", severity: "critical", system: "postgres", target: "strict", team: "a"}
+            exp_annotations:
+              description: "postgres strict: db2 is 1m 30s behind its leader and may have to be rebuilt."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
+              summary: "Replication lag exceeds the critical threshold."
+  - name: QuorumwatchSlotHoldsLog with configured thresholds
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",member="db2",slot="s",target="strict",team="a"}', values: "2048x40"}
+      - {series: 'quorumwatch_threshold_slot_retained_bytes{system="postgres",member="db2",slot="s",target="strict",team="a"}', values: "1024x40"}
+      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",member="db2",slot="s",target="lenient",team="a"}', values: "20000000000x40"}
+      - {series: 'quorumwatch_threshold_slot_retained_bytes{system="postgres",member="db2",slot="s",target="lenient",team="a"}', values: "50000000000x40"}
+      - {series: 'quorumwatch_postgres_slot_active{system="postgres",member="db2",slot="s",target="strict",team="a"}', values: "0x40"}
+      - {series: 'quorumwatch_postgres_slot_active{system="postgres",member="db2",slot="s",target="lenient",team="a"}', values: "0x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchSlotHoldsLog
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {member: "db2", severity: "warning", slot: "s", system: "postgres", target: "strict", team: "a"}
+            exp_annotations:
+              description: "postgres strict: slot s on db2 is inactive and retains 2kiB of WAL."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
+              summary: "Inactive PostgreSQL replication slot is retaining WAL."
