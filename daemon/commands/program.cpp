@@ -4,10 +4,12 @@
 
 #include <cstdlib>
 #include <iostream>
+#include <system_error>
 
 #include "daemon/app/routes.hpp"
 #include "daemon/base/version.hpp"
 #include "daemon/commands/check.hpp"
+#include "daemon/commands/checked_output.hpp"
 #include "daemon/commands/completion.hpp"
 #include "daemon/commands/discover.hpp"
 #include "daemon/commands/explain.hpp"
@@ -48,9 +50,7 @@ int once(const Flags& flags) {
   return run_once(flags, inputs.config, std::cout, std::cerr, wants_color());
 }
 
-}  // namespace
-
-int program(std::span<const std::string_view> args) {
+int run_program(std::span<const std::string_view> args) {
   const auto flags = parse_flags(args);
   if (!flags) {
     std::cerr << "quorumwatch: " << flags.error().message() << '\n';
@@ -106,8 +106,19 @@ int program(std::span<const std::string_view> args) {
       std::cout << help_text(flags->help_of);
       break;
   }
-  std::cout.flush();
-  return std::cout ? 0 : 1;
+  return 0;
+}
+
+}  // namespace
+
+int program(std::span<const std::string_view> args) {
+  CheckedOutput output(std::cout);
+  const int code = run_program(args);
+  const int error = output.finish();
+  if (error == 0) return code;
+  if (error != EPIPE)
+    std::cerr << "quorumwatch: cannot write the output: " << std::generic_category().message(error) << '\n';
+  return code == 0 ? 1 : code;
 }
 
 }  // namespace qw

@@ -187,8 +187,9 @@ int record_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     err << fmt::format("quorumwatch: nothing was recorded{}\n", folder.empty() ? "" : " in " + folder);
     return 1;
   }
+  if (!out) return 1;
   err << sink.summary() << '\n';
-  return out ? 0 : 1;
+  return 0;
 }
 
 }  // namespace qw
