@@ -16,29 +16,53 @@
 namespace qw::recording {
 namespace {
 
-/// One file, which may end anywhere: the daemon may have been killed, or be writing.
+/// The start of each gzip member that gzip() writes: magic number, method, no flags and no time.
+constexpr std::string_view kMemberStart{"\x1F\x8B\x08\0\0\0\0\0", 8};
+
+/// One file, which may end anywhere: the daemon may have been killed, or be writing. After a damaged gzip
+/// member, reading resumes at the next one.
 class File {
  public:
   explicit File(Reader& into) : into_(into) {}
 
   void add(std::string_view block) {
-    if (block.empty() || broken_) return;
-    constexpr char kGzip = '\x1F';
-    if (!packed_) packed_ = block.front() == kGzip;
+    if (block.empty()) return;
+    if (!packed_) packed_ = block.front() == kMemberStart.front();
     if (!*packed_) return into_.add(block);
-    broken_ = !unpacker_.add(block, [this](std::string_view text) { into_.add(text); });
+    held_.append(block);
+    std::string_view rest = held_;
+    for (auto at = rest.find(kMemberStart); at != std::string_view::npos; at = rest.find(kMemberStart)) {
+      unpack(rest.substr(0, at));
+      end_member();
+      unpack(kMemberStart);
+      rest.remove_prefix(at + kMemberStart.size());
+    }
+    // The next block may complete the start of a member.
+    const auto kept = std::min(rest.size(), kMemberStart.size() - 1);
+    unpack(rest.substr(0, rest.size() - kept));
+    held_.erase(0, held_.size() - kept);
   }
   void end() {
-    if (packed_.value_or(false) && (broken_ || !unpacker_.is_whole())) {
-      into_.cut();
-    } else {
-      into_.end();
-    }
+    unpack(held_);
+    end_member();
+    into_.end();
   }
 
  private:
+  void unpack(std::string_view packed) {
+    if (packed.empty() || broken_) return;
+    broken_ = !unpacker_->add(packed, [this](std::string_view text) { into_.add(text); });
+  }
+  void end_member() {
+    if (!broken_ && unpacker_->is_whole()) return;
+    into_.cut();
+    unpacker_ = std::make_unique<Gunzip>();
+    broken_ = false;
+  }
+
   Reader& into_;
-  Gunzip unpacker_;
+  std::unique_ptr<Gunzip> unpacker_ = std::make_unique<Gunzip>();
+  std::string held_;
   std::optional<bool> packed_;
   bool broken_ = false;
 };

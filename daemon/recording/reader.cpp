@@ -298,6 +298,7 @@ struct Reader::Impl {
     if (!now) return;
     end_look();
     ++outcome.rounds;
+    last_whole = now->round.at;
     parts.take(*std::exchange(now, std::nullopt));
   }
 
@@ -308,6 +309,7 @@ struct Reader::Impl {
   std::shared_ptr<const Run> run;
   std::optional<Recorded> now;
   std::size_t facts = 0;  ///< of `now`
+  std::optional<WallTime> last_whole;
   Outcome outcome;
 };
 
@@ -337,6 +339,7 @@ void Reader::end() {
 }
 
 void Reader::cut() {
+  if (impl_->outcome.cuts++ == 0) impl_->outcome.first_cut_after = impl_->last_whole;
   impl_->line_so_far.clear();
   impl_->now.reset();
 }

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -45,8 +46,10 @@ class Reader {
 
   struct Outcome {
     std::uint64_t rounds = 0;
-    std::uint64_t skipped = 0;  ///< lines that cannot be read
-    std::string problem;        ///< of the first of them
+    std::uint64_t skipped = 0;                ///< lines that cannot be read
+    std::string problem;                      ///< of the first of them
+    std::uint64_t cuts = 0;                   ///< places at which the recording is truncated or damaged
+    std::optional<WallTime> first_cut_after;  ///< the last whole round before the first cut
   };
   const Outcome& outcome() const;
 

@@ -122,6 +122,31 @@ TEST(Recording, WhereverTheFileWasCutOnlyWholeRoundsAreRead) {
   }
 }
 
+TEST(Recording, DamageIsReportedAndReadingResumesAtTheNextMember) {
+  const journal::Scratch scratch;
+  const auto file = scratch.path("damaged.rec.gz");
+  const auto one = gzip(write_one(filled_round()));
+  const auto read_bytes = [&](const std::string& bytes) {
+    std::ofstream(file, std::ios::trunc) << bytes;
+    return read([&](Reader& into) { EXPECT_TRUE(read_file(file, into)); });
+  };
+  // More than one block of the file.
+  std::string rest;
+  for (int i = 0; i < 200; ++i) rest += one;
+  const auto whole = read_bytes(rest);
+  EXPECT_EQ(whole.all.size(), 200U);
+  EXPECT_EQ(whole.outcome.cuts, 0U);
+  auto overwritten = one;
+  overwritten.replace(10, 20, 20, '\xFF');
+  for (const auto& damaged : {overwritten, one.substr(0, one.size() / 2)}) {
+    const auto found = read_bytes(std::string(one).append(damaged).append(rest));
+    EXPECT_EQ(found.all.size(), 201U);
+    EXPECT_EQ(found.outcome.cuts, 1U);
+    EXPECT_EQ(found.outcome.first_cut_after, found.all.front().round.at);
+  }
+  EXPECT_EQ(read_bytes(rest.substr(0, rest.size() - one.size() / 2)).outcome.cuts, 1U);
+}
+
 TEST(Recording, SaysWhatCannotBeRead) {
   const auto good = write_one(filled_round());
   EXPECT_THAT(read_text("time=now level=info\n").outcome.problem, HasSubstr("not a quorumwatch recording"));
