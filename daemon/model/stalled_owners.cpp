@@ -8,6 +8,7 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/metric_names.hpp"
 
 namespace qw {
 namespace {
@@ -17,7 +18,7 @@ using GroupAndTopic = std::pair<std::string_view, std::string_view>;
 std::map<GroupAndTopic, std::set<std::int64_t>> stalled_partitions(const Round& round) {
   std::map<GroupAndTopic, std::set<std::int64_t>> out;
   for (const auto& [series, value] : round.samples) {
-    if (series->family->name != "quorumwatch_consumer_partition_status" || value != 1) continue;
+    if (series->family->name != metric::kConsumerPartitionStatus || value != 1) continue;
     const auto& labels = series->labels;
     if (labels.get("status") != name(ConsumerStatus::stalled)) continue;
     if (const auto partition = parse_int64(labels.get("partition")))

@@ -68,7 +68,7 @@ inline constexpr MetricFamily kPartitionSeconds{
     "Age of the group's oldest unconsumed message in the partition. Exported only for the most lagging and "
     "unhealthy partitions.",
     "consumer_group topic partition"};
-inline constexpr MetricFamily kPartitionStatus{"quorumwatch_consumer_partition_status", gauge,
+inline constexpr MetricFamily kPartitionStatus{metric::kConsumerPartitionStatus, gauge,
                                                "1 for the partition's current status, unless it is ok. "
                                                "Exported only for the most lagging and unhealthy partitions.",
                                                "consumer_group topic partition status"};
