@@ -108,6 +108,15 @@ void keep_one_each(Round& round) {
 
 }  // namespace
 
+std::vector<const MetricFamily*> round_families() {
+  std::vector<const MetricFamily*> out;
+  const auto add = [&out](const auto& families) { out.insert(out.end(), families.begin(), families.end()); };
+  add(target_families());
+  add(signals::signal_families());
+  for (const auto* kind : probe_kinds()) add(kind->metrics);
+  return out;
+}
+
 std::span<const MetricFamily* const> target_families() {
   static const auto kFamilies = [] {
     std::vector<const MetricFamily*> all{&kProbeSuccess, &kWarnings};

@@ -17,6 +17,8 @@ namespace qw::probes {
 
 /// Families that every target reports, whatever its kind, for the metric reference.
 std::span<const MetricFamily* const> target_families();
+/// Every family that a round of any system can contain. A family may be listed more than once.
+std::vector<const MetricFamily*> round_families();
 
 /// By scope, since when nobody leads.
 using Absences = std::map<std::string, SteadyTime>;

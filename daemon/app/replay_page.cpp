@@ -83,7 +83,9 @@ std::string replay_page(std::string_view alert, std::string_view path, const Rep
   const auto& span = week.outcome.span;
   {
     const auto section = status::begin_section(html, "week", "This week");
-    if (!span.from) {
+    if (const auto found = week.outcome.unrecorded.find(alert); found != week.outcome.unrecorded.end()) {
+      html.leaf("p", "This alert cannot be replayed, because " + found->second + " is not recorded.");
+    } else if (!span.from) {
       html.leaf(
           "p",
           "No data was recorded this week. Either recording has just started or recording.max_bytes is 0.");

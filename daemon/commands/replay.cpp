@@ -55,11 +55,14 @@ void print_fired(const std::vector<Fired>& now, const std::optional<std::vector<
   for (const auto& fired : *then) {
     if (!find_same(fired, now, replay::kSlack)) gone.add(cells_of(fired, span));
   }
-  if (gone.size() > 0) {
-    out << '\n'
-        << gone.print(false)
-        << "\nAlerts about quorumwatch itself are not replayed, because its own metrics are not recorded.\n";
-  }
+  if (gone.size() > 0) out << '\n' << gone.print(false);
+}
+
+void print_unrecorded(const replay::Unrecorded& unrecorded, std::ostream& out) {
+  if (unrecorded.empty()) return;
+  out << "\nThese alerts cannot be replayed, because they read metrics that are not recorded:";
+  for (const auto& [alert, metric] : unrecorded) out << ' ' << sanitize(alert);
+  out << '\n';
 }
 
 void print_sums(const std::vector<Fired>& now, const Span& span, std::ostream& out) {
@@ -153,10 +156,16 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     err << fmt::format("quorumwatch: {}\n", played.error().message());
     return 1;
   }
-  const auto& [span, fired, outcome] = *played;
+  const auto& [span, fired, unrecorded, outcome] = *played;
   if (outcome.skipped > 0) {
     err << fmt::format("quorumwatch: {} line{} of the recording cannot be read: {}\n", outcome.skipped,
                        outcome.skipped == 1 ? "" : "s", outcome.problem);
+  }
+  if (outcome.cuts > 0) {
+    err << fmt::format(
+        "quorumwatch: the recording is truncated or damaged {}{}; probe rounds are missing\n",
+        outcome.first_cut_after ? "after " + time_of(*outcome.first_cut_after) : "at its start",
+        outcome.cuts > 1 ? fmt::format(", and in {} more places", outcome.cuts - 1) : "");
   }
   if (span.rounds == 0) {
     err << "quorumwatch: the recording has no data for that time range\n";
@@ -182,6 +191,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     print_fired(now, then, span, out);
     print_sums(now, span, out);
   }
+  print_unrecorded(unrecorded, out);
   out.flush();
   return out ? 0 : 1;
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "daemon/rules/history.hpp"
+#include "daemon/rules/pace.hpp"
 
 namespace qw {
 namespace {
@@ -13,7 +14,7 @@ using std::chrono::milliseconds;
 
 /// A group follows the news of rounds that it looks at, but not more often than this, and after a rest of so
 /// many times as long as it took: with many targets there are always news.
-constexpr Nanoseconds kLeastGap = milliseconds(300);
+constexpr Nanoseconds kLeastGap = milliseconds(rules::kLeastGapMillis);
 constexpr int kRests = 20;
 /// A rule that looks at more points than this is left to a worker: a quarter of a millisecond's work.
 constexpr std::size_t kPointsOnLoop = 2'000;
@@ -56,25 +57,6 @@ std::size_t alerts_of(const rules::RuleEngine& engine) {
   std::size_t sum = 0;
   for (std::size_t i = 0; i < engine.size(); ++i) sum += alerts_of(engine.group(i));
   return sum;
-}
-
-/// In how long the next `for` or `keep_firing_for` of an alert ends, if that is within the group's interval.
-std::optional<rules::Millis> next_time_up(const rules::ActiveGroup& group, rules::Millis now) {
-  std::optional<rules::Millis> first;
-  const auto ends = [&](rules::Millis since, rules::Millis length) {
-    const auto left = length - (now - since);
-    if (left > 0 && left <= first.value_or(group.interval())) first = left;
-  };
-  for (std::size_t i = 0; i < group.size(); ++i) {
-    if (!group.alerts(i)) continue;
-    const auto& rule = *group.group().rules[i];
-    for (const auto& entry : group.alerts(i)->all()) {
-      const auto& alert = *entry.alert;
-      if (alert.state == rules::AlertState::pending) ends(alert.active_at, rule.hold);
-      if (alert.keep_firing_since) ends(*alert.keep_firing_since, rule.keep_firing);
-    }
-  }
-  return first;
 }
 
 }  // namespace
@@ -295,7 +277,7 @@ Task<void> RuleRunner::cycle(std::size_t number) {
   // Groups run together, and alone where an alert's time is up. One with many alerts keeps its own beat.
   if (alerts_of(group) <= kAlertsOnLoop) {
     due.regular = next_tick(started, interval);
-    if (const auto up = next_time_up(group, at(started)))
+    if (const auto up = rules::next_time_up(group, at(started)))
       due.regular = started + std::min<Nanoseconds>(due.regular - started, milliseconds(*up));
     due.at = std::min(due.at, due.regular);
   }

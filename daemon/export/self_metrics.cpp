@@ -12,6 +12,7 @@
 #include "daemon/base/version.hpp"
 #include "daemon/export/own_registry.hpp"
 #include "daemon/export/process_metrics.hpp"
+#include "daemon/model/probe_counters.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -58,15 +59,8 @@ constexpr MetricFamily kLastSuccess{
     "quorumwatch_probe_last_success_timestamp_seconds", gauge,
     "Unix time at which the last successful probe round started. Absent before the first one.",
     "system target"};
-constexpr MetricFamily kUnanswered{"quorumwatch_probe_members_unanswered_total", counter,
-                                   "Failed probes of individual members.", "system target reason"};
-constexpr MetricFamily kFailures{"quorumwatch_probe_round_failures_total", counter,
-                                 "Probe rounds in which the probes of all members failed.",
-                                 "system target reason"};
 constexpr MetricFamily kMissed{"quorumwatch_probe_rounds_missed_total", counter,
                                "Probe rounds skipped because the previous one was still running.",
-                               "system target"};
-constexpr MetricFamily kRounds{"quorumwatch_probe_rounds_total", counter, "Completed probe rounds.",
                                "system target"};
 constexpr MetricFamily kLateness{"quorumwatch_probe_start_lateness_seconds", histogram,
                                  "Delay between the scheduled and actual start of a probe round.", ""};
@@ -81,32 +75,19 @@ constexpr MetricFamily kLastJump{
 constexpr MetricFamily kJumps{"quorumwatch_wall_clock_jumps_total", counter,
                               "Steps of the local wall clock relative to the monotonic clock.", ""};
 
-constexpr std::array kFamilies{kBuildInfo,
-                               kConfigSuccessful,
-                               kConfigTimestamp,
-                               kTaskFailures,
-                               kDnsInFlight,
-                               kLoopLag,
-                               kHttpAcceptFailures,
-                               kHttpConnections,
-                               kHttpEvicted,
-                               kHttpTimeouts,
-                               kLogDropped,
-                               kDuration,
-                               kLastSuccess,
-                               kUnanswered,
-                               kFailures,
-                               kMissed,
-                               kRounds,
-                               kLateness,
-                               kInFlight,
-                               kDnsCacheAge,
-                               kLiveCoroutines,
-                               kSeries,
-                               kSeriesDropped,
-                               kTargets,
-                               kLastJump,
-                               kJumps};
+constexpr std::array kFamilies{kBuildInfo,          kConfigSuccessful,
+                               kConfigTimestamp,    kTaskFailures,
+                               kDnsInFlight,        kLoopLag,
+                               kHttpAcceptFailures, kHttpConnections,
+                               kHttpEvicted,        kHttpTimeouts,
+                               kLogDropped,         kDuration,
+                               kLastSuccess,        kProbeMembersUnanswered,
+                               kProbeRoundFailures, kMissed,
+                               kProbeRounds,        kLateness,
+                               kInFlight,           kDnsCacheAge,
+                               kLiveCoroutines,     kSeries,
+                               kSeriesDropped,      kTargets,
+                               kLastJump,           kJumps};
 
 /// From 100 us, what a quiet machine shows, to 10 s, after which the watchdog has ended us.
 prometheus::Histogram& add_lateness(prometheus::Registry& registry, const MetricFamily& family) {
@@ -117,14 +98,6 @@ prometheus::Histogram& add_lateness(prometheus::Registry& registry, const Metric
       .Help(std::string(family.help))
       .Register(registry)
       .Add({}, bounds);
-}
-
-/// Why a whole round failed: what most of its members failed with.
-ErrorKind main_reason(const Round& round) {
-  std::map<ErrorKind, int> seen;
-  for (const auto& unanswered : round.facts.unanswered) ++seen[unanswered.error.kind()];
-  const auto most = std::ranges::max_element(seen, {}, [](const auto& pair) { return pair.second; });
-  return most == seen.end() ? ErrorKind::internal : most->first;
 }
 
 void add_target_labels(const std::map<TargetId, Labels>& labels, prometheus::ClientMetric& metric) {
@@ -189,9 +162,9 @@ struct SelfMetrics::Impl {
   // In order of the class's setters; each family is registered once and lives as long as the registry.
   prometheus::Histogram& lateness = add_lateness(registry, kLateness);
   CounterFamily& missed = add_counter(registry, kMissed);
-  CounterFamily& rounds = add_counter(registry, kRounds);
-  CounterFamily& failures = add_counter(registry, kFailures);
-  CounterFamily& unanswered = add_counter(registry, kUnanswered);
+  CounterFamily& rounds = add_counter(registry, kProbeRounds);
+  CounterFamily& failures = add_counter(registry, kProbeRoundFailures);
+  CounterFamily& unanswered = add_counter(registry, kProbeMembersUnanswered);
   GaugeFamily& durations = add_gauge(registry, kDuration);
   GaugeFamily& last_successes = add_gauge(registry, kLastSuccess);
   prometheus::Histogram& loop_lag = add_lateness(registry, kLoopLag);

@@ -20,9 +20,12 @@ Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<r
                      const rules::GroupSettings& settings, const std::stop_token& stop,
                      const Tunings& tunings, const OnRound& on_round) {
   std::list<RuleThread> tried;
-  for (auto& groups : rules) tried.emplace_back(std::move(groups), settings);
-  SignalPlayer signals(tunings);
   Outcome out;
+  for (auto& groups : rules) {
+    out.unrecorded.merge(find_unrecorded(groups));
+    tried.emplace_back(std::move(groups), settings);
+  }
+  SignalPlayer signals(tunings);
   auto& span = out.span;
   const auto take = [&](recording::Recorded recorded) {
     if (stop.stop_requested()) throw Stopped();

@@ -9,6 +9,7 @@
 #include "daemon/recording/reader.hpp"
 #include "daemon/replay/fired.hpp"
 #include "daemon/replay/tunings.hpp"
+#include "daemon/replay/unrecorded.hpp"
 #include "daemon/rules/rule_group.hpp"
 
 namespace qw::replay {
@@ -24,6 +25,7 @@ struct Span {
 struct Outcome {
   Span span;
   std::vector<std::vector<Fired>> fired;  ///< by each set of rules, in their order
+  Unrecorded unrecorded = {};             ///< of all sets
   recording::Reader::Outcome read;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "daemon/rules/history.hpp"
+#include "daemon/rules/pace.hpp"
 
 namespace qw::replay {
 namespace {
@@ -42,29 +43,53 @@ void RulePlayer::restart(Millis now) {
   since_ = now;
   due_.clear();
   for (std::size_t i = 0; i < engine_.size(); ++i)
-    due_.push_back(now + std::min<Millis>(engine_.group(i).interval(), 1000));
+    due_.push_back({.at = now + std::min<Millis>(engine_.group(i).interval(), 1000), .last = 0});
 }
 
 void RulePlayer::hear(const RoundPtr& round) {
   const auto now = millis(round->finished);
   if (now - heard_ > kGap) restart(now);
   heard_ = std::max(heard_, now);
-  while (true) {
-    const auto next = std::ranges::min_element(due_);
-    if (next == due_.end() || *next > now) break;
-    const auto group = static_cast<std::size_t>(next - due_.begin());
-    evaluate(group, *next);
-    *next += engine_.group(group).interval();
-  }
+  evaluate_due(heard_ - 1);
+  auto& target = targets_.try_emplace(round->target, round->target).first->second;
   store_.publish(round);
-  if (targets_[round->target].hear(*round, now).changed) health_ = nullptr;
+  store_.publish(target.counters.count(*round));
+  const auto heard = target.seen.hear(*round, now);
+  if (heard.changed) health_ = nullptr;
+  if (heard.names) target.groups = engine_.groups_of(round->target, *heard.names);
+  if (has_changes(*round) || heard.news) {
+    for (const auto group : target.groups) {
+      auto& due = due_[group];
+      due.at = std::min(due.at, std::max(heard_, due.last + rules::kLeastGapMillis));
+    }
+  }
+  evaluate_due(heard_);
+}
+
+/// Whether the daemon would have journalled something for this round.
+bool RulePlayer::has_changes(const Round& round) {
+  const auto before = changes_.changes();
+  changes_.on_round(round);
+  return changes_.changes() != before;
+}
+
+void RulePlayer::evaluate_due(Millis now) {
+  while (true) {
+    const auto next = std::ranges::min_element(due_, {}, &Due::at);
+    if (next == due_.end() || next->at > now) return;
+    const auto number = static_cast<std::size_t>(next - due_.begin());
+    evaluate(number, next->at);
+    const auto& group = engine_.group(number);
+    next->last = next->at;
+    next->at += rules::next_time_up(group, next->at).value_or(group.interval());
+  }
 }
 
 std::shared_ptr<const rules::DataHealth> RulePlayer::health() {
   if (health_) return health_;
   auto made = std::make_shared<rules::DataHealth>();
   made->since = since_;
-  for (const auto& [id, target] : targets_) made->targets.push_back(target.health(id));
+  for (const auto& [id, target] : targets_) made->targets.push_back(target.seen.health(id));
   return health_ = std::move(made);
 }
 

@@ -5,14 +5,17 @@
 #include <vector>
 
 #include "daemon/journal/alert_watch.hpp"
+#include "daemon/journal/watch.hpp"
 #include "daemon/promql/store_source.hpp"
+#include "daemon/replay/round_counters.hpp"
 #include "daemon/rules/rule_engine.hpp"
 #include "daemon/rules/seen_target.hpp"
 #include "daemon/store/store.hpp"
 
 namespace qw::replay {
 
-/// Rules that look at past rounds as if they came now: each group on its interval, and as the daemon does it.
+/// Evaluates rules on past rounds when the daemon would have: on each group's interval, when a `for` ends,
+/// and after a round that reports a change.
 class RulePlayer {
  public:
   RulePlayer(std::vector<rules::RuleGroup> groups, rules::GroupSettings settings);
@@ -23,7 +26,21 @@ class RulePlayer {
   std::vector<journal::Event> take_events() { return std::exchange(events_, {}); }
 
  private:
+  struct Due {
+    rules::Millis at = 0;
+    rules::Millis last = 0;
+  };
+  struct Target {
+    explicit Target(const TargetId& id) : counters(id) {}
+
+    rules::SeenTarget seen;
+    std::vector<std::size_t> groups;  ///< that select its series
+    RoundCounters counters;
+  };
+
   void restart(rules::Millis now);
+  void evaluate_due(rules::Millis now);
+  bool has_changes(const Round& round);
   void evaluate(std::size_t group, rules::Millis at);
   void write_series(const rules::ActiveGroup& group, const rules::ActiveGroup::Output& output);
   std::shared_ptr<const rules::DataHealth> health();
@@ -33,8 +50,9 @@ class RulePlayer {
   store::Store store_{store::Store::Options()};
   promql::StoreIndex index_{store_};
   rules::RuleEngine engine_;
-  std::vector<rules::Millis> due_;  ///< of each group
-  std::map<TargetId, rules::SeenTarget> targets_;
+  std::vector<Due> due_;  ///< of each group
+  std::map<TargetId, Target> targets_;
+  journal::Watch changes_;
   std::shared_ptr<const rules::DataHealth> health_;  ///< null: it changed
   rules::Millis since_ = 0, heard_ = 0;
   std::uint64_t rounds_ = 0;  ///< that rules have written

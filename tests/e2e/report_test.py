@@ -121,6 +121,13 @@ class Report(unittest.TestCase):
         for name in (*self.address.values(), "sessions"):
             self.assertNotIn(name, told)
         self.assertEqual(len([line for line in self.replay(sent).splitlines() if "member=member-" in line]), len(rows))
+        os.truncate(sent, os.path.getsize(sent) - 20)
+        done = subprocess.run([DAEMON, "replay", f"--config.file={self.folder}/q.yml", sent], capture_output=True, text=True, check=False)
+        self.assertRegex(done.stderr, r"the recording is truncated or damaged after \d{4}-")
+        for command in ("record", "report"):
+            with open("/dev/full", "wb") as full:
+                done = subprocess.run([DAEMON, command, f"--storage.path={self.state}"], stdout=full, stderr=subprocess.PIPE, text=True, check=False)
+            self.assertEqual((done.returncode, done.stderr), (1, "quorumwatch: cannot write the output: No space left on device\n"))
         halved = os.path.join(self.folder, "none.rules.yml")
         with open(halved, "w") as out:
             json.dump({"groups": [{"name": "g", "rules": [{"alert": "Other", "expr": "quorumwatch_leaders > 5"}]}]}, out)

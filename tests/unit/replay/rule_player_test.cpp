@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "daemon/replay/fired.hpp"
+#include "daemon/replay/unrecorded.hpp"
 
 namespace qw::replay {
 namespace {
@@ -15,6 +16,8 @@ constexpr std::string_view kRules = R"(groups:
 - name: g
   rules:
   - {alert: Absent, expr: quorumwatch_leader_absent_seconds > 0, for: 20s}
+  - {alert: AtOnce, expr: quorumwatch_leader_absent_seconds > 1000}
+  - {alert: Failing, expr: 'increase(quorumwatch_probe_members_unanswered_total{reason="timeout"}[1m]) > 2'}
   - {record: seen, expr: count(quorumwatch_leader_absent_seconds)}
   - {alert: Seen, expr: seen > 0, for: 1h}
 )";
@@ -24,9 +27,9 @@ class Played {
   Played() : player_(rules::read_rule_file(kRules, "r.yml").groups, settings()) {}
 
   /// Rounds each 5 s, in which nobody has led for so long.
-  void rounds(int count, double absent) {
+  void rounds(int count, double absent, Nanoseconds interval = 5s, bool member_fails = false) {
     for (int i = 0; i < count; ++i) {
-      now_ += 5s;
+      now_ += interval;
       samples_.add(kAbsent, absent > 0 ? absent + i * 5 : 0);
       auto round = std::make_shared<Round>();
       round->target = {.system = "etcd", .name = "a"};
@@ -34,6 +37,10 @@ class Played {
       round->started = round->finished = now_;
       round->success = true;
       round->samples = samples_.take();
+      if (member_fails) {
+        round->facts.unanswered.push_back(
+            {.member = "m", .asked = {}, .error = Error(ErrorKind::timeout, "timed out")});
+      }
       player_.hear(round);
     }
     for (const auto& event : player_.take_events()) book_.hear(event);
@@ -72,6 +79,48 @@ TEST(RulePlayer, AnAlertFiresFromWhenItsConditionHasHeldForLongEnough) {
   ASSERT_EQ(played.fired().size(), 1U);
   ASSERT_TRUE(played.fired()[0].to);
   EXPECT_NEAR(seconds(played.fired()[0].lasted(played.now())), 40, 10);
+}
+
+TEST(RulePlayer, AnAlertFiresWhenItsForEndsNotAtTheNextInterval) {
+  Played played;
+  played.rounds(22, 0, 1s);
+  played.rounds(1, 5, 1s, true);
+  const auto began = played.now();
+  played.rounds(30, 5, 1s);
+  ASSERT_EQ(played.fired().size(), 1U);
+  EXPECT_EQ(played.fired()[0].from - began, 20s);
+}
+
+TEST(RulePlayer, AFaultBetweenTwoIntervalsIsRaisedEachTime) {
+  Played played;
+  for (int i = 0; i < 4; ++i) {
+    played.rounds(28, 0, 1s);
+    played.rounds(2, 2000, 1s, true);
+  }
+  EXPECT_EQ(std::ranges::count(played.fired(), "AtOnce", &Fired::alert), 4);
+}
+
+TEST(RulePlayer, RebuildsTheProbeCounters) {
+  Played played;
+  played.rounds(12, 0);
+  EXPECT_TRUE(played.fired().empty());
+  played.rounds(6, 0, 5s, true);
+  EXPECT_EQ(std::ranges::count(played.fired(), "Failing", &Fired::alert), 1);
+}
+
+TEST(Unrecorded, NamesTheAlertsThatReadOtherMetricsThanThoseOfTargets) {
+  const auto groups = rules::read_rule_file(R"(groups:
+- name: g
+  rules:
+  - {alert: Target, expr: leaders > 1 or quorumwatch_probe_rounds_total > 0}
+  - {alert: Daemon, expr: quorumwatch_leaders > 1 or process_open_fds > 1}
+  - {alert: Indirect, expr: files > 1}
+  - {record: leaders, expr: sum(quorumwatch_leaders)}
+  - {record: files, expr: sum(process_open_fds)}
+)",
+                                            "r.yml")
+                          .groups;
+  EXPECT_EQ(find_unrecorded(groups), (Unrecorded{{"Daemon", "process_open_fds"}, {"Indirect", "files"}}));
 }
 
 // The daemon was down: it evaluated nothing in that time, and knows again what it sees then.
