@@ -101,11 +101,9 @@ class RunbookVariables;
 
 /// A kind of target, one line in registry.cpp.
 struct ProbeKind {
-  std::string_view system;    ///< the word in the configuration and in the label: "etcd"
-  std::string_view summary;   ///< one line
-  std::string_view measures;  ///< the three sentences that open its file, printed by `quorumwatch probes`
-  std::string_view asks;      ///< protocol and permission needed
-  std::string_view cannot_see;
+  std::string_view system;                       ///< the word in the configuration and in the label: "etcd"
+  std::string_view summary;                      ///< one line
+  std::string_view asks;                         ///< protocol and permission needed
   std::span<const MetricFamily* const> metrics;  ///< families of its own, besides those of the signals
   /// Declares the kind's configuration keys and returns how to make the probe from what was read. Also called
   /// with a describing Fields to print the reference; then the maker is thrown away.

@@ -155,13 +155,9 @@ extern const ProbeKind kHost;
 const ProbeKind kHost{
     .system = "host",
     .summary = "The local host",
-    .measures =
-        "The local clock as reported by the kernel and chronyd, clock steps and suspends. TCP "
-        "retransmissions per peer, grouped by the ports of the configured systems.",
     .asks =
         "The kernel (adjtimex, sock_diag) and, if it responds, chronyd on the loopback interface. No "
         "permissions are required.",
-    .cannot_see = "Connections in other network namespaces. Traffic sent before the first probe round.",
     .metrics = kFamilies,
     .read = read,
 };

@@ -148,15 +148,9 @@ extern const ProbeKind kClocks;
 const ProbeKind kClocks{
     .system = "clocks",
     .summary = "Remote clocks, probed with NTP, chrony or the HTTP Date header",
-    .measures =
-        "The offset of each clock from the local clock and from the other members, with error bounds. Each "
-        "clock's self-reported state. Which clock is the outlier.",
     .asks =
         "NTP (UDP 123). chrony tracking and sources (UDP 323; remote access requires `cmdallow`). HTTP HEAD "
         "requests, timed to arrive as the server's second changes.",
-    .cannot_see =
-        "Asymmetric network delay, which widens the error bound. A Date header cached by a proxy or the "
-        "server (set `date_kept`).",
     .metrics = chrony_families(),
     .read = read,
 };

@@ -240,15 +240,9 @@ extern const ProbeKind kNodes;
 const ProbeKind kNodes{
     .system = "nodes",
     .summary = "Round-trip time, packet loss and clock offset to other nodes, using STAMP, ICMP or TCP",
-    .measures =
-        "Round-trip time to each node, with its error bound. Packet loss in each direction, duplicates, "
-        "reordering and late replies. Each node's clock offset.",
     .asks =
         "STAMP or TWAMP Light reflectors over UDP (no permissions required), ICMP echo (requires "
         "net.ipv4.ping_group_range or CAP_NET_RAW), or a TCP handshake.",
-    .cannot_see =
-        "The direction of packet loss, unless the reflector counts packets. Which equal-cost path a packet "
-        "took.",
     .metrics = kFamilies,
     .read = read,
 };

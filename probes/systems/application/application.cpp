@@ -276,14 +276,7 @@ extern const ProbeKind kApplication;
 const ProbeKind kApplication{
     .system = "application",
     .summary = "Any service whose instances report over HTTP whether they are the leader",
-    .measures =
-        "Which instances are leaders, whether there are two leaders at the same time, whether the leader "
-        "makes progress, and whether it holds its lock.",
     .asks = "GET of one path on every instance. The response is JSON or Prometheus metrics.",
-    .cannot_see =
-        "Clocks. The cause of a leader change. Leaders that come and go between two probes (the target that "
-        "reads the lock counts them). Only a running daemon compares the leader with the lock holder; `once` "
-        "does not.",
     .metrics = kFamilies,
     .read = read,
     .programs = kApplicationPrograms,

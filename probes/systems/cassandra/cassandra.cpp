@@ -153,16 +153,9 @@ extern const ProbeKind kCassandra;
 const ProbeKind kCassandra{
     .system = "cassandra",
     .summary = "Cassandra 4.0 to 5.0, through CQL",
-    .measures =
-        "Schema disagreement; which peers each node considers down, and whether they are in fact running; "
-        "failed node replacements; with `staleness`, how long reads at ONE return stale data.",
     .asks =
         "system.local and system.peers_v2 (any role) and system_views.gossip_info (requires SELECT); with "
         "`staleness`, SELECT and MODIFY on the staleness table.",
-    .cannot_see =
-        "Which peers a node considers down, if it has no gossip_info table (early 4.0) or is probed only "
-        "once. Differences between replicas in rows other than the staleness row. A read at ONE may be "
-        "served by a replica other than the queried node.",
     .metrics = kCassandraFamilies,
     .read = read_cassandra,
     .programs = kCassandraPrograms,

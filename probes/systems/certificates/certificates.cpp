@@ -77,16 +77,9 @@ extern const ProbeKind kCertificates;
 const ProbeKind kCertificates{
     .system = "certificates",
     .summary = "Certificates on TLS ports and in files",
-    .measures =
-        "Expiry of each certificate and its CAs, and which members' clocks already make a certificate "
-        "invalid. Overdue renewals. Files that are newer than the served certificate. Every target with "
-        "`tls` exports these metrics for its members.",
     .asks =
         "A TLS handshake every minute (every 10 minutes for other targets), and 10 times as often while a "
         "renewal is due. No permissions are required.",
-    .cannot_see =
-        "Client certificates that are not in `files`. A member's clock, unless another target uses the same "
-        "host name. A CA certificate that is neither served nor in `ca_file`.",
     .metrics = certificate_families(),
     .read = read_certificates,
     .reads_others = true,

@@ -158,12 +158,7 @@ const ProbeKind kCockroachdb{
     .summary =
         "CockroachDB, through each node's HTTP endpoint; tested only against a recorded reply from 19.2.2, "
         "not against a running server",
-    .measures =
-        "Which nodes are ready, whether they agree on the number of live nodes, their clock offsets relative "
-        "to the offset at which a node shuts down, and ranges without a quorum or a leaseholder.",
     .asks = "GET /health?ready=1 and /_status/vars on every node. No permissions are required.",
-    .cannot_see =
-        "Liveness epochs. A dead node that was never decommissioned, unless it is still listed in `members`.",
     .metrics = kCockroachFamilies,
     .read = read_cockroachdb,
     .programs = kCockroachdbPrograms,

@@ -281,15 +281,9 @@ extern const ProbeKind kConsul;
 const ProbeKind kConsul{
     .system = "consul",
     .summary = "Consul servers, through each server's HTTP API",
-    .measures =
-        "The leader and its Raft term, each server's log lag, and the failure tolerance; each server's view "
-        "of the gossip pool; the holder of each of `locks`.",
     .asks =
         "GET /v1/agent/self (ACL: agent:read), /v1/operator/raft/configuration (operator:read) and "
         "/v1/agent/members (node:read); with `locks`, /v1/kv (key:read) and /v1/session/info (session:read).",
-    .cannot_see =
-        "The view of client agents, and WAN gossip. Which servers are voters, without operator:read. Lock "
-        "holders that come and go between two probes, if the key is deleted each time.",
     .metrics = kFamilies,
     .read = read,
     .programs = kConsulPrograms,

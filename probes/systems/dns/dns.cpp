@@ -231,15 +231,9 @@ extern const ProbeKind kDns;
 const ProbeKind kDns{
     .system = "dns",
     .summary = "DNS names that change on failover, checked at the resolvers that clients use",
-    .measures =
-        "The TTL of each name's whole CNAME chain, compared with `failover_budget`. Which servers return a "
-        "stale address or one that is not the leader's, and for how long.",
     .asks =
         "A and AAAA records for each name from each server, over UDP, at most every 30 s. No permissions are "
         "required.",
-    .cannot_see =
-        "Client-side caches, and open connections to the old address. Individual caches behind an anycast "
-        "address. Which of two resolvers is correct, unless `authoritative` or `follows` is set.",
     .metrics = dns_families(),
     .read = read_dns,
     .reads_others = true,

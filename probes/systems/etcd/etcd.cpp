@@ -390,20 +390,12 @@ extern const ProbeKind kEtcd;
 const ProbeKind kEtcd{
     .system = "etcd",
     .summary = "etcd 3.4 to 3.7, probed at each member's client address",
-    .measures =
-        "The leader and Raft term, each member's replication lag, voters, learners and alarms. The holder of "
-        "each lock in `locks`.",
     .asks =
         "GET /debug/vars (no permissions required). POST /v3/maintenance/status and /v3/cluster/member/list "
         "(with authentication enabled, newer versions require a user, usually without a role). GET /metrics "
         "from a leader that not all voters follow, or from all members if none is the leader. If /v3 is "
         "unavailable, GET /health from one member. With `peer_port`, GET /raft/probing for the clock, and "
         "GET /members if /v3 is unavailable. With `locks`, POST /v3/kv/range and /v3/lease/timetolive.",
-    .cannot_see =
-        "Versions, the cluster ID and which member has an alarm, if /v3 is unavailable. The current Raft "
-        "term, if /debug/vars is unavailable. In that case claims have no epoch, elections are counted from "
-        "leader changes, and an election observed just before its first entry is applied may be counted "
-        "twice. Lock holders that acquire and release a lock between two probes.",
     .metrics = kFamilies,
     .read = read,
     .runbook_variables = add_etcd_variables,

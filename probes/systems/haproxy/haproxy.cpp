@@ -230,16 +230,9 @@ extern const ProbeKind kHaproxy;
 const ProbeKind kHaproxy{
     .system = "haproxy",
     .summary = "HAProxy 2 and 3, probed through the statistics page or stats socket",
-    .measures =
-        "Usable servers in each backend, compared with the expected number. Which server the proxy treats as "
-        "the leader, and whether there are two at once. Load imbalance that weights and cookies do not "
-        "explain. Servers that pass health checks but fail requests.",
     .asks =
         "CSV statistics, from the statistics page (with `stats show-legends`) or from `show stat` on a "
         "socket (level user; level operator for load imbalance).",
-    .cannot_see =
-        "Sessions that an old process keeps after a reload. Load imbalance with hash-based or random "
-        "balancing.",
     .metrics = haproxy_families(),
     .read = read_haproxy,
     .programs = kHaproxyPrograms,

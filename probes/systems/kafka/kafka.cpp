@@ -426,10 +426,6 @@ extern const ProbeKind kKafka;
 const ProbeKind kKafka{
     .system = "kafka",
     .summary = "Kafka 2.4 to 4.x: consumer groups, brokers and the KRaft quorum.",
-    .measures =
-        "Lag per topic, state, members and assignment of each consumer group, Kafka Streams group and share "
-        "group. Which brokers respond. Partitions that are offline, under-replicated or rejecting acks=all "
-        "writes. The KRaft leader and the lag of its voters. Whether `events` arrive once and in order.",
     .asks =
         "Brokers: Metadata, ListGroups, DescribeGroups and its equivalents for newer group protocols, "
         "OffsetFetch, ListOffsets, ListPartitionReassignments and DescribeConfigs (ACL: Describe on the "
@@ -437,13 +433,6 @@ const ProbeKind kKafka{
         "Fetch, if it is unclear whether the remaining offsets contain a message (optional ACL: Read on "
         "topics). Controllers: DescribeQuorum and an empty Fetch (ACL: Describe and ClusterAction on the "
         "cluster).",
-    .cannot_see =
-        "Offsets stored outside Kafka, and changes between two probes. Topics on which the user lacks "
-        "Describe, because Kafka silently omits them (quorumwatch_kafka_partitions shows how many partitions "
-        "are visible). The controller epoch in ZooKeeper mode. The members of share groups and, before Kafka "
-        "4.2, their lag. With Debian 12's librdkafka (2.0.2), the canary cannot authenticate to Kafka 4 with "
-        "SCRAM; quorumwatch_kafka_canary_up is then 0 and the reason is logged. Other Kafka probing is "
-        "unaffected.",
     .metrics = families(),
     .read = &read,
     .threads_ended = &wait_for_kafka_canaries,

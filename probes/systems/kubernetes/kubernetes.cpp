@@ -167,15 +167,9 @@ extern const ProbeKind kKubernetes;
 const ProbeKind kKubernetes{
     .system = "kubernetes",
     .summary = "Kubernetes Leases that controllers use for leader election",
-    .measures =
-        "The holder of each Lease, how often the holder changes and whether the change was planned, and the "
-        "time since the last renewal.",
     .asks =
         "GET /version on every API server, and GET of each Lease on one API server (RBAC: get on these "
         "Leases).",
-    .cannot_see =
-        "Whether a former holder is still working (use an `application` target). Locks in ConfigMaps. The "
-        "cause of a holder change, if the interval is more than a third of the Lease duration.",
     .metrics = kKubernetesFamilies,
     .read = read,
     .programs = kKubernetesPrograms,

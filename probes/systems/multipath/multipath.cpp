@@ -141,13 +141,7 @@ extern const ProbeKind kMultipath;
 const ProbeKind kMultipath{
     .system = "multipath",
     .summary = "Multipath devices on the local host; tested only against a simulated multipathd socket",
-    .measures =
-        "Usable and standby paths of each device, compared with the highest number seen. Flapping paths. I/O "
-        "that is queued indefinitely. Leftover devices.",
     .asks = "`show maps json` on the multipathd socket, and sysfs. No permissions are required.",
-    .cannot_see =
-        "Paths that were already missing at the first probe. Whether all paths use the same portal. A device "
-        "without paths is mistaken for a leftover if a program holds the raw device open but idle.",
     .metrics = kMultipathFamilies,
     .read = read_multipath,
     .programs = kMultipathPrograms,

@@ -297,19 +297,10 @@ extern const ProbeKind kMysql;
 const ProbeKind kMysql{
     .system = "mysql",
     .summary = "MySQL 8.0 to 9 and MariaDB 10.6 to 11: replication, Group Replication, Galera, Aurora",
-    .measures =
-        "Which servers are writable and which is the primary, replica lag in transactions and seconds, "
-        "stopped replication threads and their errors, errant transactions, hanging commits and "
-        "semi-synchronous fallback. In multi-primary clusters: which members have a majority, which are "
-        "synced, and Galera flow control.",
     .asks =
         "SHOW GLOBAL VARIABLES and STATUS (no privilege), SHOW REPLICA STATUS (REPLICATION CLIENT, or "
         "REPLICA MONITOR in MariaDB) and, with Group Replication, "
         "performance_schema.replication_group_members (SELECT).",
-    .cannot_see =
-        "Writes that are not in a binary log, and errant transactions that another server wrote. In MariaDB "
-        "and Group Replication, commits that hang on a full binary log disk. Without GTIDs, on Aurora and in "
-        "multi-primary clusters, the lag is self-reported and a lower bound.",
     .metrics = kMysqlFamilies,
     .read = read_mysql,
     .threads_ended = &wait_for_handshake_turns,

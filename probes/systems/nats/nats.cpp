@@ -258,14 +258,7 @@ extern const ProbeKind kNats;
 const ProbeKind kNats{
     .system = "nats",
     .summary = "NATS JetStream 2.9 and later, through the monitoring port",
-    .measures =
-        "The leader, term and failure tolerance of the meta group and of each stream; the lag of replicas, "
-        "durable consumers, mirrors and sources; full storage and full streams.",
     .asks = "GET /jsz, /raftz and /varz on every server. No permissions are required.",
-    .cannot_see =
-        "Terms, if a server has no /raftz (2.9 and early 2.10). Consumers whose leader is not in `members`, "
-        "ephemeral consumers, and accounts beyond the first 1,024. Unread messages that a stream's limits "
-        "removed. Account storage limits.",
     .metrics = kNatsFamilies,
     .read = read_nats,
     .programs = kNatsPrograms,

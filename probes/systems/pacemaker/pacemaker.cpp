@@ -153,16 +153,9 @@ extern const ProbeKind kPacemaker;
 const ProbeKind kPacemaker{
     .system = "pacemaker",
     .summary = "Pacemaker 2.0.3 to 3 and Corosync on this host, with a daemon on each node",
-    .measures =
-        "Which node runs each resource or promoted clone instance (one scope each), as reported by that "
-        "node, and resources that run on two nodes; quorum; unclean and fenced nodes; disabled or failing "
-        "fencing; maintenance mode.",
     .asks =
         "crm_mon and crm_node on this host (requires the haclient group and a read-only ACL), and the same "
         "output from the daemons in `peers`.",
-    .cannot_see =
-        "A node whose daemon is unreachable: a resource running twice is then reported as a risk, not as "
-        "confirmed. Resources in bundles. Individual Corosync rings.",
     .metrics = pacemaker_families(),
     .read = read_pacemaker,
     .programs = kPacemakerPrograms,

@@ -214,19 +214,11 @@ extern const ProbeKind kPostgres;
 const ProbeKind kPostgres{
     .system = "postgres",
     .summary = "PostgreSQL 12 to 18 with streaming replication",
-    .measures =
-        "The primary and its timeline, standby lag and connection state, how far two primaries have "
-        "diverged, commits blocked on synchronous standbys, and WAL retained by replication slots.",
     .asks =
         "pg_stat_replication, pg_stat_wal_receiver, pg_stat_activity, pg_replication_slots and system "
         "functions, over one persistent connection per server (a role in pg_monitor). Measuring how far two "
         "primaries have diverged also requires REPLICATION and a replication line in pg_hba.conf "
         "(TIMELINE_HISTORY), or EXECUTE on pg_read_file(text) with pg_read_server_files.",
-    .cannot_see =
-        "How far two primaries have diverged, without those privileges. A disconnected idle standby, until "
-        "twice its wal_receiver_status_interval has passed. Which pg_stat_replication row belongs to which "
-        "of several standbys on one address, unless they have distinct slots or names. Replica lag if the "
-        "server does not expose its WAL position (Amazon Aurora).",
     .metrics = kFamilies,
     .read = &read,
     .threads_ended = &wait_for_handshake_turns,

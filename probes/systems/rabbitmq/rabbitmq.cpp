@@ -187,17 +187,10 @@ extern const ProbeKind kRabbitmq;
 const ProbeKind kRabbitmq{
     .system = "rabbitmq",
     .summary = "RabbitMQ 3.10 to 4.x, through the management API",
-    .measures =
-        "Consumer lag of each queue and its cause, poison messages and dead letters; the leader of each "
-        "quorum queue and its offline or lagging members; memory and disk alarms; network partitions.",
     .asks =
         "GET /api/overview and /api/nodes on every node; /api/queues, /api/vhosts, /api/exchanges and "
         "/api/bindings on one node. Requires the `monitoring` tag and, on each virtual host, permissions "
         "that match nothing.",
-    .cannot_see =
-        "Which message is the poison message, because no message is consumed. Streams and exclusive queues. "
-        "Replication lag of quorum queues before RabbitMQ 4, and beyond the 20 busiest queues. Values are as "
-        "old as the broker's statistics (5 s).",
     .metrics = kRabbitmqFamilies,
     .read = read_rabbitmq,
     .programs = kRabbitmqPrograms,

@@ -323,20 +323,12 @@ const ProbeKind kRedis{
     .summary =
         "Redis 6 and 7, Valkey and compatible servers: replication with or without Sentinels, and Redis "
         "Cluster.",
-    .measures =
-        "Which node is the master, replication lag, how far two masters have diverged, which master each "
-        "Sentinel reports, and whether the Sentinels could fail over. In a Redis Cluster, the same per "
-        "shard, and unserved slots. The holder of each lock in `locks`. Consumer group lag in `streams`, and "
-        "whether `events` arrive once and in order.",
     .asks =
         "PING, TIME, ROLE and INFO on each data node (ACL: +ping +time +role +info). PING, INFO, SENTINEL "
         "MASTERS and CKQUORUM on each Sentinel (ACL: +ping +info +sentinel|masters +sentinel|ckquorum); "
         "MASTER replaces MASTERS if sentinel_master is set (+sentinel|master). CLUSTER INFO and NODES in a "
         "Redis Cluster (+cluster|info +cluster|nodes). TYPE, PTTL and GET or HKEYS for each lock. XINFO, "
         "XPENDING and XRANGE for each stream.",
-    .cannot_see =
-        "A leader among KeyDB active replicas, which all accept writes. Replies sent to clients, and writes "
-        "that were lost before a probe. Lock holders that come and go between two probes.",
     .metrics = redis_families(),
     .read = &read,
     .runbook_variables = add_redis_variables,

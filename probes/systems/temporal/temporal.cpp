@@ -131,17 +131,10 @@ extern const ProbeKind kTemporal;
 const ProbeKind kTemporal{
     .system = "temporal",
     .summary = "Temporal task queues, probed through the HTTP API (1.22 and later)",
-    .measures =
-        "Size and age of each task queue's backlog, with `workflow` and `activity` as its consumer groups. "
-        "Queues without workers. Workflows whose task fails repeatedly (status poison). A workflow that is "
-        "waiting for a timer or a person does not count as backlog.",
     .asks =
         "GET /api/v1/system-info from every frontend, and task queues from one frontend. If a count is "
         "suspect, the 50 newest running workflows, twice per `consumer_window`. Requires Read on the "
         "namespace.",
-    .cannot_see =
-        "Shard ownership. Sticky tasks. Stuck workflows other than the 50 newest, if the server lacks "
-        "TemporalReportedProblems.",
     .metrics = {},
     .read = read_temporal,
     .programs = kTemporalPrograms,

@@ -226,14 +226,9 @@ extern const ProbeKind kZookeeper;
 const ProbeKind kZookeeper{
     .system = "zookeeper",
     .summary = "ZooKeeper 3.5 to 3.9, and ClickHouse Keeper",
-    .measures = "The leader and its epoch, each follower's lag, and the failure tolerance.",
     .asks =
         "The `srvr` command on every member, which ZooKeeper always allows, and `mntr` on the leader if it "
         "is in 4lw.commands.whitelist. No permissions are required.",
-    .cannot_see =
-        "Clocks. Which member is the leader, if the leader serves no clients (leaderServes=no). Voters "
-        "missing from `members`, if `mntr` is not allowed. ClickHouse Keeper's epochs: its elections are "
-        "counted from leader changes.",
     .metrics = kZookeeperFamilies,
     .read = read,
     .runbook_variables = add_zookeeper_variables,

@@ -12,8 +12,6 @@
 
 namespace qw::probes {
 
-extern const ProbeKind kClocks;
-
 namespace {
 
 TEST(ClockAddressTest, ReadsSchemesPortsAndPaths) {
@@ -140,11 +138,6 @@ TEST(DateAim, AsksAtOnceWhenNothingIsKnownOrTimeIsShort) {
   Server server(1000.3, 0.001);
   server.round(aim, 90);
   EXPECT_EQ(aim.plan(now, now + std::chrono::milliseconds(1)), std::vector{now});
-}
-
-TEST(ClocksKind, SaysWhatItCannotSee) {
-  EXPECT_EQ(kClocks.system, "clocks");
-  EXPECT_NE(kClocks.cannot_see.find("Asymmetric network delay"), std::string_view::npos);
 }
 
 }  // namespace
