@@ -24,6 +24,18 @@ route:
     - matchers: ['severity="critical"']
       receiver: pager
 
+# Some systems raise an alert of their own beside the general one. Notify only about the general one.
+inhibit_rules:
+  - source_matchers: ['alertname="QuorumwatchSplitBrain"']
+    target_matchers: ['alertname=~"Quorumwatch(GroupSplit|MetadataSplit)"']
+    equal: [system, target]
+  - source_matchers: ['alertname="QuorumwatchQuorumLost"', 'scope=""']
+    target_matchers: ['alertname=~"Quorumwatch(NoMajority|PartitionWithoutQuorum|RangesUnavailable|MemberNotServing)"']
+    equal: [system, target]
+  - source_matchers: ['alertname="QuorumwatchViewsDiffer"']
+    target_matchers: ['alertname="QuorumwatchGossipViewsDiffer"']
+    equal: [system, target]
+
 receivers:
   - name: pager
     webhook_configs: [{url: "https://hooks.example/pager"}]

@@ -4,9 +4,7 @@ groups:
     rules:
       # A starting node syncs within seconds. A Mnesia partition never heals by itself.
       - alert: QuorumwatchMetadataSplit
-        expr: >-
-          max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
-          unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
+        expr: max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -49,7 +47,6 @@ groups:
       - alert: QuorumwatchMemberNotServing
         expr: >-
           min without (instance, node, pod) (quorumwatch_member_serving) == 0
-          unless on (system, target) quorumwatch_quorum_failures_tolerated{scope=""} < 0
           unless on (system, target, member) quorumwatch_replication_link_up{system="zookeeper"} == 0
         for: 5m
         labels: {severity: warning}
@@ -62,9 +59,7 @@ groups:
 
       # Galera takes 5 s to detect a network partition, and a few more to form a new view.
       - alert: QuorumwatchNoMajority
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
-          unless on (system, target) quorumwatch_quorum_failures_tolerated{scope=""} < 0
+        expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -74,13 +69,10 @@ groups:
             nodes fail. Unreachable nodes may still be serving.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
-      # Members briefly report different views at every membership change. QuorumwatchSplitBrain needs two probe rounds and 20 s, and
-      # must fire first.
+      # Members briefly report different views at every membership change.
       - alert: QuorumwatchGroupSplit
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
-          unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
-        for: 90s
+        expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
+        for: 30s
         labels: {severity: critical}
         annotations:
           summary: MySQL cluster has several primary components (split brain).
@@ -153,9 +145,7 @@ groups:
 
       # A lease moves within 10 s.
       - alert: QuorumwatchRangesUnavailable
-        expr: >-
-          max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
-          unless on (system, target) quorumwatch_quorum_failures_tolerated{scope=""} < 0
+        expr: max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
         for: 2m
         labels: {severity: critical}
         annotations:

@@ -29,9 +29,7 @@ groups:
 
       # Nodes that start one at a time briefly have no quorum. Only a warning, because a partition with quorum keeps running.
       - alert: QuorumwatchPartitionWithoutQuorum
-        expr: >-
-          min without (instance, node, pod) (quorumwatch_pacemaker_quorate) == 0
-          unless on (system, target) quorumwatch_quorum_failures_tolerated{scope=""} < 0
+        expr: min without (instance, node, pod) (quorumwatch_pacemaker_quorate) == 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -194,9 +194,7 @@ groups:
 
       # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
       - alert: QuorumwatchGossipViewsDiffer
-        expr: >-
-          max without (member) (quorumwatch_gossip_disputed_members) > 0
-          unless on (system, target) quorumwatch_members_unseen > 0
+        expr: max without (member) (quorumwatch_gossip_disputed_members) > 0
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -158,6 +158,20 @@ class Alerting(unittest.TestCase):
         self.configure("{system: host, name: plain}")
         self.assertIn("HTTP 404", self.command(1, "test-alert", "plain").stderr)
 
+    def test_a_general_alert_inhibits_its_synonyms(self):
+        raised = [("SplitBrain", "both"), ("GroupSplit", "both"), ("QuorumLost", "both"), ("NoMajority", "both"), ("ViewsDiffer", "both"),
+                  ("GossipViewsDiffer", "both"), ("GroupSplit", "alone")]
+        body = json.dumps([{"labels": {"alertname": "Quorumwatch" + name, "system": "mysql", "target": target}} for name, target in raised])
+        request = urllib.request.Request(self.alertmanager + "/api/v2/alerts", body.encode(), {"Content-Type": "application/json"})
+        urllib.request.urlopen(request, timeout=PATIENCE).close()
+
+        def uninhibited():
+            return {(alert["labels"]["alertname"].removeprefix("Quorumwatch"), alert["labels"]["target"])
+                    for alert in json.loads(get(self.alertmanager + "/api/v2/alerts?inhibited=false"))}
+
+        expected = {("SplitBrain", "both"), ("QuorumLost", "both"), ("ViewsDiffer", "both"), ("GroupSplit", "alone")}
+        until(lambda: uninhibited() == expected, PATIENCE, lambda: f"not inhibited: {uninhibited()}")
+
     def test_prometheus_accepts_the_effective_rules(self):
         self.configure("", "rules:\n  external_url: https://watch.example/\n  overrides:\n"
                            "    QuorumwatchReplicationLag: {for: 5m, labels: {severity: critical}}\n    QuorumwatchClockUnproved: {enabled: false}\n")

@@ -55,14 +55,14 @@ class Galera(MysqlCluster):
         sql(third, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'")
         daemon.shows("q_mysql_primary_components and on () count(q_member_serving == 1) == 3", 2)
         daemon.raises("SplitBrain")
-        daemon.shows('ALERTS{alertname="QuorumwatchGroupSplit"}')
+        daemon.raises("GroupSplit")
         daemon.says("separate partitions are accepting writes")
         self.assert_metrics_are_sound(daemon)
         for name in ("galera-3", "galera-2"):
             self.lab("kill", name)
         daemon.raises("QuorumLost")
         daemon.shows("q_mysql_primary_components", 0)
-        self.assertEqual(daemon.alerts("NoMajority"), [])
+        daemon.raises("NoMajority")
 
 
 if __name__ == "__main__":

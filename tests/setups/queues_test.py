@@ -97,8 +97,7 @@ class Queues(Watching):
         if not os.environ.get("QW_RABBITMQ_VERSION"):
             self.lab("heal")
             daemon.raises("SplitBrain", "rabbitmq")
-            daemon.shows("max(q_rabbitmq_metadata_split)", 1)
-            daemon.shows('ALERTS{alertname="QuorumwatchMetadataSplit"}')
+            daemon.raises("MetadataSplit")
         daemon.shows('max_over_time(q_split_brain{kind="unfenced"}[1h]) == 1 unless q_split_brain{system="rabbitmq", scope=""}')
         self.assertFalse(daemon.fired() & {"ClusterIdentitySplit", "EpochRegression"})
 

@@ -148,6 +148,7 @@ TEST(ConsulServers, ALockChangesHands47TimesAndGossipParts) {
   target.until([&](const Round& now) {
     return value(now, "quorumwatch_gossip_disputed_members", "member", server.endpoint()) == 1;
   });
+  expect_alert(target, "QuorumwatchGossipViewsDiffer");
   expect_alert(target, "QuorumwatchViewsDiffer");
 }
 

@@ -187,15 +187,6 @@ tests:
   - name: A fault that a general alert covers raises no second alert
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_rabbitmq_metadata_split{system="rabbitmq",target="split",member="n1"}', values: "1x20"}
-      - {series: 'quorumwatch_split_brain{system="rabbitmq",target="split",kind="unfenced"}', values: "1x20"}
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="split"}', values: "2x20"}
-      - {series: 'quorumwatch_split_brain{system="mysql",target="split",kind="unfenced"}', values: "0 1x20"}
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="lost"}', values: "0x20"}
-      - {series: 'quorumwatch_member_serving{system="mysql",target="lost",member="n1"}', values: "0x20"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="mysql",target="lost"}', values: "-1x20"}
-      - {series: 'quorumwatch_cockroachdb_unavailable_ranges{system="cockroachdb",target="lost",member="n1"}', values: "9x20"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="cockroachdb",target="lost"}', values: "-1x20"}
       - {series: 'quorumwatch_members_unseen{system="pacemaker",target="split",member="n1"}', values: "1x20"}
       - {series: 'quorumwatch_split_brain{system="pacemaker",target="split",kind="unfenced",scope="vip"}', values: "1x20"}
       - {series: 'quorumwatch_members_unseen{system="pacemaker",target="minority",member="n1"}', values: "1x20"}
@@ -203,11 +194,7 @@ tests:
       - {series: 'quorumwatch_member_serving{system="zookeeper",target="one",member="n1"}', values: "0x20"}
       - {series: 'quorumwatch_replication_link_up{system="zookeeper",target="one",member="n1"}', values: "0x20"}
     alert_rule_test:
-      - {alertname: QuorumwatchMetadataSplit, eval_time: 15m, exp_alerts: []}
-      - {alertname: QuorumwatchGroupSplit, eval_time: 15m, exp_alerts: []}
-      - {alertname: QuorumwatchNoMajority, eval_time: 15m, exp_alerts: []}
       - {alertname: QuorumwatchMemberNotServing, eval_time: 15m, exp_alerts: []}
-      - {alertname: QuorumwatchRangesUnavailable, eval_time: 15m, exp_alerts: []}
       - {alertname: QuorumwatchViewsDiffer, eval_time: 15m, exp_alerts: []}
   - name: QuorumwatchStaleReads with configured thresholds
     interval: 30s

@@ -276,10 +276,3 @@ tests:
               description: "multipath broken: paths of mpatha have failed 3 times in the last 10 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap"
               summary: "Multipath device has flapping paths."
-  - name: QuorumwatchQuorumLost covers a cluster in which no partition has quorum
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_pacemaker_quorate{system="pacemaker",target="lost",member="n1"}', values: "0x20"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="pacemaker",target="lost"}', values: "-1x20"}
-    alert_rule_test:
-      - {alertname: QuorumwatchPartitionWithoutQuorum, eval_time: 15m, exp_alerts: []}

@@ -418,13 +418,6 @@ tests:
               description: "consul t quick: there has been no known leader for 30s, so the leader's work is not being done."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
               summary: "Cluster has no leader."
-  - name: QuorumwatchViewsDiffer covers a gossip partition
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_gossip_disputed_members{system="consul",target="cut",member="n1"}', values: "1x20"}
-      - {series: 'quorumwatch_members_unseen{system="consul",target="cut",member="n1"}', values: "1x20"}
-    alert_rule_test:
-      - {alertname: QuorumwatchGossipViewsDiffer, eval_time: 15m, exp_alerts: []}
   - name: Skipped epochs are not lost leaders
     interval: 1m
     input_series:
