@@ -63,8 +63,14 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} cannot be shown to be in sync or skewed, because
               the error bound of the measurement is wider than the tolerance.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved
+        # A step far below the warning threshold does no harm.
         - alert: QuorumwatchClockStepped
-          expr: increase(quorumwatch_clock_steps_total[10m]) > 0
+          expr: >-
+            increase(quorumwatch_clock_steps_total[10m]) > 0
+            unless ignoring (direction) (
+            max_over_time(quorumwatch_clock_last_step_seconds[10m])
+            < ignoring (member, profile, severity) group_left () quorumwatch_clock_limit_seconds{severity="warning"} / 4
+            )
           labels: {severity: warning}
           annotations:
             summary: A member's clock was stepped (time jump).
@@ -150,22 +156,38 @@ spec:
               {{ $labels.topic }} more slowly than messages are produced.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
         # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
+        # A configured threshold applies to such a job too.
         - alert: QuorumwatchConsumerLagging
           expr: >-
-            max without (instance, node, pod) (quorumwatch_consumer_lag_seconds) > 600
+            max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
+            or (quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
             unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
-            and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
+            and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)))
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: Consumer lag exceeds 10 minutes.
+            summary: Consumer lag exceeds the warning threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
               behind on {{ $labels.topic }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
+        # Has no default: only a team knows which lag is worth a page.
+        - alert: QuorumwatchConsumerLagLong
+          expr: max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds)
+          for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: Consumer lag exceeds the critical threshold.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
+              behind on {{ $labels.topic }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
         # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
         - alert: QuorumwatchRetentionOvertakes
-          expr: min without (instance, node, pod) (quorumwatch_consumer_retention_seconds) < 3600 and on (system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
+            or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
+            and on (system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -193,7 +215,9 @@ spec:
               {{ $labels.topic }}, because the topic was {{ $labels.status }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTopicTruncated
         - alert: QuorumwatchRebalanceStorm
-          expr: max without (instance, node, pod) (increase(quorumwatch_consumer_rebalances_total[15m])) > 10
+          expr: >-
+            max without (instance, node, pod) (increase(quorumwatch_consumer_rebalances_total[15m]) > last_over_time(quorumwatch_threshold_rebalances[15m])
+            or (increase(quorumwatch_consumer_rebalances_total[15m]) > 10 unless last_over_time(quorumwatch_threshold_rebalances[15m])))
           labels: {severity: warning}
           annotations:
             summary: Consumer group is rebalancing too often.
@@ -326,8 +350,11 @@ spec:
             description: >-
               The 99th percentile scheduling delay of the event loop is {{ $value | humanizeDuration }}, so measurements are delayed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
+        # Keeps the configured labels of a target. For a target without any, the alert has only `system` and `target`.
         - alert: QuorumwatchRoundsMissed
-          expr: sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m])) > 3
+          expr: >-
+            (sum without (instance, node, pod) (increase(quorumwatch_probe_rounds_missed_total[15m])) and on (system, target) quorumwatch_target_labels
+            or on (system, target) sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m]))) > 3
           labels: {severity: warning}
           annotations:
             summary: quorumwatch skipped probe rounds of a target.
@@ -453,6 +480,8 @@ spec:
           expr: >-
             max without (instance, node, pod, member) (quorumwatch_members_unseen) > 0
             unless on (system, target) quorumwatch_rabbitmq_metadata_split == 1
+            unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
+            unless on (system, target) quorumwatch_pacemaker_quorate == 0
           for: 2m
           labels: {severity: warning}
           annotations:
@@ -477,7 +506,9 @@ spec:
 
         # Draining and joining take less than 5 minutes. A Galera donor counts as serving.
         - alert: QuorumwatchMemberNotServing
-          expr: min without (instance, node, pod) (quorumwatch_member_serving) == 0
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_member_serving) == 0
+            unless on (system, target, member) quorumwatch_replication_link_up{system="zookeeper"} == 0
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -495,7 +526,8 @@ spec:
           annotations:
             summary: MySQL cluster has lost quorum (no primary component).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no partition of the cluster has a majority, so all writes fail.
+              {{ $labels.system }} {{ $labels.target }}: no reachable node is in a partition with a majority, so writes to these
+              nodes fail. Unreachable nodes may still be serving.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
         # Members briefly report different views at every membership change.
@@ -560,7 +592,9 @@ spec:
 
         # Every probe round writes, so a healthy node is never two rounds behind.
         - alert: QuorumwatchStaleReads
-          expr: max without (instance, node, pod) (quorumwatch_cassandra_stale_seconds) > 10
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_cassandra_stale_seconds > quorumwatch_threshold_stale_reads_seconds
+            or (quorumwatch_cassandra_stale_seconds > 10 unless quorumwatch_threshold_stale_reads_seconds))
           for: 1m
           labels: {severity: warning}
           annotations:
@@ -844,8 +878,8 @@ spec:
           annotations:
             summary: Two leaders are accepting writes at the same time (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to be leader at the
-              same instant, and the older leader is not fenced. Writes accepted by one of them will be lost.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to accept writes
+              independently of each other, and neither is fenced. Writes accepted by one of them will be lost.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
         # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
@@ -910,9 +944,12 @@ spec:
               minute. Check the members' network and disk latency first.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
-        # Planned elections (leadership transfer, switchover) do not count. A single crash does not cause 3 elections in 15 minutes.
+        # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
+        # also a failed one. Planned elections (leadership transfer, switchover) do not count.
         - alert: QuorumwatchUnplannedElections
-          expr: sum without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unplanned|failed"}[15m])) > 2.5
+          expr: >-
+            sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
+            + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
           labels: {severity: warning}
           annotations:
             summary: Cluster has repeated unplanned leader elections.
@@ -940,7 +977,8 @@ spec:
             summary: Cluster has lost quorum.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer than a majority of the voters are up
-              and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over.
+              and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over. Members that quorumwatch cannot
+              reach may still be serving.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
         # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one.
@@ -982,15 +1020,19 @@ spec:
               may be healthy, but it will not be replaced if it fails.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
-        # No `for`, because etcd raises the alarm itself and rejects writes until an operator acts.
+        # No `for`, because writes are already being rejected.
         - alert: QuorumwatchAlarmActive
           expr: max without (member) (quorumwatch_alarm_active) == 1
           labels: {severity: critical}
           annotations:
-            summary: etcd has an active alarm and rejects writes.
+            summary: Cluster has an active alarm and rejects writes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active. NOSPACE means that the database has reached
-              its quota, and CORRUPT that members hold different data. Writes fail until the alarm is disarmed.
+              {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active.
+              {{ if eq $labels.alarm "NOSPACE" }}The database has reached its quota, and writes fail until the alarm is disarmed.
+              {{- else if eq $labels.alarm "CORRUPT" }}Members hold different data, and writes fail until the alarm is disarmed.
+              {{- else if eq $labels.system "rabbitmq" }}A node has reached its {{ $labels.alarm }} limit, so all publishers are blocked.
+              {{- else if eq $labels.alarm "stream_full" }}A stream has reached its limit and rejects new messages.
+              {{- else }}A server has reached its {{ $labels.alarm }} limit and rejects writes.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
         # Slots count as unserved once their master is suspected (PFAIL). A replica takes over within seconds, and retries after 1 minute.
@@ -1004,6 +1046,19 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: {{ $value }} of 16384 hash slots have no live master. Their keys cannot be read or
               written.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
+
+        # 10 minutes leave time to restart a node, or to add the replica of a new shard.
+        - alert: QuorumwatchShardWithoutReplica
+          expr: >-
+            quorumwatch_redis_shard_replicas == 0
+            and ignoring (scope) (quorumwatch_redis_shard_replicas > 0 or quorumwatch_redis_failed_nodes > 0)
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: A Redis Cluster shard has no replica.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: the shard with slots {{ $labels.scope }} has no live replica and cannot fail over.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
 
         # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
         - alert: QuorumwatchGossipViewsDiffer
@@ -1028,9 +1083,39 @@ spec:
               {{ $labels.scope }}. Stop this instance, because its work may be done twice.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
+        # Locks usually have a TTL of 15 to 30 s, so after 1 minute every holder has lost its lock.
+        - alert: QuorumwatchLocksUnavailable
+          expr: >-
+            count without (scope, reason) (quorumwatch_lock_unreadable{reason=~"timeout|unavailable"})
+            unless ignoring (scope) quorumwatch_lock_in_use
+            unless ignoring (scope) (quorumwatch_leader_absent_seconds > 0 or quorumwatch_quorum_failures_tolerated < 0)
+            unless quorumwatch_slots_unserved > 0
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: The lock store responds but cannot serve its locks.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: no lock has been readable for more than 1 minute because of timeouts or server
+              errors. Holders probably cannot renew their locks.{{ if eq $labels.system "kubernetes" }} Check the API servers' etcd.{{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
+
+        # Only a warning, because a wrong name looks the same as an application that is down.
+        - alert: QuorumwatchLockNotInUse
+          expr: max without (instance, node, pod) (quorumwatch_lock_in_use) == 0
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A configured lock has never been seen held.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: no live holder has ever been seen for the lock {{ $labels.scope }}. Either its
+              application is down or the name is wrong.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse
+
         # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
         - alert: QuorumwatchLeaderStalled
-          expr: quorumwatch_leader_stalled_seconds > 300
+          expr: >-
+            quorumwatch_leader_stalled_seconds > quorumwatch_threshold_leader_stalled_seconds
+            or (quorumwatch_leader_stalled_seconds > 300 unless quorumwatch_threshold_leader_stalled_seconds)
           labels: {severity: critical}
           annotations:
             summary: Leader is not making progress.
@@ -1153,31 +1238,40 @@ spec:
             summary: Replication link from a replica to its leader is down.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} has received nothing
-              from its leader for more than 1 minute. A failover to this replica would lose all writes since then.
+              from its leader for more than 1 minute.
+              {{- with printf "quorumwatch_replication_furthest_ahead{system=%q,target=%q,scope=%q} == 1" $labels.system $labels.target
+              $labels.scope | query }} No leader is reachable. No replica has applied more than
+              {{ . | sortByLabel "member" | first | label "member" }}.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
         # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
+        # A quorumwatch_threshold_* series exists only if `thresholds` sets it. Otherwise the default applies.
         - alert: QuorumwatchReplicationLag
-          expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 30
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
+            or (quorumwatch_replication_lag_seconds > 30 unless quorumwatch_threshold_replication_lag_seconds))
           for: 1m
           labels: {severity: warning}
           annotations:
-            summary: Replication lag exceeds 30 seconds.
+            summary: Replication lag exceeds the warning threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
               {{ $value | humanizeDuration }} behind its leader.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         - alert: QuorumwatchReplicationLagLong
-          expr: max without (instance, node, pod) (quorumwatch_replication_lag_seconds) > 600
-          for: 1m
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
+            or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
+          for: 30s
           labels: {severity: critical}
           annotations:
-            summary: Replication lag exceeds 10 minutes.
+            summary: Replication lag exceeds the critical threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
               {{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
+        # Keeps firing for 15 minutes after the split brain, by design: ending the split discards these writes, often within seconds.
         - alert: QuorumwatchDivergedWrites
           expr: max without (instance, node, pod) (quorumwatch_split_brain_diverged_bytes) > 0
           labels: {severity: critical}
@@ -1188,17 +1282,31 @@ spec:
               only to the older of two leaders. Save these writes now, because they are lost when that member starts to follow the new leader.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
-        # PostgreSQL only. Commits with synchronous_commit=local never wait, however few standbys there are.
+        # PostgreSQL commits with synchronous_commit=local never wait, however few standbys there are.
         - alert: QuorumwatchCommitsHang
-          expr: max without (instance, node, pod) (quorumwatch_postgres_commits_hanging) > 0
+          expr: max without (instance, node, pod) (quorumwatch_postgres_commits_hanging or quorumwatch_mysql_commits_hanging) > 0
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: PostgreSQL commits are blocked waiting for synchronous standbys.
+            summary: Commits on the primary are blocked.
             description: >-
-              postgres {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for synchronous standbys that are
-              missing or not responding.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for
+              {{ if eq $labels.system "mysql" }}a semi-synchronous replica, or for the binary log's disk. The status page shows which.
+              {{- else }}synchronous standbys that are missing or not responding.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
+        # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
+        - alert: QuorumwatchSemiSyncFallback
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_mysql_semi_sync_active) == 0
+            unless on (system, target, member) quorumwatch_leader_claim == 0
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: MySQL semi-synchronous replication has fallen back to asynchronous.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
+              fails now, its latest commits may be lost.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
         - alert: QuorumwatchSlotLost
           expr: max without (instance, node, pod) (quorumwatch_postgres_slot_lost) == 1
           labels: {severity: critical}
@@ -1222,7 +1330,10 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
         # An inactive slot retains WAL until the disk is full. 10 GiB is more than accumulates during a restart.
         - alert: QuorumwatchSlotHoldsLog
-          expr: max without (instance, node, pod) (quorumwatch_postgres_slot_retained_bytes) > 10737418240 and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
+            or (quorumwatch_postgres_slot_retained_bytes > 10737418240 unless quorumwatch_threshold_slot_retained_bytes))
+            and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
           for: 5m
           labels: {severity: warning}
           annotations:
