@@ -5,7 +5,22 @@
 #include <algorithm>
 #include <map>
 
+#include "daemon/model/metric_names.hpp"
+#include "daemon/rules/hidden_consumers.hpp"
+
 namespace qw::rules {
+namespace {
+
+bool is_hidden_consumer(const ActiveAlert& alert, std::span<const RuleSelector> selectors,
+                        const TargetHealth& target) {
+  return target.hidden_consumers && alert.system == target.system && alert.target == target.target &&
+         std::ranges::any_of(
+             selectors,
+             [](const RuleSelector& one) { return one.name().starts_with(metric::kConsumerPrefix); }) &&
+         target.hidden_consumers->contains(alert.labels);
+}
+
+}  // namespace
 
 std::string_view name(AlertState state) {
   switch (state) {
@@ -212,6 +227,7 @@ bool AlertStates::is_unknown(const ActiveAlert& alert, Millis at, const DataHeal
   // Looking at the series is not free, and is the same for all targets.
   std::optional<SeriesThere> there;
   return std::ranges::any_of(health.targets, [&](const TargetHealth& target) {
+    if (is_hidden_consumer(alert, *selectors_, target)) return true;
     if (target.answered && target.silent.empty()) return false;
     if (!may_come_from(alert.system, alert.target, target)) return false;
     if (!target.answered) return true;

@@ -15,6 +15,8 @@
 
 namespace qw::rules {
 
+class HiddenConsumers;
+
 enum class AlertState : std::uint8_t { inactive, pending, firing };
 /// "inactive", "pending", "firing".
 std::string_view name(AlertState state);
@@ -57,6 +59,8 @@ struct TargetHealth {
   /// When its first round ended, in this process and under its present configuration: whatever counts from a
   /// first look counts from then. Nothing: it has had none yet.
   std::optional<Millis> watched_since = 0;
+  /// Null if its last round measured all consumers.
+  std::shared_ptr<const HiddenConsumers> hidden_consumers = nullptr;
 };
 
 /// What is known about the data behind a cycle.

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "daemon/rules/hidden_consumers.hpp"
+
 namespace qw::rules {
 namespace {
 
@@ -34,7 +36,9 @@ SeenTarget::Heard SeenTarget::hear(const Round& round, Millis now) {
   std::set<std::string, std::less<>> silent_now;
   for (const auto& one : round.facts.unanswered) silent_now.insert(one.member);
   out.news = out.news || answered != round.success || silent != silent_now;
-  out.changed = out.news;
+  auto hidden = HiddenConsumers::of(round);
+  out.changed = out.news || hidden != hidden_consumers;
+  hidden_consumers = std::move(hidden);
   answered = round.success;
   silent = std::move(silent_now);
   if (layout && layout == round.layout.get()) return out;
@@ -58,7 +62,8 @@ TargetHealth SeenTarget::health(const TargetId& id) const {
           .answered = answered,
           .names = names,
           .silent = silent,
-          .watched_since = watched_since};
+          .watched_since = watched_since,
+          .hidden_consumers = hidden_consumers};
 }
 
 }  // namespace qw::rules

@@ -17,6 +17,7 @@ struct SeenTarget {
   std::shared_ptr<const Names> names;  ///< metrics of the last good round; null: there was none
   std::set<std::string, std::less<>> silent;
   std::optional<Millis> watched_since;
+  std::shared_ptr<const HiddenConsumers> hidden_consumers;
   const PageLayout* layout = nullptr;  ///< of which `names` are; compared, never followed
   PageLayoutPtr kept;
 

@@ -1,0 +1,24 @@
+#pragma once
+#include <memory>
+#include <vector>
+
+#include "daemon/model/labels.hpp"
+#include "daemon/model/round.hpp"
+
+namespace qw::rules {
+
+/// The consumer groups and queues that a probe round could not measure although the target answered. Their
+/// alerts keep their state.
+class HiddenConsumers {
+ public:
+  /// Null if the round hides no consumer, so that one without series has been deleted.
+  static std::shared_ptr<const HiddenConsumers> of(const Round& round);
+
+  /// By the labels `consumer_group` and `topic`. Without `topic`, the labels stand for the whole group.
+  bool contains(const Labels& labels) const;
+
+ private:
+  std::vector<std::size_t> measured_;  ///< sorted hashes of all other consumers
+};
+
+}  // namespace qw::rules
