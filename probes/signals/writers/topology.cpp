@@ -138,9 +138,7 @@ bool Topology::writes_apart(const Writer& writer) const {
   if (other == nullptr)
     return wrote && (!writer.has_source() || (has_stopped_receiving(writer) && !writer.writes_as_replica));
   if (!writer.state.transactions_known || !other->state.transactions_known) return wrote;
-  // Older transactions count if replication was already broken, so that a restart hides no split brain.
-  return (wrote || writer.broken_at_start) &&
-         writer.transactions.count_beyond(other->transactions, writer.state.origin) > 0;
+  return wrote && writer.transactions.count_beyond(other->transactions, writer.state.origin) > 0;
 }
 
 /// A new server is writable until it is configured as a replica.

@@ -13,10 +13,6 @@ bool applies_nothing(const WriterState& state) {
          });
 }
 
-bool has_failed(const ReplicationChannel& channel) {
-  return channel.connecting || !channel.error.empty();
-}
-
 }  // namespace
 
 bool Writer::is_following() const {
@@ -53,7 +49,6 @@ void Writer::hear(const WriterState& next) {
   writes_as_replica = state.writable && !leads && (writes_as_replica || (follows && just_wrote));
   // `own` falls at RESET MASTER.
   if (follows || !comparable || own < baseline) baseline = own;
-  broken_at_start = unbound && (first ? std::ranges::any_of(state.channels, has_failed) : broken_at_start);
   was_replica = !leads && (was_replica || has_source());
 }
 

@@ -16,7 +16,6 @@ struct Writer {
   bool opened = false;             ///< was made writable, and has received nothing since
   bool was_replica = false;        ///< has had a source since it was last the leader
   bool writes_as_replica = false;  ///< has logged its own transactions while it replicated
-  bool broken_at_start = false;    ///< its replication had failed before the first probe, and still has
   bool just_wrote = false;         ///< has logged its own transactions since the previous probe
   std::uint64_t own = 0;           ///< grows with each of its own transactions
   std::uint64_t baseline = 0;      ///< `own` at the first probe, or when it was last read-only or replicating

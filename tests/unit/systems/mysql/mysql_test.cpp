@@ -113,11 +113,15 @@ TEST_F(MysqlServers, TransactionsFromBeforeTheFirstProbeMakeNoSecondPrimary) {
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
-TEST_F(MysqlServers, ASplitBrainFromBeforeTheFirstProbeIsReported) {
+TEST_F(MysqlServers, ABrokenReplicaWithOldTransactionsIsASecondPrimaryOnlyOnceItWrites) {
   add("a", true, "a:1-12");
   add("b", true, "a:1-9,b:1-3", "a");
   channel("b").receives = false;
   channel("b").connecting = true;
+  look();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 0);
+  EXPECT_EQ(seen_("split_brain_diverged_transactions", "member", "b"), 3);
+  write("b", "a:1-9,b:1-4");
   look();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
