@@ -11,18 +11,19 @@ namespace {
 constexpr std::uint64_t kShortTail = 1000;
 
 ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const Place& place,
-                             Nanoseconds window, std::uint32_t round) {
+                             ConsumerWindow window, std::uint32_t round) {
   const auto now = group.asked.received;
   const auto* log = consumer.log ? consumer.log->find(place.partition) : nullptr;
   const bool told = told_now(log, round);
   ConsumerEvidence e;
   e.end_known = told;
   e.leaderless = log && log->leaderless;
-  e.recreated = consumer.log && consumer.log->recreated && within(*consumer.log->recreated, now, window);
+  e.recreated =
+      consumer.log && consumer.log->recreated && within(*consumer.log->recreated, now, window.for_events());
   e.beyond_end = told && place.committed > log->end;
   const bool gone = told && consumer.log->deletes && log->has_start && place.lost_until > place.committed;
-  e.lost = (gone && place.lost) || (place.lost && within(place.event, now, window));
-  e.rewound = place.rewound && within(place.event, now, window);
+  e.lost = (gone && place.lost) || (place.lost && within(place.event, now, window.for_events()));
+  e.rewound = place.rewound && within(place.event, now, window.for_events());
   if (told && log->has_stable_end) {
     // The mark of the transaction before is a place too, and not every client commits beyond it: librdkafka
     // commits what follows the last message.
@@ -37,7 +38,7 @@ ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const
   e.rebalancing =
       !group.reads_on && (group.rebalances.going_on() ||
                           (place.lag > 0 && ((group.rebalances.just_now() && place.frozen_looks >= 1) ||
-                                             group.rebalances.storm(now, window))));
+                                             group.rebalances.storm(now, window.for_events()))));
   e.commits_without_members = group.commits_without_members;
   e.lag = place.lag;
   e.lag_age = place.dated ? std::max(Nanoseconds{}, Nanoseconds(now - place.latest)) : Nanoseconds{};
@@ -50,7 +51,7 @@ ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const
   if (e.commits_without_members) e.usual_gap = std::max(e.usual_gap, group.usual_pause);
   e.pace_known = group.pace_known();
   e.interval = group.interval;
-  e.window = window;
+  e.window = window.length;
   return e;
 }
 
@@ -91,7 +92,7 @@ void judge(const Group& group, Consumer& consumer, ConsumerWindow window, std::u
   bool judged = false, known = true;
   std::uint64_t unread = 0;
   for (auto& place : consumer.places) {
-    auto evidence = evidence_of(group, consumer, place, window.length, round);
+    auto evidence = evidence_of(group, consumer, place, window, round);
     evidence.may_pause = window.allows_pauses;
     place.status = consumer.unsubscribed ? unsubscribed : signals::judge(evidence);
     known &= evidence.end_known;
@@ -103,7 +104,7 @@ void judge(const Group& group, Consumer& consumer, ConsumerWindow window, std::u
   // What a silent leader does not tell is as it was.
   if (known && !consumer.places.empty()) consumer.unread = unread;
   const bool recreated_now = consumer.log && consumer.log->recreated &&
-                             within(*consumer.log->recreated, group.asked.received, window.length);
+                             within(*consumer.log->recreated, group.asked.received, window.for_events());
   consumer.status = judged ? worst : uncommitted;
   if (recreated_now && consumer.status >= uncommitted && consumer.status != unsubscribed)
     consumer.status = recreated;

@@ -81,7 +81,7 @@ ConsumerStatus QueueProgress::judge(ConsumerWindow window) const {
   using enum ConsumerStatus;
   if (last_.use != QueueUse::work && last_.consumers.value_or(0) == 0)
     return last_.use == QueueUse::unread ? uncommitted : parked;
-  if (lost_at_ && now() - *lost_at_ < window.length) return lossy;
+  if (lost_at_ && now() - *lost_at_ < window.for_events()) return lossy;
   const bool repeats =
       repeats_.looks >= kPoisonLooks && repeats_.messages / kPoisonDeliveries >= repeats_.most_held;
   // A message that kills its consumer leaves the queue without one most of the time.

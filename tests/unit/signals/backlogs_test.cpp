@@ -75,6 +75,15 @@ TEST_F(Queue, AScheduledJobIsStoppedOnlyOnceItsBacklogIsOlderThanItsWindow) {
   EXPECT_EQ(pass(1), "stopped");
 }
 
+TEST_F(Queue, ALongWindowDoesNotExtendALoss) {
+  add_entry("jobs").window = 26h;
+  said_.lost = 0;
+  pass(1, 20, 20);
+  said_.lost = 5;
+  EXPECT_EQ(pass(1, 20, 15), "lossy");
+  EXPECT_EQ(pass(13, 20, 20), "ok");
+}
+
 TEST_F(Queue, ALagThresholdOverridesParkedButNotADelayQueue) {
   auto& entry = add_entry("jobs");
   entry.labels = {{"team", "data"}};
