@@ -84,7 +84,7 @@ Suggestion suggest_for(const LagSubject& subject, const std::vector<LagEpisode>&
     });
   }
   // A warning threshold above the critical one would switch paging off.
-  if (out.raised[warning] >= out.raised[critical].value_or(current.effective(critical)))
+  if (out.raised[warning] > out.raised[critical].value_or(current.effective(critical)))
     out.raised[critical] = round_up_seconds(2 * out.raised.effective(warning));
   return out;
 }
