@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "config/problems.hpp"
+#include "config/tuning_fields.hpp"
 #include "daemon/base/error.hpp"
 #include "daemon/base/text.hpp"
 
@@ -46,8 +47,7 @@ void override_fields(Fields& fields, RuleOverride& change) {
   fields.optional("labels", &change.labels, "Labels to add or replace, such as `severity` or `team`.");
   for (const auto& [name, value] : change.labels) {
     fields.check("labels", is_label_name(name), fmt::format("{} is not a valid label name", quote(name)));
-    const bool reserved =
-        name.starts_with("__") || name == "alertname" || name == "system" || name == "target";
+    const bool reserved = name != "severity" && is_reserved_label(name);
     fields.check("labels", !reserved, fmt::format("the label {} is reserved; use another name", quote(name)));
   }
 }

@@ -108,6 +108,8 @@ ConsumerTuning consumer_fields(Fields& fields) {
   out.match = compile_field(fields, "match", match);
   out.topic = compile_field(fields, "topic", topic);
   out.thresholds = threshold_fields(fields, "Overrides the target's thresholds.", true);
+  fields.check("thresholds", !topic || !out.thresholds[Threshold::rebalances],
+               "'rebalances' applies to a whole group; set it in an entry without 'topic'");
   fields.optional("consumer_window", &out.window,
                   "Overrides the target's `consumer_window`. The consumer does not count as stopped, stalled "
                   "or slow until its backlog is this old. Set it for scheduled jobs.");

@@ -14,5 +14,6 @@ targets:
       - {topic: "(", consumer_window: 8d}
       - {match: a, consumer_lag: 1m}
       - {match: a, thresholds: {replication_lag: 1m}, labels: {topic: a}}
+      - {match: a, topic: b, thresholds: {rebalances: 50}}
 rules:
   scrape_labels: {namespace: monitoring}

@@ -105,6 +105,7 @@ TEST_F(EffectiveRules, InvalidOverridesAreErrorsWithTheirLine) {
       {"QuorumwatchSplitBrain: false", "expected a mapping"},
       {"QuorumwatchSplitBrain: {for: soon}", "QuorumwatchSplitBrain.for"},
       {"QuorumwatchSplitBrain: {labels: {target: x}}", "'target' is reserved"},
+      {"QuorumwatchSplitBrain: {labels: {member: x}}", "'member' is reserved"},
       {"QuorumwatchSplitBrain: {labels: {a-b: x}}", "not a valid label name"},
       {"QuorumwatchSplitBrain: {labels: {team: '{{ if'}}", "invalid template"}};
   for (const auto& [entry, expected] : cases) {
