@@ -20,9 +20,12 @@ route:
       routes:
         - matchers: ['severity="critical"']
           receiver: payments-pager
+          group_interval: 15s
 
     - matchers: ['severity="critical"']
       receiver: pager
+      # Also page promptly for a second alert of the same group.
+      group_interval: 15s
 
 # Some systems raise an alert of their own beside the general one. Notify only about the general one.
 inhibit_rules:

@@ -3,6 +3,7 @@
 import http.server
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -65,7 +66,7 @@ class Alerting(unittest.TestCase):
 
         with open(os.path.join(ROOT, "deploy/alertmanager.yml"), encoding="utf-8") as file:
             routes = file.read().replace("https://hooks.example", f"http://127.0.0.1:{self.webhooks.server_port}")
-        self.write("alertmanager.yml", routes.replace("group_wait: 10s", "group_wait: 0s").replace("group_interval: 5m", "group_interval: 1s"))
+        self.write("alertmanager.yml", re.sub(r"group_interval: \w+", "group_interval: 1s", routes.replace("group_wait: 10s", "group_wait: 0s")))
         address = f"127.0.0.1:{free_port()}"
         self.alertmanager = "http://" + address
         self.start("prometheus-alertmanager", f"--config.file={self.folder}/alertmanager.yml", f"--storage.path={self.folder}/alertmanager",
