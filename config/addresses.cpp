@@ -83,8 +83,8 @@ void source_fields(Fields& fields, AddressSources& sources) {
                   "Interval between DNS queries for a name, at least 5s. A response is cached for its TTL.");
   for (const auto& pattern : sources.files) {
     fields.check("files", is_pattern(pattern),
-                 fmt::format("{}: expected a file that ends in .json, .yml or .yaml; only the last path "
-                             "segment may contain a '*', and only one",
+                 fmt::format("{}: expected a file that ends in .json, .yml or .yaml; one '*' is allowed, in "
+                             "the file name only",
                              quote(pattern)));
   }
   check_names(fields, sources);

@@ -117,8 +117,8 @@ Unknown keys are rejected. `quorumwatch check FILE` validates a configuration.
 * A *duration* has a unit: `250ms`, `5s`, `1m30s`, `2h`, `7d`. Forms such as `30 s`, `0.5s` and `1 min` also work.
 * A relative *file* path is resolved against the configuration file. The file must exist when the configuration is loaded.
 * A *secret* is never written in the configuration file. The value is a file path, `env:NAME` for an environment variable, or
-  `credential:NAME` for a file in `$CREDENTIALS_DIRECTORY` (`LoadCredential=` in the systemd unit). Write `./env:NAME` for a
-  file with such a name. Trailing line breaks are removed. The maximum size is 64 KiB.
+  `credential:NAME` for a file in `$CREDENTIALS_DIRECTORY` (`LoadCredential=` in the systemd unit). If a file name starts with
+  `env:` or `credential:`, prefix it with `./`. Trailing line breaks are removed. The maximum size is 64 KiB.
 * When the file of a secret, certificate, key or CA changes, the new content is used within 5s, without a reload, and the target
   keeps its history. If the new content is unusable (partly written, or a key that does not match its certificate), the old
   content stays in use and the reason is logged. systemd updates credentials only when the service restarts.

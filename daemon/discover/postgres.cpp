@@ -224,7 +224,7 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
       if (is_loopback(primary.host) ||
           std::ranges::find(here, key_of(*server->process, primary)) != here.end())
         continue;
-      add_item(members.list, {print(primary), fmt::format("not found on this host; primary of {}",
+      add_item(members.list, {print(primary), fmt::format("the primary of {}; not found on this host",
                                                           describe(*server->process))});
     }
   }

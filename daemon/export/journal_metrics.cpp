@@ -12,10 +12,10 @@ using enum MetricType;
 constexpr MetricFamily kBytes{"quorumwatch_journal_bytes", gauge, "Size of the journal files in bytes.", ""};
 constexpr MetricFamily kDropped{"quorumwatch_journal_events_dropped_total", counter,
                                 "Journal events dropped because they could not be written or queued.", ""};
-constexpr MetricFamily kLeftOut{"quorumwatch_journal_events_left_out_total", counter,
-                                "Changes omitted from the journal because a probe round had too many or the "
-                                "same change repeated too often.",
-                                ""};
+constexpr MetricFamily kLeftOut{
+    "quorumwatch_journal_events_left_out_total", counter,
+    "Changes omitted from the journal because they exceeded the limit per probe round or repeated too often.",
+    ""};
 constexpr MetricFamily kWritten{"quorumwatch_journal_events_written_total", counter,
                                 "Events written to the journal on disk.", ""};
 constexpr MetricFamily kSkipped{"quorumwatch_journal_lines_skipped_total", counter,

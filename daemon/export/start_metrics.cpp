@@ -6,8 +6,8 @@ namespace qw::exporting {
 namespace {
 
 constexpr MetricFamily kAfterFailure{"quorumwatch_started_after_failure", MetricType::gauge,
-                                     "1 if the previous process crashed or was killed. Absent without "
-                                     "--storage.path and after a host restart.",
+                                     "1 if the previous process crashed or was killed. Absent if "
+                                     "--storage.path is unset or the host has restarted.",
                                      ""};
 
 }  // namespace

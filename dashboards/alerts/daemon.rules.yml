@@ -41,7 +41,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A part of the target is not being monitored.
+          summary: Monitoring of the target is incomplete.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: monitoring of {{ $labels.part | reReplaceAll "_" " " }} has been incomplete for more than
             5 minutes, so related alerts may not fire.

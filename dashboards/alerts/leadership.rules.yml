@@ -157,7 +157,7 @@ groups:
         expr: max without (member) (quorumwatch_alarm_active) == 1
         labels: {severity: critical}
         annotations:
-          summary: Cluster has an active alarm and rejects writes.
+          summary: A disk, memory or corruption alarm is active, and the cluster rejects writes.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active.
             {{ if eq $labels.alarm "NOSPACE" }}The database has reached its quota, and writes fail until the alarm is disarmed.
@@ -225,7 +225,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The lock store responds but cannot serve its locks.
+          summary: Lock reads are failing or timing out.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: no lock has been readable for more than 1 minute because of timeouts or server
             errors. Holders probably cannot renew their locks.{{ if eq $labels.system "kubernetes" }} Check the API servers' etcd.{{ end }}

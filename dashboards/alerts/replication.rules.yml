@@ -62,7 +62,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Commits on the primary are blocked.
+          summary: Commits on the database primary are hanging.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for
             {{ if eq $labels.system "mysql" }}a semi-synchronous replica, or for the binary log's disk. The status page shows which.

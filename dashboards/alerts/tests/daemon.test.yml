@@ -128,37 +128,37 @@ tests:
             exp_annotations:
               description: "consul broken: monitoring of lock canary has been incomplete for more than 5 minutes, so related alerts may not fire. The monitoring account lacks a permission. Grant it. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
-              summary: "A part of the target is not being monitored."
+              summary: "Monitoring of the target is incomplete."
           - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "timeout"}
             exp_annotations:
               description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. The server does not reply in time. Raise the target's timeout or reduce the server's load. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
-              summary: "A part of the target is not being monitored."
+              summary: "Monitoring of the target is incomplete."
           - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "limit"}
             exp_annotations:
               description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. A size limit was reached. Raise it, exclude what you do not need, or split the target. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
-              summary: "A part of the target is not being monitored."
+              summary: "Monitoring of the target is incomplete."
           - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "missing"}
             exp_annotations:
               description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. Something named in the configuration does not exist. Correct the name or remove it. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
-              summary: "A part of the target is not being monitored."
+              summary: "Monitoring of the target is incomplete."
           - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "unreadable"}
             exp_annotations:
               description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. The data cannot be read or parsed. Check its format and the target's configuration. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
-              summary: "A part of the target is not being monitored."
+              summary: "Monitoring of the target is incomplete."
           - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "unsupported"}
             exp_annotations:
               description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. The server's settings hide the data. Change the setting. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
-              summary: "A part of the target is not being monitored."
+              summary: "Monitoring of the target is incomplete."
           - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "unavailable"}
             exp_annotations:
               description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. Requests for it fail. Check the server's health and logs. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
-              summary: "A part of the target is not being monitored."
+              summary: "Monitoring of the target is incomplete."
   - name: QuorumwatchMonitoringIncomplete ignores hints and short gaps
     interval: 1m
     input_series:
@@ -180,7 +180,7 @@ tests:
             exp_annotations:
               description: "consul broken: monitoring of locks has been incomplete for more than 5 minutes, so related alerts may not fire. Something named in the configuration does not exist. Correct the name or remove it. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
-              summary: "A part of the target is not being monitored."
+              summary: "Monitoring of the target is incomplete."
       - {alertname: QuorumwatchMonitoringIncomplete, eval_time: 8m, exp_alerts: []}
   - name: QuorumwatchLoopLag
     interval: 1m

@@ -233,27 +233,27 @@ tests:
             exp_annotations:
               description: "etcd full: the NOSPACE alarm is active. The database has reached its quota, and writes fail until the alarm is disarmed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "Cluster has an active alarm and rejects writes."
+              summary: "A disk, memory or corruption alarm is active, and the cluster rejects writes."
           - exp_labels: {alarm: "CORRUPT", severity: "critical", system: "etcd", target: "corrupt"}
             exp_annotations:
               description: "etcd corrupt: the CORRUPT alarm is active. Members hold different data, and writes fail until the alarm is disarmed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "Cluster has an active alarm and rejects writes."
+              summary: "A disk, memory or corruption alarm is active, and the cluster rejects writes."
           - exp_labels: {alarm: "disk", severity: "critical", system: "rabbitmq", target: "full"}
             exp_annotations:
               description: "rabbitmq full: the disk alarm is active. A node has reached its disk limit, so all publishers are blocked."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "Cluster has an active alarm and rejects writes."
+              summary: "A disk, memory or corruption alarm is active, and the cluster rejects writes."
           - exp_labels: {alarm: "storage", severity: "critical", system: "nats", target: "full"}
             exp_annotations:
               description: "nats full: the storage alarm is active. A server has reached its storage limit and rejects writes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "Cluster has an active alarm and rejects writes."
+              summary: "A disk, memory or corruption alarm is active, and the cluster rejects writes."
           - exp_labels: {alarm: "stream_full", severity: "critical", system: "nats", target: "full"}
             exp_annotations:
               description: "nats full: the stream_full alarm is active. A stream has reached its limit and rejects new messages."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
-              summary: "Cluster has an active alarm and rejects writes."
+              summary: "A disk, memory or corruption alarm is active, and the cluster rejects writes."
   - name: QuorumwatchSlotsUnserved
     interval: 1m
     input_series:
@@ -350,7 +350,7 @@ tests:
             exp_annotations:
               description: "kubernetes broken: no lock has been readable for more than 1 minute because of timeouts or server errors. Holders probably cannot renew their locks. Check the API servers' etcd."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable"
-              summary: "The lock store responds but cannot serve its locks."
+              summary: "Lock reads are failing or timing out."
   - name: QuorumwatchLockNotInUse
     interval: 1m
     input_series:

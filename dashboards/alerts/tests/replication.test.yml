@@ -76,7 +76,7 @@ tests:
             exp_annotations:
               description: "postgres broken: 3 commit(s) on db1:5432 are waiting for synchronous standbys that are missing or not responding."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
-              summary: "Commits on the primary are blocked."
+              summary: "Commits on the database primary are hanging."
   - name: QuorumwatchReplicationHidden
     interval: 1m
     input_series:
@@ -156,7 +156,7 @@ tests:
             exp_annotations:
               description: "mysql broken: 3 commit(s) on db1:3306 are waiting for a semi-synchronous replica, or for the binary log's disk. The status page shows which."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
-              summary: "Commits on the primary are blocked."
+              summary: "Commits on the database primary are hanging."
   - name: QuorumwatchSemiSyncFallback
     interval: 1m
     input_series:

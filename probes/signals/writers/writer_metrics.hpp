@@ -16,7 +16,8 @@ inline constexpr MetricFamily kMysqlStopped{metric::kMysqlReplicationStopped, Me
                                             "member"};
 inline constexpr MetricFamily kMysqlCommitsHanging{
     metric::kMysqlCommitsHanging, MetricType::gauge,
-    "Commits that are waiting for a semi-synchronous replica or the binary log, if none has finished since "
+    "Commits that are waiting for a semi-synchronous replica or the binary log. Counted only if no commit "
+    "has finished since "
     "the previous probe round. A lower bound in MySQL. Absent if the server does not report waiting commits.",
     "member"};
 

@@ -17,13 +17,12 @@
 
 namespace qw::probes {
 
-const MetricFamily kMemberInfo{
-    .name = "quorumwatch_member_info",
-    .type = MetricType::gauge,
-    .help =
-        "Always 1. Labels give the member's version and the source of its leadership claim (debug_vars "
-        "includes the current term; status does not).",
-    .labels = "member version claim_source"};
+const MetricFamily kMemberInfo{.name = "quorumwatch_member_info",
+                               .type = MetricType::gauge,
+                               .help =
+                                   "Always 1. Labels give the member's version and the source of its "
+                                   "leadership claim. Only the source debug_vars includes the current term.",
+                               .labels = "member version claim_source"};
 
 namespace {
 

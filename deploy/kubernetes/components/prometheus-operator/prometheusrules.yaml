@@ -327,7 +327,7 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A part of the target is not being monitored.
+            summary: Monitoring of the target is incomplete.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: monitoring of {{ $labels.part | reReplaceAll "_" " " }} has been incomplete for more than
               5 minutes, so related alerts may not fire.
@@ -1025,7 +1025,7 @@ spec:
           expr: max without (member) (quorumwatch_alarm_active) == 1
           labels: {severity: critical}
           annotations:
-            summary: Cluster has an active alarm and rejects writes.
+            summary: A disk, memory or corruption alarm is active, and the cluster rejects writes.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active.
               {{ if eq $labels.alarm "NOSPACE" }}The database has reached its quota, and writes fail until the alarm is disarmed.
@@ -1093,7 +1093,7 @@ spec:
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: The lock store responds but cannot serve its locks.
+            summary: Lock reads are failing or timing out.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: no lock has been readable for more than 1 minute because of timeouts or server
               errors. Holders probably cannot renew their locks.{{ if eq $labels.system "kubernetes" }} Check the API servers' etcd.{{ end }}
@@ -1288,7 +1288,7 @@ spec:
           for: 30s
           labels: {severity: critical}
           annotations:
-            summary: Commits on the primary are blocked.
+            summary: Commits on the database primary are hanging.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for
               {{ if eq $labels.system "mysql" }}a semi-synchronous replica, or for the binary log's disk. The status page shows which.
