@@ -39,11 +39,12 @@ def address(shown):
     return f"{shown['nodes']['alertmanager']['address']}:{PORT}"
 
 
-def daemon_config(shown, rules=RULES):
+def daemon_config(shown, overrides="{}"):
     """Both must give an alert the same labels, or it would page twice."""
     return f"""\
 rules:
-  files: ["{rules}"]
+  files: ["{RULES}"]
+  overrides: {overrides}
   interval: 1s
   scrape_labels: {{job: quorumwatch, instance: {INSTANCE}}}
 alertmanagers: [{{url: "http://{address(shown)}"}}]
