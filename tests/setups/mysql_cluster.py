@@ -28,7 +28,9 @@ class MysqlCluster(Watching):
         daemon.raises("SplitBrain")
         for member, count in ((first, 5), (second, 0), (third, 3)):
             daemon.shows(f'q_split_brain_diverged_transactions{{member="{member}:3306"}}', count)
-        self.until(lambda one: one.values("split_brain", kind="unfenced") == [1], "one round to prove it")
+        # One round cannot tell when these transactions were written, so it reports them and no split brain.
+        single = self.until(lambda one: one.values("split_brain_diverged_transactions", member=f"{third}:3306") == [3], "one round to see the writes")
+        self.assertEqual(single.values("split_brain", kind="unfenced"), [0])
         sql(third, "SET GLOBAL read_only = 1")
         self.lab("heal")
         daemon.says("a replication thread is stopped: .*?(Duplicate entry|failed executing transaction)")
