@@ -309,10 +309,11 @@ TEST(Postgres, AStoppedPrimaryIsUnknownAndComesBackAsTheSame) {
     EXPECT_TRUE(unanswered_by(round, primary));
     EXPECT_FALSE(unanswered_by(round, standby));
     EXPECT_FALSE(of_member(round, "quorumwatch_leader_claim", primary));
-    EXPECT_TRUE(lag_seconds(round, standby)) << "its lag grows while the primary cannot be asked";
+    EXPECT_EQ(lag_seconds(round, standby).value_or(0), 0) << "nothing shows that the standby is behind";
     EXPECT_FALSE(lag_bytes(round, standby));
   }
-  expect_alert(watched, "QuorumwatchReplicationLag");
+  expect_alert(watched, "QuorumwatchNoLeader");
+  EXPECT_FALSE(watched.on_call().active().contains("QuorumwatchReplicationLag"));
   ASSERT_TRUE(lab.cont("postgres-1"));
   const Round back = watched.until(is_healthy);
   EXPECT_EQ(value(back, "quorumwatch_leader_elections_total"), 0);
