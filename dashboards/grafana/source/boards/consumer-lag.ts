@@ -28,7 +28,7 @@ export const consumerLag = (rule: Find): Board => ({
             title: "Oldest unconsumed message", unit: "s", width: 6,
             is: "Age of the group's oldest unconsumed message, across all topics and partitions.",
             absent: "the group has not committed anything yet.",
-            alerts: [rule("ConsumerLagging")],
+            alerts: [rule("ConsumerLagging")], runbooks: [rule("ConsumerLagLong")],
           },
           [worst(of("quorumwatch_consumer_lag_seconds", HERE), "consumer_group"), "{{consumer_group}}"],
         ),
