@@ -57,6 +57,8 @@ class Queues(Watching):
             self.work(system, "jobs")
             self.client(system, "jobs", "send", "3")
         self.client("nats", "copy", "declare", 'mirror={"name": "jobs"}')
+        # The management API counts messages some seconds late, which would look like a growing dead-letter queue.
+        until(lambda: '"messages":4,' in self.shell('curl -fsS -u "$RABBITMQ_ADMIN" "$RABBITMQ_URL/api/queues/%2F/failed"'), PATIENCE, "the count")
 
     def poison(self, daemon):
         for system in self.at:
