@@ -38,7 +38,8 @@ void begin_kafka(lab::Lab& lab, int copies) {
               "controller.quorum.election.timeout.ms=1000", "--set", "broker.session.timeout.ms=4000"});
   ASSERT_TRUE(up) << up.error().message();
   kafka_client(lab, fmt::format("topic create orders --partitions 6 --copies {}", copies));
-  kafka_client(lab, "produce orders --rate 100000 --count 6000");
+  const auto produced = kafka_client(lab, "produce orders --rate 100000 --count 6000");
+  ASSERT_TRUE(produced.contains("finished") && !produced.contains("lost")) << produced.substr(0, 2000);
   kafka_client(
       lab, "commit --group shop orders/0=1 orders/1=100 orders/2=200 orders/3=300 orders/4=400 orders/5=999");
 }

@@ -1,4 +1,7 @@
 """Topics: made, removed, configured. The only administrative calls here; those about groups can end librdkafka's process."""
+import time
+
+from confluent_kafka import KafkaException
 from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
 
 from .settings import say
@@ -26,7 +29,23 @@ def add_arguments(what):
 def _create(settings, options):
     topics = [NewTopic(name, options.partitions, options.copies, config=_pairs(options.set)) for name in options.names]
     _finish(settings, lambda admin: admin.create_topics(topics, operation_timeout=_SECONDS))
+    for broker in settings.each_broker():
+        _wait_until_known(broker, options.names)
     say("created", topics=options.names)
+
+
+def _wait_until_known(broker, names):
+    """A producer drops its messages if a broker that has not heard of the topic yet answers its next metadata request."""
+    deadline = time.monotonic() + _SECONDS
+    while time.monotonic() < deadline:
+        try:
+            # Only a new client is certain to query its bootstrap address.
+            known = AdminClient(broker).list_topics(timeout=3).topics
+        except KafkaException:
+            return  # The broker is down.
+        if all(name in known and known[name].partitions for name in names):
+            return
+        time.sleep(0.05)
 
 
 def _delete(settings, options):
