@@ -62,13 +62,17 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
     } else {
       ASSERT_TRUE(lab.run({std::string(how), leader.name}));
     }
+    // Autopilot soon removes the old leader, possibly before the new one answers our probes: an agent that
+    // was syncing with a frozen leader blocks its API for half a minute.
+    bool at_risk = false;
     round = target.until([&](const Round& now) {
+      at_risk = at_risk || target.on_call().active().contains("QuorumwatchQuorumAtRisk");
       longest_absence = std::max(longest_absence, count(now, "quorumwatch_leader_absent_seconds"));
       const auto next = leader_in(now, lab).name;
       EXPECT_LE(count(now, "quorumwatch_leader_absent_seconds"), seconds(now.finished - since));
       return count(now, "quorumwatch_leaders") == 1 && !next.empty() && next != leader.name;
     });
-    if (how != "leave") expect_alert(target, "QuorumwatchQuorumAtRisk");
+    if (how != "leave" && !at_risk) expect_alert(target, "QuorumwatchQuorumAtRisk");
     if (how == "leave") {
       EXPECT_EQ(count(round, "quorumwatch_leader_elections_total", "cause", "planned"), planned + 1);
     }

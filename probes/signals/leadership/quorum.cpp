@@ -54,6 +54,17 @@ std::optional<unsigned> count_heard(const Roster& roster, const std::string* lea
   return most;
 }
 
+/// A leader steps down without a majority. While a voter hears from one that does not answer our probes, the
+/// silent members are therefore not known to be down.
+bool follows_a_silent_leader(const Roster& roster) {
+  return std::ranges::any_of(roster.members(), [&roster](const Member& member) {
+    if (!member.answered || !member.votes() || !member.said.hears_leader || !member.said.follows)
+      return false;
+    const auto* const leader = roster.find(*member.said.follows);
+    return leader != nullptr && !leader->answered;
+  });
+}
+
 }  // namespace
 
 /// The voter that asks for the fewest can begin a fail-over.
@@ -105,6 +116,7 @@ std::optional<int> failures_tolerated(const Roster& roster, unsigned voters, con
   if (leader && !roster.find(*leader)) return std::nullopt;
   const unsigned not_asked = voters > turnout.asked ? voters - turnout.asked : 0;
   const int at_most = beyond_quorum(turnout.willing + not_asked);
+  if (at_most < 0 && follows_a_silent_leader(roster)) return std::nullopt;
   return not_asked > 0 && at_most >= 0 ? std::nullopt : std::optional(at_most);
 }
 

@@ -171,6 +171,15 @@ TEST(Quorum, AVoterThatAnswersTheMonitorAloneIsNoneToCountOn) {
   EXPECT_EQ(story.value("quorum_failures_tolerated"), 0);
 }
 
+TEST(Quorum, IsNotLostWhileAVoterHearsFromALeaderThatOnlyWeCannotReach) {
+  Story story(etcd());
+  story.round({Look(0, 2).leads("a", 7).follows("b", "a", 7).follows("c", "a", 7)});
+  story.round({Look(9000, 9002).silent("a").silent("c").follows("b", "a", 7).hearing()});
+  EXPECT_EQ(story.value("quorum_failures_tolerated"), kNothing);
+  story.round({Look(14'000, 14'002).silent("a").silent("c").has_no_leader("b", 7)});
+  EXPECT_EQ(story.value("quorum_failures_tolerated"), -1);
+}
+
 /// What three Sentinels say: how many of themselves each hears from; nothing: it watches no primary; -1: it
 /// is silent.
 Look sentinels(double t, std::initializer_list<std::optional<int>> heard) {
