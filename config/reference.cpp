@@ -122,7 +122,7 @@ Unknown keys are rejected. `quorumwatch check FILE` validates a configuration.
 * When the file of a secret, certificate, key or CA changes, the new content is used within 5s, without a reload, and the target
   keeps its history. If the new content is unusable (partly written, or a key that does not match its certificate), the old
   content stays in use and the reason is logged. systemd updates credentials only when the service restarts.
-* *Addresses* are a list of strings, or a mapping that configures discovery: see "Service discovery" below. A target has at
+* *Addresses* are a list of strings, or a mapping that configures discovery: see "Addresses that are found" below. A target has at
   most 64 addresses (`clocks`: 256, `nodes`: 1024).
 * A single string is accepted in place of a list. Anchors, aliases and merge keys (`<<`) are supported. Tags, duplicate keys and
   multiple documents are rejected. The file is limited to 4 MiB, 200,000 values and 32 levels of nesting.
@@ -149,7 +149,7 @@ std::string print_reference(std::span<const Kind> kinds) {
   defaults.interval = Config().default_interval;
   defaults.timeout = Config().default_timeout;
 
-  out += "## Top-level keys\n\n";
+  out += "## The file\n\n";
   describer.header();
   describer.object("defaults", kDefaultsDoc, [&](Fields& fields) {
     defaults_fields(fields, defaults);
@@ -170,7 +170,7 @@ std::string print_reference(std::span<const Kind> kinds) {
   PlacementOptions placement;
   placement_fields(describer, placement);
 
-  out += "\n## Keys of every target\n\n";
+  out += "\n## Every target\n\n";
   describer.header();
   CommonFields common;
   target_fields(describer, common);
