@@ -38,12 +38,16 @@ void FiredBook::hear(const journal::Event& event) {
 }
 
 const Fired* find_same(const Fired& fired, const std::vector<Fired>& in, Nanoseconds slack) {
-  const auto same = std::ranges::find_if(in, [&](const Fired& other) {
-    return is_about_the_same(fired, other) &&
-           other.from <= fired.to.value_or(WallTime::max() - slack) + slack &&
-           fired.from <= other.to.value_or(WallTime::max() - slack) + slack;
-  });
-  return same == in.end() ? nullptr : &*same;
+  const Fired* nearest = nullptr;
+  const auto distance = [&fired](const Fired& other) { return std::chrono::abs(other.from - fired.from); };
+  for (const auto& other : in) {
+    const bool overlaps = other.from <= fired.to.value_or(WallTime::max() - slack) + slack &&
+                          fired.from <= other.to.value_or(WallTime::max() - slack) + slack;
+    if (overlaps && is_about_the_same(fired, other) &&
+        (nearest == nullptr || distance(other) < distance(*nearest)))
+      nearest = &other;
+  }
+  return nearest;
 }
 
 }  // namespace qw::replay

@@ -146,6 +146,7 @@ TEST(FiredBook, FindsTheSameAlertInAnother) {
   EXPECT_EQ(find_same(one, {other}, 10s), nullptr);
   EXPECT_NE(find_same(one, {other}, 20s), nullptr);
   EXPECT_NE(find_same(other, {one}, 20s), nullptr);
+  EXPECT_EQ(find_same(other, {one, other}, 1h)->from, other.from) << "the nearest, not the first";
   other.subject = "A member=y";
   EXPECT_EQ(find_same(one, {other}, 1h), nullptr);
   // The labels of the scrape were set since.
