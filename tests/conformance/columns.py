@@ -31,7 +31,9 @@ COLUMNS = {
     "nats": Column("nats", "system: nats, members: [{members}]"),
     "postgres": Column("postgres --standbys 2", "system: postgres, members: [{members}], username: monitor", outage=slice(0, 1),
                        stop_signal=signal.SIGINT, tls="--tls", login=("--password lab", _PASSWORD)),
-    "rabbitmq": Column("rabbitmq", "system: rabbitmq, members: [{members}], username: guest, password_file: secret", secret="guest", login=("", "")),
+    # With Mnesia and classic queues, a single node keeps serving.
+    "rabbitmq": Column("rabbitmq", "system: rabbitmq, members: [{members}], username: guest, password_file: secret", secret="guest", login=("", ""),
+                       outage=slice(0, 3)),
     "redis": Column("redis --sentinels 0", "system: redis, members: [{members}]", outage=slice(0, 1), tls="--tls",
                     login=("--password lab", _PASSWORD)),
     "redis_cluster": Column("redis-cluster", "system: redis, members: [{members}], shards: all"),
