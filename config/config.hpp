@@ -12,6 +12,7 @@
 
 #include "config/addresses.hpp"
 #include "config/alerting.hpp"
+#include "config/causes.hpp"
 #include "config/fields.hpp"
 #include "config/files.hpp"
 #include "config/journal.hpp"
@@ -95,6 +96,7 @@ struct Config {
   RecordingOptions recording;
   PlacementOptions placement;
   std::shared_ptr<const Tuning> default_tuning = nullptr;  ///< `defaults.thresholds`; null if not set
+  CausesOptions causes = {};
 };
 
 struct Loaded {

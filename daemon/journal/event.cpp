@@ -8,8 +8,8 @@ namespace {
 
 // In the order of the enumerations.
 constexpr std::array<std::string_view, kKinds> kKindNames = {
-    "daemon",   "target",     "election", "split_brain", "quorum",  "replication",
-    "consumer", "round_trip", "clock",    "alert",       "delivery"};
+    "daemon",   "target",     "election", "split_brain", "quorum",   "replication",
+    "consumer", "round_trip", "clock",    "alert",       "delivery", "cause"};
 constexpr std::array<std::string_view, 3> kChangeNames = {"began", "ended", "happened"};
 constexpr std::array<std::string_view, 3> kSeverityNames = {"info", "warning", "critical"};
 

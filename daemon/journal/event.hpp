@@ -24,8 +24,13 @@ enum class Kind : std::uint8_t {
   clock,        ///< a clock proved skewed, set, or out of step with a majority
   alert,        ///< an alert is pending, fires, ended, or nobody knows
   delivery,     ///< an Alertmanager took an alert, or takes none
+  /// A cause (daemon/causes) was found or has ended. The event has no target. `what` is the name of the cause
+  /// ("host_unreachable"), `subject` its member or else its host, and `text` its summary. The evidence has
+  /// "since" (RFC 3339), "host" if there is one, "targets" ("etcd/control, redis/sessions") and "observed"
+  /// for each observation.
+  cause,
 };
-inline constexpr std::size_t kKinds = 11;
+inline constexpr std::size_t kKinds = 12;
 /// "split_brain", as in a journal's line.
 std::string_view name(Kind kind);
 std::optional<Kind> kind(std::string_view name);

@@ -270,6 +270,9 @@ struct Traits {
   bool shows_causes = true;
   /// A working leader always reports its role, so time in which all claims are unknown counts as leaderless.
   bool leader_reports_itself = false;
+  /// The host, as in the addresses of the members, on which this daemon runs. Empty if no member runs there.
+  /// Set by Target, not by probes.
+  std::string own_host = {};
 };
 
 /// All that one look at a target found out.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "daemon/base/duration.hpp"
+#include "daemon/model/fact_members.hpp"
 #include "daemon/model/metric_names.hpp"
 
 namespace qw {
@@ -188,6 +189,13 @@ void Tuning::add_labels(const MetricFamily& family, Labels& to) const {
 
 double threshold_of(const Tuning* tuning, Threshold which) {
   return tuning != nullptr ? tuning->thresholds.effective(which) : Thresholds().effective(which);
+}
+
+std::string_view machine_of(const Tuning* tuning, std::string_view member) {
+  const auto host = host_of(member);
+  if (tuning == nullptr || !tuning->hosts) return host;
+  const auto found = tuning->hosts->find(host);
+  return found == tuning->hosts->end() ? host : std::string_view(found->second);
 }
 
 }  // namespace qw

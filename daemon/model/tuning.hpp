@@ -1,6 +1,8 @@
 #pragma once
 #include <array>
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -87,10 +89,14 @@ struct ConsumerTuning {
   bool expects_consumers() const;
 };
 
+/// The `hosts` key of the configuration: the machine that each address or name belongs to.
+using HostNames = std::map<std::string, std::string, std::less<>>;
+
 struct Tuning {
   Labels labels;
   Thresholds thresholds;  ///< including those of `defaults`
   std::vector<ConsumerTuning> consumers;
+  std::shared_ptr<const HostNames> hosts = nullptr;  ///< the same for all targets
 
   /// The first entry that matches, or null. `topic` is empty for a series about the whole group.
   const ConsumerTuning* find(std::string_view group, std::string_view topic) const;
@@ -101,5 +107,9 @@ struct Tuning {
 
 /// The effective value for a target. `tuning` may be null.
 double threshold_of(const Tuning* tuning, Threshold which);
+
+/// The machine that a member runs on, which is its `host` label: the name given in `hosts`, or else the host
+/// part of its address. Empty if the member has no address. `tuning` may be null.
+std::string_view machine_of(const Tuning* tuning, std::string_view member);
 
 }  // namespace qw

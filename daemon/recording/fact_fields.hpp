@@ -135,6 +135,7 @@ void fields(auto& io, Is<Traits> auto& x) {
   io("failover_time", x.failover_time);
   io("shows_causes", x.shows_causes, true);
   io("leader_reports_itself", x.leader_reports_itself);
+  io.text("own_host", x.own_host, Text::member);
 }
 
 void fields(auto& io, Is<LeadershipClaim> auto& x) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "daemon/base/time.hpp"
+#include "daemon/causes/cause.hpp"
 #include "daemon/journal/event.hpp"
 #include "daemon/placement/placement.hpp"
 #include "daemon/status/alert_view.hpp"
@@ -29,6 +30,7 @@ struct View {
   Trends trends;
   WallTime wall;
   SteadyTime now;
+  causes::Causes causes = {};  ///< the current ones; journal::explained_by() finds the cause of a condition
 };
 
 }  // namespace qw::status
