@@ -2,14 +2,16 @@
 
 #include <utility>
 
-#include "daemon/model/fact_members.hpp"
+#include "daemon/model/metric_names.hpp"
+#include "daemon/model/tuning.hpp"
 
 namespace qw::signals {
 namespace {
 
 constexpr MetricFamily kMemberUp{
-    "quorumwatch_member_up", MetricType::gauge,
-    "Whether the member responded to the last probe. host is the name or IP address in the member's address.",
+    metric::kMemberUp, MetricType::gauge,
+    "Whether the member responded to the last probe. host is the name or IP address in the member's address, "
+    "or the name that `hosts` gives it.",
     "member host"};
 constexpr MetricFamily kMemberProbes{"quorumwatch_member_probes_total", MetricType::counter,
                                      "Probes of the member, one per probe round.", "member host"};
@@ -62,7 +64,7 @@ std::size_t Reachability::report(Samples& out) {
   std::size_t written = 0;
   for (auto& [member, state] : members_) {
     if (!std::exchange(state.probed, false)) continue;
-    const auto host = host_of(member);
+    const auto host = machine_of(out.tuning().get(), member);
     const auto add = [&](const MetricFamily& family, std::uint64_t value, std::string_view reason = {}) {
       const Samples::Label labels[] = {{"host", host}, {"member", member}, {"reason", reason}};
       out.add(family, static_cast<double>(value),
