@@ -7,30 +7,11 @@
 #include <vector>
 
 #include "daemon/base/time.hpp"
+#include "daemon/model/fault.hpp"
 #include "daemon/model/round.hpp"
 
 namespace qw::journal {
 
-/// What an event is about: the heading it stands under, on the status page and in a report.
-enum class Kind : std::uint8_t {
-  daemon,       ///< this process: started, stopped, reloaded its configuration
-  target,       ///< a target, or a member of one, stopped or began to answer
-  election,     ///< leadership changed hands, or there is no leader
-  split_brain,  ///< two leaders at one instant
-  quorum,       ///< voters that may still fail
-  replication,  ///< a replica's link or lag
-  consumer,     ///< the status of a consumer group on a topic
-  round_trip,   ///< packets lost, a wire or a peer slow
-  clock,        ///< a clock proved skewed, set, or out of step with a majority
-  alert,        ///< an alert is pending, fires, ended, or nobody knows
-  delivery,     ///< an Alertmanager took an alert, or takes none
-  /// A cause (daemon/causes) was found or has ended. The event has no target. `what` is the name of the cause
-  /// ("host_unreachable"), `subject` its member or else its host, and `text` its summary. The evidence has
-  /// "since" (RFC 3339), "host" if there is one, "targets" ("etcd/control, redis/sessions") and "observed"
-  /// for each observation.
-  cause,
-};
-inline constexpr std::size_t kKinds = 12;
 /// "split_brain", as in a journal's line.
 std::string_view name(Kind kind);
 std::optional<Kind> kind(std::string_view name);
@@ -40,7 +21,6 @@ enum class Change : std::uint8_t { began, ended, happened };
 std::string_view name(Change change);
 std::optional<Change> change(std::string_view name);
 
-enum class Severity : std::uint8_t { info, warning, critical };
 std::string_view name(Severity severity);
 std::optional<Severity> severity(std::string_view name);
 

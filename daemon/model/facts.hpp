@@ -9,9 +9,11 @@
 #include "daemon/base/error.hpp"
 #include "daemon/base/time.hpp"
 #include "daemon/model/asked.hpp"
+#include "daemon/model/backend_facts.hpp"
 #include "daemon/model/consumer_facts.hpp"
 #include "daemon/model/lock_facts.hpp"
 #include "daemon/model/metric.hpp"
+#include "daemon/model/name_facts.hpp"
 #include "daemon/model/packet_facts.hpp"
 #include "daemon/model/queue_facts.hpp"
 #include "daemon/model/writer_facts.hpp"
@@ -298,6 +300,9 @@ struct Facts {
   std::vector<Backlog> backlogs;
   std::vector<ClusterView> views;
   std::vector<WriterState> writers = {};
+  std::vector<WatchedName> names = {};
+  std::vector<NameAnswer> name_answers = {};
+  std::vector<ProxyBackend> backends = {};
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
@@ -308,6 +313,7 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::claims, &Facts::memberships, &Facts::positions, &Facts::groups, &Facts::topics, &Facts::offsets,
     &Facts::first_readable, &Facts::round_trips, &Facts::trains, &Facts::clocks, &Facts::clock_states,
     &Facts::local_clocks, &Facts::readings, &Facts::warnings, &Facts::unanswered, &Facts::grants,
-    &Facts::lock_claims, &Facts::backlogs, &Facts::views, &Facts::writers);
+    &Facts::lock_claims, &Facts::backlogs, &Facts::views, &Facts::writers, &Facts::names,
+    &Facts::name_answers, &Facts::backends);
 
 }  // namespace qw

@@ -7,6 +7,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "daemon/model/fault.hpp"
 #include "daemon/model/labels.hpp"
 
 namespace qw {
@@ -22,6 +23,7 @@ struct MetricFamily {
   std::string_view help;  ///< one line, a full sentence without line breaks
   std::string_view
       labels;  ///< besides system and target, space separated: "member method"; for the reference
+  journal::Fault fault = {};
 };
 
 /// One time series: a family and its labels (system and target among them).

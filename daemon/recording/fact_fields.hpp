@@ -45,7 +45,24 @@ inline constexpr std::array<std::string_view, 4> kAbout{"members", "offsets", "r
 inline constexpr std::array<std::string_view, 5> kUse{"work", "unread", "parking", "dead_letters",
                                                       "delaying"};
 inline constexpr std::array<std::string_view, 4> kPeer{"unknown", "alive", "dead", "partitioned"};
+inline constexpr std::array<std::string_view, 3> kNameRecord{"ipv4", "ipv6", "alias"};
+inline constexpr std::array<std::string_view, 7> kHealth{"unknown", "up",       "failing",   "unchecked",
+                                                         "down",    "disabled", "unresolved"};
+inline constexpr std::array<std::string_view, 4> kExpectation{"automatic", "all_up", "one_up", "ignore"};
+inline constexpr std::array<std::string_view, 4> kBalancing{"unknown", "selections", "sessions", "nothing"};
 }  // namespace words
+constexpr Words words_of(NameRecordType) {
+  return words::kNameRecord;
+}
+constexpr Words words_of(ServerHealth) {
+  return words::kHealth;
+}
+constexpr Words words_of(BackendExpectation) {
+  return words::kExpectation;
+}
+constexpr Words words_of(Balancing) {
+  return words::kBalancing;
+}
 constexpr Words words_of(PeerState) {
   return words::kPeer;
 }
@@ -79,9 +96,9 @@ constexpr Words words_of(Look::About) {
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
-    "claim",      "members", "position",   "group",   "topic",  "offset",  "readable",
-    "trip",       "train",   "clock",      "state",   "clocks", "reading", "warning",
-    "unanswered", "grant",   "lock_claim", "backlog", "view",   "writer"};
+    "claim",      "members", "position", "group",  "topic",   "offset",      "readable",   "trip",
+    "train",      "clock",   "state",    "clocks", "reading", "warning",     "unanswered", "grant",
+    "lock_claim", "backlog", "view",     "writer", "name",    "name_answer", "backend"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. What stands in lists begins with a
 // field that is never missing.
@@ -456,6 +473,60 @@ void fields(auto& io, Is<WriterState> auto& x) {
   io("unacknowledged", x.unacknowledged);
   io("acknowledged", x.acknowledged);
   io("committing", x.committing);
+}
+
+void fields(auto& io, Is<NameRecord> auto& x) {
+  io("type", x.type);
+  io.text("value", x.value, Text::said);
+  io("is_private", x.is_private);
+}
+
+void fields(auto& io, Is<WatchedName> auto& x) {
+  io.text("name", x.name, Text::said);
+  io("failover_budget", x.failover_budget);
+  io("alias_moves", x.alias_moves);
+  io("follows", x.follows);
+  io.text("leader", x.leader, Text::member);
+  io("leader_addresses", x.leader_addresses);
+  io("other_addresses", x.other_addresses);
+}
+
+void fields(auto& io, Is<NameAnswer> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io.text("name", x.name, Text::said);
+  io("authoritative", x.authoritative);
+  io("exists", x.exists, true);
+  io("records", x.records);
+  io("shortest_ttl", x.shortest_ttl);
+  io("longest_ttl", x.longest_ttl);
+  io("address_ttl", x.address_ttl);
+  io.text("zone", x.zone, Text::said);
+  io("serial", x.serial);
+}
+
+void fields(auto& io, Is<BackendServer> auto& x) {
+  io("health", x.health);
+  io.text("name", x.name, Text::member);
+  io.text("address", x.address, Text::member);
+  io("backup", x.backup);
+  io("warming", x.warming);
+  io("weight", x.weight);
+  io("sessions", x.sessions);
+  io("chosen", x.chosen);
+  io("answers", x.answers);
+  io("failures", x.failures);
+  io("undecided", x.undecided);
+}
+
+void fields(auto& io, Is<ProxyBackend> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io.text("name", x.name, Text::said);
+  io("expect", x.expect);
+  io("balancing", x.balancing);
+  io("used", x.used);
+  io("servers", x.servers);
 }
 
 }  // namespace qw::recording
