@@ -131,6 +131,10 @@ struct ClusterView {
   std::string side = {};
   /// For a member that runs outside the cluster: a value that changes with each of its own writes.
   std::optional<std::string> own_writes = std::nullopt;
+  /// Each node holds a part of the data, so a majority of the nodes is necessary but may not be sufficient.
+  bool sharded = false;
+  /// A test write through the member was refused because too few replicas are alive.
+  bool lacks_replicas = false;
 };
 
 enum class Role : std::uint8_t { unknown, leader, replica };
@@ -164,6 +168,9 @@ struct ReplicaPosition {
   bool diverged = false;  ///< it holds writes of its own that another member who leads does not have
   /// How far it is behind by its own account; it counts only where there is no position.
   std::optional<Nanoseconds> told_lag = std::nullopt;
+  /// If not 0, the position is a file's number times this value, plus an offset. Files end before that size,
+  /// so the distance between two positions is known only within one file.
+  std::uint64_t file_span = 0;
 };
 
 /// A look at a member's clock. The offset lies within [remote_sent - local_received, remote + resolution -

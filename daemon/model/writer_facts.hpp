@@ -11,6 +11,9 @@
 /// writable, so probes/signals/writers derives their claims and positions from this evidence.
 namespace qw {
 
+/// A position in a binary log is the file's number times this value, plus the offset in the file.
+inline constexpr std::uint64_t kLogFileSpan = std::uint64_t{1} << 36U;
+
 /// Consecutive transactions that one server wrote.
 struct TransactionRange {
   std::string origin;  ///< the WriterState::origin of that server
@@ -31,6 +34,9 @@ struct ReplicationChannel {
   std::string error = {};                            ///< why the receiver or applier failed
   std::optional<Nanoseconds> behind = std::nullopt;  ///< the lag that the replica reports
   std::optional<Nanoseconds> delay = std::nullopt;   ///< the configured delay
+  std::string name = {};                             ///< empty for the default channel
+  /// How far the source's binary log is applied. Nothing if the channel finds its place by GTIDs.
+  std::optional<std::uint64_t> log_position = std::nullopt;
 
   bool runs() const { return receives && applies; }
 };
@@ -63,6 +69,7 @@ struct WriterState {
   std::optional<std::uint64_t> acknowledged = std::nullopt;
   /// Transactions that have started to commit and have not finished.
   std::optional<std::uint64_t> committing = std::nullopt;
+  std::optional<std::uint64_t> log_position = std::nullopt;  ///< the end of its own binary log
 };
 
 }  // namespace qw

@@ -213,6 +213,8 @@ void fields(auto& io, Is<ClusterView> auto& x) {
   io("accepts_writes", x.accepts_writes);
   io.text("side", x.side, Text::cluster);
   io.text("own_writes", x.own_writes, Text::said);
+  io("sharded", x.sharded);
+  io("lacks_replicas", x.lacks_replicas);
 }
 
 void fields(auto& io, Is<Fork> auto& x) {
@@ -235,6 +237,7 @@ void fields(auto& io, Is<ReplicaPosition> auto& x) {
   io.text("scope", x.scope, Text::scope);
   io("diverged", x.diverged);
   io("told_lag", x.told_lag);
+  io("file_span", x.file_span);
 }
 
 void fields(auto& io, Is<Commit> auto& x) {
@@ -451,6 +454,8 @@ void fields(auto& io, Is<ReplicationChannel> auto& x) {
   io.text("error", x.error, Text::said);
   io("behind", x.behind);
   io("delay", x.delay);
+  io.text("name", x.name, Text::cluster);
+  io("log_position", x.log_position);
 }
 
 void fields(auto& io, Is<WriterState> auto& x) {
@@ -473,6 +478,7 @@ void fields(auto& io, Is<WriterState> auto& x) {
   io("unacknowledged", x.unacknowledged);
   io("acknowledged", x.acknowledged);
   io("committing", x.committing);
+  io("log_position", x.log_position);
 }
 
 void fields(auto& io, Is<NameRecord> auto& x) {
