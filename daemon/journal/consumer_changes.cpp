@@ -35,6 +35,9 @@ std::optional<Severity> severity_of(ConsumerStatus status) {
       return Severity::critical;
     case ConsumerStatus::forgotten:
     case ConsumerStatus::poison:
+    case ConsumerStatus::failing:
+    case ConsumerStatus::unattended:
+    case ConsumerStatus::abandoned:
     case ConsumerStatus::stalled:
     case ConsumerStatus::blocked:
     case ConsumerStatus::slow:

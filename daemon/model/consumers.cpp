@@ -13,9 +13,9 @@ namespace qw {
 namespace {
 
 constexpr std::array<std::string_view, kConsumerStatuses> kNames{
-    "truncated",   "lossy",       "stopped",      "forgotten", "poison",     "stalled",
-    "blocked",     "rebalancing", "rewound",      "slow",      "leaderless", "unknown",
-    "uncommitted", "recreated",   "unsubscribed", "parked",    "ok"};
+    "truncated",  "lossy",       "stopped",   "forgotten",    "poison",  "failing", "stalled",
+    "unattended", "abandoned",   "blocked",   "rebalancing",  "rewound", "slow",    "leaderless",
+    "unknown",    "uncommitted", "recreated", "unsubscribed", "parked",  "ok"};
 
 using Field = std::optional<double> ConsumerRow::*;
 constexpr std::pair<std::string_view, Field> kOfTopic[] = {
@@ -111,6 +111,15 @@ std::string describe(const ConsumerRow& row) {
     case ConsumerStatus::poison:
       return "a message is redelivered repeatedly and never acknowledged" +
              (row.messages > 1 ? fmt::format("; {:.0f} more queued behind it", *row.messages - 1) : "");
+    case ConsumerStatus::failing:
+      return row.dropped > 0.0 ? fmt::format("consumers reject messages; at least {} dropped",
+                                             messages(*row.dropped) + (*row.dropped == 1 ? " was" : " were"))
+                               : "most messages fail and are moved to an error, dead-letter or retry queue";
+    case ConsumerStatus::unattended:
+      return "no consumer is connected, and " + waiting(row) +
+             "; set 'purpose' to say whether the queue needs one";
+    case ConsumerStatus::abandoned:
+      return "consumers are making progress, but an old message is still unacknowledged";
     case ConsumerStatus::parked:
       return "the queue intentionally has no consumers";
     case ConsumerStatus::truncated:

@@ -18,12 +18,15 @@ enum class ConsumerStatus : std::uint8_t {
   stopped,       ///< messages wait and nobody is there to read them
   forgotten,     ///< messages waited, and the system knows no more how far it had read
   poison,        ///< a message of a queue is handed out again and again
+  failing,       ///< consumers of a queue drop messages, or move most of them to an error queue
   stalled,       ///< messages wait, members are there, and nothing is committed
+  unattended,    ///< a queue has a backlog and no consumer, and may not need one
+  abandoned,     ///< consumers make progress, but an old message stays unacknowledged
   blocked,       ///< the backlog is behind an open transaction
   rebalancing,   ///< the members are sharing out the partitions again
   rewound,       ///< it went back to earlier messages
   slow,          ///< messages are produced faster than they are consumed
-  leaderless,    ///< the partition has no leader
+  leaderless,    ///< the partition has no leader, or the queue is down
   unknown,       ///< it could not be asked, or was not seen for long enough
   uncommitted,   ///< the group has never committed an offset
   recreated,     ///< the topic was deleted and made again a moment ago; else all is well
@@ -31,7 +34,14 @@ enum class ConsumerStatus : std::uint8_t {
   parked,        ///< a queue has no consumers on purpose
   ok,
 };
-inline constexpr std::size_t kConsumerStatuses = 17;
+inline constexpr std::size_t kConsumerStatuses = 20;
+
+/// Whether a consumer of a log can never have this status.
+constexpr bool is_only_for_queues(ConsumerStatus status) {
+  using enum ConsumerStatus;
+  return status == poison || status == failing || status == unattended || status == abandoned ||
+         status == parked;
+}
 
 /// "stalled", as in the label `status`.
 std::string_view name(ConsumerStatus status);
@@ -46,6 +56,9 @@ struct ConsumerRow {
       retention_seconds;
   bool queue = false;  ///< it has no offsets
   std::optional<double> unacknowledged;
+  std::optional<double> dropped = std::nullopt;
+  std::string purpose = {};  ///< of a queue, as in the configuration; empty for a log
+  bool purpose_inferred = false;
 };
 
 /// "billing on orders"; a queue's name alone where there is no group.

@@ -32,6 +32,8 @@ inline constexpr std::string_view kCockroachdbUnavailableRanges =
     "quorumwatch_cockroachdb_unavailable_ranges";
 inline constexpr std::string_view kConsumerBeyondEndMessages = "quorumwatch_consumer_beyond_end_messages";
 inline constexpr std::string_view kConsumerCatchUpSeconds = "quorumwatch_consumer_catch_up_seconds";
+inline constexpr std::string_view kConsumerDroppedMessagesTotal =
+    "quorumwatch_consumer_dropped_messages_total";
 inline constexpr std::string_view kConsumerLagBlockedMessages = "quorumwatch_consumer_lag_blocked_messages";
 inline constexpr std::string_view kConsumerLagErrorSeconds = "quorumwatch_consumer_lag_error_seconds";
 inline constexpr std::string_view kConsumerLagMessages = "quorumwatch_consumer_lag_messages";
@@ -40,6 +42,7 @@ inline constexpr std::string_view kConsumerLostMessagesTotal = "quorumwatch_cons
 inline constexpr std::string_view kConsumerMembers = "quorumwatch_consumer_members";
 inline constexpr std::string_view kConsumerPartitionStatus = "quorumwatch_consumer_partition_status";
 inline constexpr std::string_view kConsumerPartitionsUnknown = "quorumwatch_consumer_partitions_unknown";
+inline constexpr std::string_view kConsumerPurpose = "quorumwatch_consumer_purpose";
 inline constexpr std::string_view kConsumerRebalancesTotal = "quorumwatch_consumer_rebalances_total";
 inline constexpr std::string_view kConsumerRetentionSeconds = "quorumwatch_consumer_retention_seconds";
 inline constexpr std::string_view kConsumerStatus = "quorumwatch_consumer_status";

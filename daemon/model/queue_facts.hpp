@@ -14,6 +14,23 @@ enum class QueueUse : std::uint8_t {
   parking,       ///< messages wait on purpose: the name matches the `parked` option
   dead_letters,  ///< messages that failed elsewhere wait for a person
   delaying,      ///< the system itself holds messages back: a delay queue, a paused consumer
+  reply,         ///< results for one client, which may never fetch them
+};
+
+/// How the use of a queue is known. `name` and `settings` are guesses.
+enum class UseBasis : std::uint8_t {
+  stated,    ///< by the system or by `purpose`, or nothing suggests that it is not a work queue
+  listed,    ///< the user listed the queue under `parked`
+  name,      ///< the name matches a default pattern of `parked`
+  settings,  ///< arguments or bindings; with QueueUse::work, they leave doubt that it needs a consumer
+};
+
+/// Unless it is `up`, only the names, `asked` and the use of a Backlog are valid.
+enum class QueueState : std::uint8_t {
+  up,
+  down,        ///< it cannot deliver: it crashed, has no leader, or is a mirror that is cut off
+  gone,        ///< the system deleted an inactive consumer, and its position, while messages waited
+  unmeasured,  ///< it still exists, but could not be measured in this round
 };
 
 /// What waits in one queue, or for one group of it. A queue that is hidden or not loaded gives no fact.
@@ -31,13 +48,15 @@ struct Backlog {
   std::optional<Nanoseconds> oldest = std::nullopt;
   bool oldest_exact = true;  ///< false: it is at least so old
 
-  /// The counters below may begin anywhere, and begin anew when this changes.
+  /// The counters below may begin anywhere, and begin anew when this changes. A counter that the system does
+  /// not keep is nullopt, never 0. Without `done`, progress is a falling depth, a younger `oldest` or a
+  /// changed `floor`.
   std::string lineage = {};
   std::optional<std::uint64_t> added = std::nullopt;
   std::optional<std::uint64_t> done = std::nullopt;  ///< consumers have finished them
   std::optional<std::uint64_t> redelivered = std::nullopt;
 
-  /// Messages that were deleted unread, since the probe has known the queue.
+  /// Messages that were deleted unread, since the probe has known the queue. A lower bound that never falls.
   std::optional<std::uint64_t> lost = std::nullopt;
   /// Dead letters that stay in this queue, since no other takes them.
   std::optional<std::uint64_t> undeliverable = std::nullopt;
@@ -47,6 +66,35 @@ struct Backlog {
   /// Of the one that has been out for longest: how long, and which consumer has it.
   Nanoseconds held{};
   std::string holder = {};
+
+  QueueState state = QueueState::up;
+  UseBasis basis = UseBasis::stated;
+  /// Identifies the oldest unfinished message: a sequence number, or a hash of its ID or content. Any change
+  /// is progress. Nullopt if the queue is empty or the system does not show it.
+  std::optional<std::uint64_t> floor = std::nullopt;
+  /// A consumer is waiting for more work right now (an open pull request, a blocked client). If nothing is
+  /// `waiting`, unacknowledged messages are then scheduled for later, not stuck.
+  bool asks_for_more = false;
+  /// The system removes unread messages (a TTL, a length limit), so a falling depth does not prove progress.
+  bool evicts = false;
+
+  /// Messages that consumers rejected and the system deleted. Counted like `lost`.
+  std::optional<std::uint64_t> dropped = std::nullopt;
+  /// Messages that failed and were moved to an error, dead-letter or retry queue. Counted like `lost`.
+  std::optional<std::uint64_t> failed = std::nullopt;
+  /// Unacknowledged messages that have been delivered more than once.
+  std::uint64_t retrying = 0;
+  /// Set where retries are normal, so that `deliveries` alone proves nothing: for at least how long `message`
+  /// has been retried.
+  std::optional<Nanoseconds> retried_for = std::nullopt;
+  /// The system itself reports that `message` keeps failing, without a count.
+  bool keeps_failing = false;
+
+  // History that outlasts a restart of the daemon. QueueMemory (probes/common/queue_memory.hpp) sets it.
+  /// Whether a consumer was ever seen. Nullopt: not tracked, so a work queue is assumed to have had one.
+  std::optional<bool> had_consumer = std::nullopt;
+  bool has_grown = false;  ///< a rise of `waiting` was seen while the queue had never had a consumer
+  Nanoseconds unmoved{};   ///< for at least this long, messages have been waiting and `done` has not changed
 };
 
 }  // namespace qw

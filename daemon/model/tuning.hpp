@@ -12,6 +12,7 @@
 #include "daemon/base/pattern.hpp"
 #include "daemon/base/time.hpp"
 #include "daemon/model/metric.hpp"
+#include "daemon/model/queue_facts.hpp"
 
 /// What a team sets for a target: alert thresholds, labels, and overrides for some of its consumers.
 namespace qw {
@@ -84,6 +85,8 @@ struct ConsumerTuning {
   Thresholds thresholds;  ///< only those that the entry itself sets
   std::optional<Nanoseconds> window;
   Labels labels;
+  std::optional<QueueUse> purpose = std::nullopt;
+  bool holds_messages = false;  ///< consumers keep scheduled messages unacknowledged until they are due
 
   /// Whether the entry expects the queue to be consumed, even if its name matches `parked`.
   bool expects_consumers() const;

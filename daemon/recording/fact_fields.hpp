@@ -42,8 +42,10 @@ inline constexpr std::array<std::string_view, 2> kFencing{"fenced", "unfenced"};
 inline constexpr std::array<std::string_view, 5> kConsumer{"unknown", "stable", "rebalancing", "empty",
                                                            "dead"};
 inline constexpr std::array<std::string_view, 4> kAbout{"members", "offsets", "reads", "trains"};
-inline constexpr std::array<std::string_view, 5> kUse{"work", "unread", "parking", "dead_letters",
-                                                      "delaying"};
+inline constexpr std::array<std::string_view, 6> kUse{"work",         "unread",   "parking",
+                                                      "dead_letters", "delaying", "reply"};
+inline constexpr std::array<std::string_view, 4> kUseBasis{"stated", "listed", "name", "settings"};
+inline constexpr std::array<std::string_view, 4> kQueueState{"up", "down", "gone", "unmeasured"};
 inline constexpr std::array<std::string_view, 4> kPeer{"unknown", "alive", "dead", "partitioned"};
 inline constexpr std::array<std::string_view, 3> kNameRecord{"ipv4", "ipv6", "alias"};
 inline constexpr std::array<std::string_view, 7> kHealth{"unknown", "up",       "failing",   "unchecked",
@@ -68,6 +70,12 @@ constexpr Words words_of(PeerState) {
 }
 constexpr Words words_of(QueueUse) {
   return words::kUse;
+}
+constexpr Words words_of(UseBasis) {
+  return words::kUseBasis;
+}
+constexpr Words words_of(QueueState) {
+  return words::kQueueState;
 }
 constexpr Words words_of(GapReason) {
   return kGapReasonNames;
@@ -435,6 +443,19 @@ void fields(auto& io, Is<Backlog> auto& x) {
   io.text("message", x.message, Text::said);
   io("held", x.held);
   io.text("holder", x.holder, Text::said);
+  io("state", x.state);
+  io("basis", x.basis);
+  io("floor", x.floor);
+  io("asks_for_more", x.asks_for_more);
+  io("evicts", x.evicts);
+  io("dropped", x.dropped);
+  io("failed", x.failed);
+  io("retrying", x.retrying);
+  io("retried_for", x.retried_for);
+  io("keeps_failing", x.keeps_failing);
+  io("had_consumer", x.had_consumer);
+  io("has_grown", x.has_grown);
+  io("unmoved", x.unmoved);
 }
 
 void fields(auto& io, Is<TransactionRange> auto& x) {

@@ -11,8 +11,8 @@ namespace {
 
 /// As many as any group and topic has with what is the group's, besides its statuses.
 constexpr std::size_t kMostOfTopic = 15;
-/// A log is never poison or parked.
-constexpr std::size_t kLogStatuses = kConsumerStatuses - 2;
+/// Without those for which is_only_for_queues() holds.
+constexpr std::size_t kLogStatuses = kConsumerStatuses - 5;
 constexpr std::size_t kMostOfPartition = 3;
 
 std::string_view method(DatedBy by) {
@@ -106,7 +106,7 @@ class Writer {
     const auto held = consumer.held | consumer.held_before;
     for (std::size_t i = 0; i < kConsumerStatuses; ++i) {
       const auto status = static_cast<ConsumerStatus>(i);
-      if (status == ConsumerStatus::poison || status == ConsumerStatus::parked) continue;
+      if (is_only_for_queues(status)) continue;
       if (!all_statuses_ && (held >> i & 1U) == 0) continue;
       add(consumer_metrics::kStatus, status == consumer.status ? 1 : 0, {"status", name(status)});
     }
