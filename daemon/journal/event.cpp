@@ -49,4 +49,8 @@ std::string_view evidence_named(const Event& event, std::string_view name) {
   return {};
 }
 
+bool is_update(const Event& event) {
+  return event.change == Change::happened && !evidence_named(event, kUpdate).empty();
+}
+
 }  // namespace qw::journal

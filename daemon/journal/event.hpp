@@ -43,6 +43,11 @@ struct Event {
 /// Its value; empty where the event has no such evidence.
 std::string_view evidence_named(const Event& event, std::string_view name);
 
+/// An update repeats an open condition or a firing alert with its worst figures so far. It is stored as
+/// Change::happened with this evidence, so that earlier releases can read it. Timelines do not list it.
+inline constexpr std::string_view kUpdate = "update";
+bool is_update(const Event& event);
+
 /// Something that is wrong now, as the samples of the last rounds say it. Alerts are not among them: they
 /// have a state of their own.
 struct Condition {

@@ -38,6 +38,8 @@ class Findings {
     Evidence evidence;
     /// On a busy machine it comes and goes: it is an event only once it has lasted (Watch::kMatters).
     bool flickers = false;
+    /// The figure that says how bad it is, such as the lag. The journal gets an update when it grows.
+    std::optional<double> size = std::nullopt;
   };
   /// Whether a condition is open now, so that finders need not tell of each of a thousand members that it is
   /// fine.

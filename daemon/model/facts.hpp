@@ -75,6 +75,10 @@ struct LeadershipClaim {
   std::string departed = {};
   /// The member refuses clients, as every member outside a quorum does (ZooKeeper). Its claim is unknown.
   bool refuses_clients = false;
+  /// The positions that this leader reports include every replica that is connected to it.
+  bool lists_replicas = false;
+  /// This leader does not accept writes while it is cut off (Redis Cluster, min-replicas-to-write).
+  bool fences_itself = false;
 };
 
 /// The members that one member counts, by its own configuration.

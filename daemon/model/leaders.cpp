@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "daemon/base/duration.hpp"
+#include "daemon/base/name_some.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/row_words.hpp"
 
@@ -61,8 +62,8 @@ void add_words(std::string& out, std::string_view words) {
 
 /// The row comes from the members' views alone. A cluster with a leader also counts elections.
 bool has_no_leader_role(const LeadershipRow& row) {
-  return (row.voters || row.unfenced) && !row.leaders && !row.planned && !row.absent_seconds &&
-         row.claims.empty();
+  return (row.voters || row.unfenced || !row.unchecked.empty()) && !row.leaders && !row.planned &&
+         !row.absent_seconds && row.claims.empty();
 }
 
 std::string split_brain(const LeadershipRow& row) {
@@ -107,6 +108,11 @@ std::vector<LeadershipRow> leaderships_of(std::span<const Sample> samples) {
           {std::string(labels.get(holder ? "holder" : "member")), value == 1});
       continue;
     }
+    if (family == metric::kLeaderIsolated || family == metric::kSplitBrainUnchecked) {
+      auto& row = rows[labels.get("scope")];
+      (family == metric::kLeaderIsolated ? row.isolated : row.unchecked).emplace_back(labels.get("member"));
+      continue;
+    }
     for (const auto& source : kSources) {
       if (source.family != family) continue;
       if (source.label.empty() || labels.get(source.label) == source.value)
@@ -144,8 +150,16 @@ std::string_view describe_well(const LeadershipRow& row) {
   return row.held ? "held" : "one leader";
 }
 
+std::string describe_unchecked(const LeadershipRow& row) {
+  if (row.unchecked.empty()) return "";
+  return fmt::format("split brain cannot be ruled out: {} {} not respond", name_some(row.unchecked),
+                     row.unchecked.size() == 1 ? "does" : "do");
+}
+
 std::string describe(const LeadershipRow& row) {
   std::string out = split_brain(row);
+  if (!row.isolated.empty())
+    add_words(out, name_some(row.isolated) + " accepts writes while cut off from the majority");
   if (is_set(row.identity)) add_words(out, "members belong to different clusters");
   const bool absent = row.absent_seconds.value_or(0) > 0;
   if (absent || (row.leaders == 0.0 && !is_set(row.delayed))) {

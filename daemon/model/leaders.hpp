@@ -26,6 +26,9 @@ struct LeadershipRow {
   std::optional<double> fenced, unfenced, identity;  ///< split brain: 0 or 1
   std::optional<double> left_behind;                 ///< standbys of another cluster
   std::optional<double> overlap_lower_seconds, overlap_upper_seconds, diverged_bytes;
+  std::vector<std::string> isolated = {};  ///< leaders that accept writes while cut off from the majority
+  /// Members that do not respond and may be a leader. While there are any, a split brain is not ruled out.
+  std::vector<std::string> unchecked = {};
 };
 
 /// One row a scope, by name; none where the target has no leadership at all.
@@ -34,6 +37,9 @@ std::vector<LeadershipRow> leaderships_of(std::span<const Sample> samples);
 std::string name_leaders(const LeadershipRow& row);
 /// How things stand where nothing is wrong: "one leader", "not in use".
 std::string_view describe_well(const LeadershipRow& row);
+/// "split brain cannot be ruled out: 10.0.0.1:6379 does not respond". Empty if every member was checked. A
+/// row for which this is not empty must not be shown as healthy.
+std::string describe_unchecked(const LeadershipRow& row);
 /// What is wrong, in words for a person on call: "two leaders at once, both accepting writes: 48213 bytes
 /// have diverged". Empty: nothing.
 std::string describe(const LeadershipRow& row);

@@ -67,6 +67,7 @@ inline constexpr std::string_view kLeaderClaim = "quorumwatch_leader_claim";
 inline constexpr std::string_view kLeaderElectionsTotal = "quorumwatch_leader_elections_total";
 inline constexpr std::string_view kLeaderEpoch = "quorumwatch_leader_epoch";
 inline constexpr std::string_view kLeaderEpochRegressionsTotal = "quorumwatch_leader_epoch_regressions_total";
+inline constexpr std::string_view kLeaderIsolated = "quorumwatch_leader_isolated";
 inline constexpr std::string_view kLeaderLockHolder = "quorumwatch_leader_lock_holder";
 inline constexpr std::string_view kLeaderStalledSeconds = "quorumwatch_leader_stalled_seconds";
 inline constexpr std::string_view kLeaderViews = "quorumwatch_leader_views";
@@ -136,6 +137,7 @@ inline constexpr std::string_view kSplitBrainDivergedBytes = "quorumwatch_split_
 inline constexpr std::string_view kSplitBrainDivergedTransactions =
     "quorumwatch_split_brain_diverged_transactions";
 inline constexpr std::string_view kSplitBrainOverlapSeconds = "quorumwatch_split_brain_overlap_seconds";
+inline constexpr std::string_view kSplitBrainUnchecked = "quorumwatch_split_brain_unchecked";
 inline constexpr std::string_view kThresholdConsumerLagCriticalSeconds =
     "quorumwatch_threshold_consumer_lag_critical_seconds";
 inline constexpr std::string_view kThresholdConsumerLagSeconds = "quorumwatch_threshold_consumer_lag_seconds";

@@ -183,6 +183,8 @@ void fields(auto& io, Is<LeadershipClaim> auto& x) {
   io.text("incarnation", x.incarnation, Text::cluster);
   io.text("departed", x.departed, Text::member);
   io("refuses_clients", x.refuses_clients);
+  io("lists_replicas", x.lists_replicas);
+  io("fences_itself", x.fences_itself);
 }
 
 void fields(auto& io, Is<Membership> auto& x) {

@@ -17,6 +17,12 @@ void ScopeSamples::merge(const ScopeSamples& other) {
   }
 }
 
+bool ScopeSamples::drop_zeros(const MetricFamily& family) {
+  const bool any = std::ranges::find(held_, &family, &Held::family) != held_.end();
+  std::erase_if(held_, [&family](const Held& held) { return held.family == &family && held.value == 0; });
+  return any;
+}
+
 void ScopeSamples::write(Samples& out) const {
   for (const auto& [family, value, label] : held_) {
     std::array<Samples::Label, 2> labels;

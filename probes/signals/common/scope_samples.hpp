@@ -23,6 +23,8 @@ class ScopeSamples {
   }
   /// Adds the samples of `other`. A series that both have gets the higher value.
   void merge(const ScopeSamples& other);
+  /// Removes the samples of `family` whose value is 0. Returns whether the family had any samples.
+  bool drop_zeros(const MetricFamily& family);
   void note(Trouble trouble) { trouble_ = std::max(trouble_, trouble); }
 
   bool empty() const { return held_.empty(); }

@@ -59,7 +59,8 @@ struct RedisInfo {
   std::optional<std::uint64_t> uptime_seconds;
   std::optional<std::uint64_t>
       changes;  ///< rdb_changes_since_last_save: changes to data, and nothing but data
-  std::optional<std::uint64_t> last_save;  ///< rdb_last_save_time: `changes` begins anew with it
+  std::optional<std::uint64_t> last_save;      ///< rdb_last_save_time: `changes` begins anew with it
+  std::optional<std::uint64_t> good_replicas;  ///< reported only if min-replicas-to-write is set
 };
 
 /// Adds what `text`, the reply to one INFO, says. Unknown lines are skipped.
