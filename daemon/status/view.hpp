@@ -15,6 +15,8 @@
 
 namespace qw::status {
 
+struct History;  // history.hpp
+
 /// What a sparkline shows: the last values of one series, in order of time.
 using Trend = std::vector<store::Point>;
 using Trends = std::unordered_map<SeriesPtr, Trend, SameSeries, SameSeries>;
@@ -31,6 +33,7 @@ struct View {
   WallTime wall;
   SteadyTime now;
   causes::Causes causes = {};  ///< the current ones; journal::explained_by() finds the cause of a condition
+  std::shared_ptr<const History> history = nullptr;  ///< null until the first sample
 };
 
 }  // namespace qw::status
