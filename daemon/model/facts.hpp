@@ -170,7 +170,7 @@ struct ReplicaPosition {
   std::optional<Fork> forked_from;
   std::string scope = {};
   bool diverged = false;  ///< it holds writes of its own that another member who leads does not have
-  /// How far it is behind by its own account; it counts only where there is no position.
+  /// How far it is behind by its own account; it counts only where the position gives no exact lag.
   std::optional<Nanoseconds> told_lag = std::nullopt;
   /// If not 0, the position is a file's number times this value, plus an offset. Files end before that size,
   /// so the distance between two positions is known only within one file.

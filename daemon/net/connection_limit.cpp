@@ -2,6 +2,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -25,6 +26,12 @@ bool is_held_by_peer(int socket) {
   return info.tcpi_state == TCP_FIN_WAIT2 || (info.tcpi_state == TCP_FIN_WAIT1 && info.tcpi_retransmits == 0);
 }
 
+/// A Unix socket that is shut down for writing hangs up once the peer has closed it.
+bool is_held_by_local_peer(int socket) {
+  pollfd state{socket, 0, 0};
+  return ::poll(&state, 1, 0) == 0;
+}
+
 /// Notices within seconds that the host has rebooted or gone, or that a virtual IP address has moved.
 void enable_keepalive(int socket) {
   const int on = 1, seconds = 1, probes = 5;
@@ -38,7 +45,9 @@ void enable_keepalive(int socket) {
 std::string peer_address(int socket) {
   asio::ip::tcp::endpoint peer;
   auto size = static_cast<socklen_t>(peer.capacity());
-  return ::getpeername(socket, peer.data(), &size) == 0 ? peer.address().to_string() : std::string();
+  if (::getpeername(socket, peer.data(), &size) != 0) return {};
+  return peer.data()->sa_family == AF_UNIX ? std::string(ConnectionLimit::kUnixSocket)
+                                           : peer.address().to_string();
 }
 
 /// Descriptors are allocated lowest first. Probing healthy members matters more than tracking hung ones.
@@ -58,12 +67,15 @@ void ConnectionLimit::abandon(int socket, std::string request, Error timeout) {
   auto& added = abandoned_.emplace_back(socket, std::move(request), std::move(timeout), clock_.steady());
   added.address = peer_address(socket);
   if (added.address.empty() || is_short_of_descriptors(socket)) return abandoned_.pop_back();
-  enable_keepalive(socket);
-  ::shutdown(socket, SHUT_RDWR);
+  const bool is_local = added.address == kUnixSocket;
+  if (!is_local) enable_keepalive(socket);
+  ::shutdown(socket, is_local ? SHUT_WR : SHUT_RDWR);
 }
 
 void ConnectionLimit::forget_closed() {
-  abandoned_.remove_if([](const Abandoned& one) { return !is_held_by_peer(one.socket); });
+  abandoned_.remove_if([](const Abandoned& one) {
+    return !(one.address == kUnixSocket ? is_held_by_local_peer(one.socket) : is_held_by_peer(one.socket));
+  });
 }
 
 bool ConnectionLimit::is_hanging(std::string_view request) {

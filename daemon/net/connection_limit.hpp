@@ -18,6 +18,8 @@ class ConnectionLimit {
  public:
   static constexpr std::size_t kMaxConnections = 3;
   static constexpr Nanoseconds kRetryBehindBalancer = std::chrono::minutes(5);
+  /// The address to pass to admit() for a Unix socket.
+  static constexpr std::string_view kUnixSocket = "unix";
 
   enum class Mode : std::uint8_t {
     strict,  ///< the address belongs to one server
@@ -30,7 +32,7 @@ class ConnectionLimit {
   /// not hanging, so one blocked endpoint does not hide the whole server. Waits until `deadline` for the
   /// server to close a connection, then returns the timeout that led to the limit.
   Task<Result<void>> admit(std::string address, std::string request, SteadyTime deadline);
-  /// Takes ownership of a TCP socket (or -1) on which `request` failed with `timeout`.
+  /// Takes ownership of a TCP or Unix socket (or -1) on which `request` failed with `timeout`.
   void abandon(int socket, std::string request, Error timeout);
   /// Whether the server still holds a connection on which `request` timed out.
   bool is_hanging(std::string_view request);
