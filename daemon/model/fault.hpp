@@ -43,6 +43,8 @@ struct Fault {
   std::string_view label = {};  ///< distinguishes the series of one member
   std::string_view text = {};
   bool flickers = false;  ///< the value occurs briefly during routine changes
+  /// The alert needs the fault on every member that reports the metric. Until then it is a warning.
+  bool needs_all = false;
 };
 
 }  // namespace qw::journal
