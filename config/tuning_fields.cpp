@@ -7,6 +7,7 @@
 
 #include "config/problems.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/consumers.hpp"
 
 namespace qw::config {
 namespace {
@@ -97,6 +98,22 @@ std::optional<Pattern> compile_field(Fields& fields, std::string_view key,
   return std::nullopt;
 }
 
+std::optional<QueueUse> purpose_field(Fields& fields) {
+  constexpr QueueUse kPurposes[] = {QueueUse::work, QueueUse::reply, QueueUse::delaying,
+                                    QueueUse::dead_letters, QueueUse::parking};
+  std::string given;
+  Choice choice{.value = &given, .allowed = {}};
+  for (const auto use : kPurposes) choice.allowed.push_back(purpose_name(use));
+  fields.optional(
+      "purpose", choice,
+      "Overrides the inferred purpose of a queue, and `parked`. Only a `work` queue needs a consumer. "
+      "A `dead_letters` queue raises an alert when it keeps growing. Does not apply to Kafka.");
+  for (const auto use : kPurposes) {
+    if (given == purpose_name(use)) return use;
+  }
+  return std::nullopt;
+}
+
 ConsumerTuning consumer_fields(Fields& fields) {
   std::optional<std::string> match, topic;
   fields.optional("match", &match,
@@ -116,6 +133,11 @@ ConsumerTuning consumer_fields(Fields& fields) {
   fields.check("consumer_window",
                !out.window || (out.window > Nanoseconds{} && out.window <= std::chrono::days(7)),
                "must be greater than 0 and at most 7d");
+  out.purpose = purpose_field(fields);
+  fields.optional(
+      "holds_messages", &out.holds_messages,
+      "The consumers of a queue keep scheduled messages unacknowledged until they are due, as Celery "
+      "does. Only messages that have not been delivered then count toward a stall and the lag in seconds.");
   out.labels = label_fields(fields,
                             "Labels for the series and alerts of these consumers. They override the "
                             "target's labels of the same name.");

@@ -30,6 +30,7 @@ constexpr std::pair<std::string_view, Field> kOfTopic[] = {
     {metric::kConsumerRetentionSeconds, &ConsumerRow::retention_seconds},
     {metric::kConsumerMembers, &ConsumerRow::members},
     {metric::kConsumerUnacknowledgedMessages, &ConsumerRow::unacknowledged},
+    {metric::kConsumerDroppedMessagesTotal, &ConsumerRow::dropped},
 };
 
 std::string messages(double count) {
@@ -48,6 +49,19 @@ std::string describe_queue(const ConsumerRow& row) {
   const auto held = row.unacknowledged.value_or(0);
   if (row.status == ConsumerStatus::stopped) return "no consumer is connected, and " + waiting(row);
   if (row.status == ConsumerStatus::uncommitted) return "no consumer has ever read the queue";
+  if (row.status == ConsumerStatus::leaderless)
+    return "no messages can be delivered: the queue has crashed, has no leader, or is cut off from its "
+           "origin";
+  if (row.status == ConsumerStatus::forgotten)
+    return "the server deleted the inactive consumer and its position, and messages are unconsumed";
+  if (row.status == ConsumerStatus::unknown)
+    return held > 0
+               ? "the broker counts no acknowledgements for these consumers, so their progress is unknown"
+               : "the queue could not be measured";
+  if (row.status == ConsumerStatus::lossy && row.lost)
+    return fmt::format("at least {} {} removed unread", messages(*row.lost), *row.lost == 1 ? "was" : "were");
+  if (row.status == ConsumerStatus::parked && row.purpose_inferred)
+    return "the queue's name or settings suggest that it needs no consumer";
   if (row.status != ConsumerStatus::stalled) return "";
   if (held == 0) return waiting(row) + ", and consumers are not receiving any";
   return fmt::format("{}, including {:.0f} delivered but not acknowledged", waiting(row), held);
@@ -61,6 +75,23 @@ std::string name_consumer(std::string_view group, std::string_view topic) {
 
 std::string_view name(ConsumerStatus status) {
   return kNames[static_cast<std::size_t>(status)];
+}
+
+std::string_view purpose_name(QueueUse use) {
+  switch (use) {
+    case QueueUse::parking:
+      return "parked";
+    case QueueUse::dead_letters:
+      return "dead_letters";
+    case QueueUse::delaying:
+      return "delay";
+    case QueueUse::reply:
+      return "reply";
+    case QueueUse::work:
+    case QueueUse::unread:
+      break;
+  }
+  return "work";
 }
 
 std::optional<ConsumerStatus> consumer_status(std::string_view name) {
@@ -85,6 +116,11 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
       }
       continue;
     }
+    if (family == metric::kConsumerPurpose) {
+      auto& row = rows[{group, topic}];
+      row.purpose = series->labels.get("kind");
+      row.purpose_inferred = series->labels.get("source") == "inferred";
+    }
     const auto known = std::ranges::find(kOfTopic, family, &std::pair<std::string_view, Field>::first);
     if (known != std::end(kOfTopic)) rows[{group, topic}].*known->second = value;
   }
@@ -93,7 +129,8 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
   for (auto& [key, row] : rows) {
     row.group = key.first;
     row.topic = key.second;
-    row.queue = row.members || row.unacknowledged;
+    row.queue = row.members || row.unacknowledged || !row.purpose.empty();
+    if (row.queue && row.purpose.empty()) row.purpose = purpose_name(QueueUse::work);
     if (const auto count = members.find(key.first); count != members.end()) row.members = count->second;
     out.push_back(std::move(row));
   }

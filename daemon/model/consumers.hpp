@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "daemon/model/metric.hpp"
+#include "daemon/model/queue_facts.hpp"
 
 namespace qw {
 
@@ -46,6 +47,9 @@ constexpr bool is_only_for_queues(ConsumerStatus status) {
 /// "stalled", as in the label `status`.
 std::string_view name(ConsumerStatus status);
 std::optional<ConsumerStatus> consumer_status(std::string_view name);
+
+/// As in the key `purpose` of the configuration.
+std::string_view purpose_name(QueueUse use);
 
 /// A group and a topic, as the samples of one round tell it.
 struct ConsumerRow {

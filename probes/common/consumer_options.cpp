@@ -24,6 +24,7 @@ QueueOptions read_queue_options(config::Fields& fields, std::vector<std::string>
   const auto worked = NameFilter::make({}, parked);
   if (!worked) fields.check("parked", false, worked.error().message());
   out.worked = worked.value_or(NameFilter());
+  out.parked_is_set = fields.is_set("parked");
   fields.optional("consumer_window", &out.detail.window,
                   "Window over which consumers are evaluated. Set it longer than the longest job: a consumer "
                   "with a backlog that finishes nothing for this long counts as stalled or gone.");
