@@ -42,8 +42,8 @@ ConsumerStatus judge_waiting(const ConsumerEvidence& e) {
   }
   if (e.open_transaction && (!e.members_known || e.has_members)) return blocked;
   if (a_mark || (e.may_pause && !long_behind)) return ok;
-  const bool abandoned = e.members_known && (!e.has_members || !e.assigned);
-  if (abandoned) {
+  const bool deserted = e.members_known && (!e.has_members || !e.assigned);
+  if (deserted) {
     // Without members somebody may commit all the same, at a pace of its own.
     const auto enough = e.commits_without_members ? std::max(e.window, e.usual_gap * 3 / 2 + e.interval)
                         : e.has_members           ? patience(e)
