@@ -10,6 +10,7 @@ from . import ask, conda, jvm
 from .errors import NotToBeHad
 
 PORT = 9042
+ONE, ALL = 1, 5
 # Of the JDK's own packages, those that Cassandra reaches into.
 _OPENED = {"java.base": "java.io java.lang java.lang.module java.lang.reflect java.net java.nio java.util java.util.concurrent "
                         "java.util.concurrent.atomic jdk.internal.loader jdk.internal.math jdk.internal.misc jdk.internal.module jdk.internal.ref "
@@ -34,8 +35,8 @@ def prepare(options):
     os.rename(options.jars + ".new", options.jars)
 
 
-def cql(address, statement):
-    """Runs one statement at ONE, and returns the bytes of its result."""
+def cql(address, statement, consistency=ONE):
+    """Runs one statement, and returns the bytes of its result."""
     def exchange(opcode, body):
         connection.sendall(struct.pack(">BBhBi", 4, 0, 0, opcode, len(body)) + body)
         *_, answer, size = struct.unpack(">BBhBi", replies.read(9))
@@ -52,7 +53,7 @@ def cql(address, statement):
         with socket.create_connection((address, PORT), timeout=30) as connection, connection.makefile("rb") as replies:
             if exchange(startup, b"\0\1\0\x0bCQL_VERSION\0\x053.0.0")[0] == authenticate:
                 exchange(response, sized(b"\0cassandra\0cassandra"))
-            return exchange(query, sized(statement.encode()) + b"\0\1\0")[1]
+            return exchange(query, sized(statement.encode()) + struct.pack(">HB", consistency, 0))[1]
     except (OSError, struct.error) as problem:
         raise ask.NotReady(str(problem)) from None
 
@@ -83,7 +84,7 @@ def _process(keeper, options, name):
     (folder / "logback.xml").write_text('<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %level %msg%n'
                                         '</pattern></encoder></appender><root level="WARN"><appender-ref ref="out"/></root></configuration>')
     properties = {"config": (folder / "cassandra.yaml").as_uri(), "storagedir": folder, "skip_wait_for_gossip_to_settle": 0, "superuser_setup_delay_ms": 0,
-                  "ring_delay_ms": 5000 if options.replace else 1000, "broadcast_interval_ms": 2000}
+                  "ring_delay_ms": 5000 if options.replace else 1000, "broadcast_interval_ms": 2000, "auth_bcrypt_gensalt_log2_rounds": 4}
     if options.replace:
         properties["replace_address_first_boot"] = hosts[options.replace]["address"]
     command = ["java", "-Xmx384m", *jvm.FLAGS, f"-javaagent:{next(Path(options.jars).glob('jamm-*.jar'))}",

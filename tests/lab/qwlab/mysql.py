@@ -82,7 +82,8 @@ def _process(keeper, options, name, addresses):
                f"--init-file={folder}/init.sql", f"--report-host={address}", *_replication(options, address, addresses)]
     if options.tls:
         server = keeper.make_certificates()["server"]
-        command += [f"--ssl-cert={server['cert']}", f"--ssl-key={server['key']}"]
+        # A copy, because a Galera node does not run as root.
+        command += [f"--ssl-{part}={shutil.copy(server[part], folder)}" for part in ("cert", "key")]
     # Galera's copy runs rsync, which as root would turn into nobody, and which waits for a name server that the lab does not have.
     if options.galera:
         subprocess.run(["chown", "-R", "mysql:", folder], check=True)
