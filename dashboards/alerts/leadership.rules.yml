@@ -1,5 +1,6 @@
 # Leadership. Every rule uses proven facts (quorumwatch_split_brain, counted epochs). None uses sum(is_leader) > 1, which fired in 50 to 64%
 # of clean failovers when measured with a 5 s poll interval.
+# "As seen from HOST" names the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL.
 groups:
   - name: quorumwatch-leadership
     rules:
@@ -13,6 +14,45 @@ groups:
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to accept writes
             independently of each other, and neither is fenced. Writes accepted by one of them will be lost.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
+
+      # Only Prometheus can raise this alert, because it needs the series of several daemons. Each of the leaders must be hidden from some
+      # daemon, which a stale scrape during a failover does not cause. `for` outlasts a scrape interval of 30 s.
+      - alert: QuorumwatchSplitBrainAcrossDaemons
+        expr: >-
+          count without (member) (
+          max without (instance, node, pod) (quorumwatch_leader_unfenced)
+          and ignoring (scope, host) min without (instance, node, pod) (quorumwatch_member_up) == 0
+          ) > 1
+          unless max without (instance, node, pod, kind) (quorumwatch_split_brain{kind="unfenced"}) == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: Daemons on different sides of a partition see different leaders (split brain).
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} members are leaders at the same
+            time, and none is fenced.
+            {{- range printf "quorumwatch_leader_unfenced{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope
+            | query | sortByLabel "instance" }} {{ .Labels.member }} is the leader as seen from
+            {{ or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "" }}.{{ end }} Only one leader's writes will survive the end of the
+            partition.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
+
+      # A daemon on the minority side of a partition cannot see whether the leader was replaced. 5 s is one more probe round. A leader whose
+      # commits hang acknowledges no writes, and QuorumwatchCommitsHang pages for that.
+      - alert: QuorumwatchIsolatedLeader
+        expr: >-
+          quorumwatch_leader_isolated == 1
+          unless (quorumwatch_postgres_commits_hanging or quorumwatch_mysql_commits_hanging) > 0
+        for: 5s
+        labels: {severity: critical}
+        annotations:
+          summary: A leader accepts writes while it is cut off from the majority.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: as seen from
+            {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
+            {{ $labels.member }} accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a
+            new leader, these writes will be lost. Check them from another host.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
       # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
       - alert: QuorumwatchClusterIdentitySplit
@@ -61,8 +101,18 @@ groups:
         annotations:
           summary: Cluster has no leader.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: there has been no known leader for
-            {{ $value | humanizeDuration }}, so {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.
+            {{ $cluster := printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope -}}
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+            {{ with printf "quorumwatch_split_brain_unchecked{%s,instance=%q} unless ignoring (member) quorumwatch_leaders{%s} == 0"
+            $cluster $labels.instance $cluster | query | sortByLabel "member" -}}
+            as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
+            there has been no known leader for {{ $value | humanizeDuration }}. No response from
+            {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}.
+            {{ with printf "quorumwatch_leader_claim{%s} == 1" $cluster | query | sortByLabel "instance" -}}
+            Another daemon reports that {{ . | first | label "member" }} is the leader, so do not promote another member.
+            {{- else }}Before you promote a member, make sure that the old leader has stopped.{{ end }}
+            {{- else }}there has been no known leader for {{ $value | humanizeDuration }}, so
+            {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
       # Above 10 per minute, leadership changes faster than clients can follow.
@@ -108,9 +158,15 @@ groups:
         annotations:
           summary: Cluster has lost quorum.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer than a majority of the voters are up
-            and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over. Members that quorumwatch cannot
-            reach may still be serving.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+            {{ with printf "quorumwatch_member_up{system=%q,target=%q,instance=%q} == 0" $labels.system $labels.target $labels.instance
+            | query | sortByLabel "member" -}}
+            as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
+            fewer than a majority of the voters are up and can reach each other. No response from
+            {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}. Unless they are running and have a majority,
+            the cluster cannot
+            {{- else }}fewer than a majority of the voters are up and can reach each other. The cluster cannot{{ end }}
+            {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
       # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one.

@@ -38,6 +38,8 @@ _QUEUES = {"rabbitmq", "nats", "redis", "temporal"}
 _BY_SIGNALS = {
     "TargetDown": set(SYSTEMS),
     "SplitBrain": _LEADERS,
+    "SplitBrainAcrossDaemons": {"redis", "postgres", "mysql", "pacemaker", "application"},
+    "IsolatedLeader": {"redis", "postgres", "mysql", "pacemaker"},
     "StaleLeader": _RAFT | {"mysql", "application"},
     "ClusterIdentitySplit": {"etcd", "consul", "zookeeper", "kafka", "redis", "postgres"},
     "MembersOfAnotherCluster": {"etcd", "consul", "kafka", "postgres"},

@@ -130,7 +130,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: fewer than a majority of the voters are up and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over. Members that quorumwatch cannot reach may still be serving."
+              description: "etcd broken: fewer than a majority of the voters are up and can reach each other. The cluster cannot commit writes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost"
               summary: "Cluster has lost quorum."
   - name: QuorumwatchQuorumAtRisk

@@ -5,6 +5,8 @@ import type { Find } from "./index";
 
 const TARGET = "{{system}} {{target}} {{scope}}";
 const SPLIT: Word[] = [[0, "no", "green"], [1, "SPLIT", "red"]];
+const UNPROVEN: Word[] = [[0, "no", "green"], [0.5, "unknown", "orange"], [1, "YES", "red"]];
+const UNCHECKED = `0.5 * ${of("quorumwatch_split_brain_unchecked")}`;
 const STALE: Word[] = [[0, "no", "green"], [1, "stale leader", "orange"]];
 
 export const splitBrain = (rule: Find): Board => ({
@@ -18,12 +20,12 @@ export const splitBrain = (rule: Find): Board => ({
         verdict(
           {
             title: "Two leaders accepting writes", width: 6,
-            is: "Whether any target has two confirmed simultaneous leaders, and the older leader is not fenced. Writes accepted by one of them will be lost.",
+            is: "Whether any target has two confirmed simultaneous leaders, and the older leader is not fenced. Writes accepted by one of them will be lost. unknown: a member that may be a leader does not respond.",
             absent: "no selected target has elections, or none is reachable.",
             alerts: [rule("SplitBrain")],
           },
-          NO_YES,
-          [`max(${of("quorumwatch_split_brain", 'kind="unfenced"')})`, "unfenced"],
+          UNPROVEN,
+          [`max(${of("quorumwatch_split_brain", 'kind="unfenced"')} or ${UNCHECKED})`, "unfenced"],
         ),
         verdict(
           {
@@ -77,6 +79,26 @@ export const splitBrain = (rule: Find): Board => ({
           STALE,
           [worst(of("quorumwatch_split_brain", 'kind="fenced"')), TARGET],
         ),
+        states(
+          {
+            title: "Isolated leader",
+            is: "An unfenced leader is cut off from the majority, and its daemon cannot see whether the other side has replaced it.",
+            absent: "no leader is isolated.",
+            alerts: [rule("IsolatedLeader")],
+          },
+          [[1, "ISOLATED", "red"]],
+          [worst(of("quorumwatch_leader_isolated"), "member"), `${TARGET} {{member}}`],
+        ).noValue("none"),
+        states(
+          {
+            title: "Leaders seen by daemons with a partial view",
+            is: "The unfenced leader that a daemon sees while it cannot probe another member that may be a leader. Two members of one target at the same time indicate a split brain.",
+            absent: "every daemon reaches all members that may be a leader.",
+            alerts: [rule("SplitBrainAcrossDaemons")],
+          },
+          [[1, "leader", "orange"]],
+          [worst(of("quorumwatch_leader_unfenced"), "member"), `${TARGET} {{member}}`],
+        ).noValue("none"),
         lines(
           {
             title: "Claimed and confirmed leaders", unit: "short",
