@@ -16,6 +16,7 @@
 #include "daemon/journal/details.hpp"
 #include "daemon/journal/watch.hpp"
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/leaders.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/wires.hpp"
 
@@ -186,8 +187,9 @@ class Printer {
       constexpr std::string_view kElsewhere[] = {"member_silent", "no_leader", "lost", "at_risk"};
       if (std::ranges::find(kElsewhere, condition.what) != std::end(kElsewhere)) continue;
       const auto subject = condition.subject.empty() ? "" : shown(condition.subject) + ": ";
-      const auto heading =
+      auto heading =
           condition.kind == Kind::split_brain ? fmt::format("SPLIT BRAIN ({}): ", condition.what) : "";
+      if (condition.what == "isolated") heading = "ISOLATED LEADER: ";
       constexpr std::string_view kInHeading = "split brain: ";
       const auto text = condition.text.substr(condition.text.starts_with(kInHeading) ? kInHeading.size() : 0);
       out += fmt::format("  {}\n", paint(heading + subject + text, Tone::bad, color_));
@@ -202,6 +204,10 @@ class Printer {
               : std::string(
                     "several members claim to be the leader, but an overlap in time is not confirmed");
       out += "  " + paint(text, Tone::bad, color_) + "\n";
+    }
+    for (const auto& row : leaderships_of(round_.samples)) {
+      if (row.scope.empty() && !row.unchecked.empty() && row.unfenced != 1.0)
+        out += "  " + paint(shown(describe_unchecked(row)), Tone::bad, color_) + "\n";
     }
     return out + quorum_line();
   }

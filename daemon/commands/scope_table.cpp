@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "daemon/base/stable_sort.hpp"
+#include "daemon/base/text.hpp"
 #include "daemon/commands/text_table.hpp"
 #include "daemon/model/leaders.hpp"
 #include "daemon/model/metric_names.hpp"
@@ -12,6 +13,7 @@ namespace {
 
 Cell state_cell(const LeadershipRow& row) {
   if (const auto wrong = describe(row); !wrong.empty()) return {wrong, Tone::bad};
+  if (!row.unchecked.empty()) return {sanitize(describe_unchecked(row), 500), Tone::bad};
   if (!row.leaders && !row.held) return {"?", Tone::bad};
   return {describe_well(row), Tone::good};
 }

@@ -20,6 +20,13 @@ bool is_hidden_consumer(const ActiveAlert& alert, std::span<const RuleSelector> 
          target.hidden_consumers->contains(alert.labels);
 }
 
+/// The signal keeps a confirmed split brain at 1 for as long as that is justified, and then reports unchecked
+/// members instead of 0. That is a result, not missing data: one dead host must not keep the alert firing.
+bool is_withheld(const std::vector<RuleSelector>& selectors, const TargetHealth& target) {
+  return !selectors.empty() && selectors.front().name() == metric::kSplitBrain && target.names &&
+         target.names->contains(metric::kSplitBrainUnchecked);
+}
+
 }  // namespace
 
 std::string_view name(AlertState state) {
@@ -231,7 +238,7 @@ bool AlertStates::is_unknown(const ActiveAlert& alert, Millis at, const DataHeal
     if (target.answered && target.silent.empty()) return false;
     if (!may_come_from(alert.system, alert.target, target)) return false;
     if (!target.answered) return true;
-    if (!look) return false;
+    if (!look || is_withheld(*selectors_, target)) return false;
     const auto member = alert.labels.get("member");
     if (!member.empty() && !target.silent.contains(member)) return false;
     if (!there) there = look(alert);

@@ -72,9 +72,9 @@ void Scopes::Group::keep_only(MemberNames those) {
   replication.keep_only(members);
 }
 
-ScopeSamples Scopes::Group::report(std::string_view name, SteadyTime now) {
+ScopeSamples Scopes::Group::report(std::string_view name, SteadyTime now, const ScopeSamples& of_views) {
   ScopeSamples out(name);
-  leadership.report(now, replication, out);
+  leadership.report(now, replication, of_views, out);
   if (leadership.is_led_by_stranger()) replication.forget_leaders();
   replication.report(now, out);
   if (heard) last_heard = now;
@@ -142,6 +142,8 @@ void Scopes::observe_groups(const Facts& facts) {
   share_out(facts);
   Facts part;
   part.traits = facts.traits;
+  // Only needed to tell whether the leader of a scope has lost the members that do not respond.
+  if (!facts.unanswered.empty()) part.views = facts.views;
   for (auto& [name, group] : groups_) {
     group.take_share(facts, part);
     part.unanswered.clear();
@@ -177,15 +179,14 @@ std::vector<std::string> Scopes::ask_again() const {
 }
 
 void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) {
-  auto whole = whole_.report("", now);
-  whole.merge(of_views);
-  whole.write(out);
+  whole_.report("", now, of_views).write(out);
   std::erase_if(groups_, [now](const auto& entry) {
     return !entry.second.heard && entry.second.last_heard + kForgottenAfter < now;
   });
   std::vector<ScopeSamples> all;
+  const ScopeSamples no_views;
   for (auto& [name, group] : groups_) {
-    if (!group.members.empty()) all.push_back(group.report(name, now));
+    if (!group.members.empty()) all.push_back(group.report(name, now, no_views));
     if (group.over_limit && (group.members.empty() || all.back().trouble() == Trouble::none))
       recovered_.push_back(name);
   }

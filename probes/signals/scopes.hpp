@@ -50,7 +50,7 @@ class Scopes {
     void take_share(const Facts& all, Facts& part);
     void observe(const Facts& facts);
     void keep_only(MemberNames those);
-    ScopeSamples report(std::string_view name, SteadyTime now);
+    ScopeSamples report(std::string_view name, SteadyTime now, const ScopeSamples& of_views);
   };
   /// Tells each group, also a new one, which facts are its own.
   void share_out(const Facts& facts);

@@ -5,6 +5,7 @@
 
 #include "daemon/model/metric_names.hpp"
 #include "probes/signals/leadership/elections.hpp"
+#include "probes/signals/leadership/isolation.hpp"
 #include "probes/signals/leadership/quorum.hpp"
 #include "probes/signals/leadership/roster.hpp"
 #include "probes/signals/leadership/split_brain.hpp"
@@ -48,8 +49,23 @@ constexpr MetricFamily kTwoMembers{
 constexpr MetricFamily kSplitBrain{
     metric::kSplitBrain, gauge,
     "1 during a confirmed split brain; kind is fenced (two leaders, the older cannot commit), unfenced (both "
-    "accept writes) or identity (members of different clusters are leaders or can elect one).",
+    "accept writes) or identity (members of different clusters are leaders or can elect one). 0 if all "
+    "members that may be a leader were checked; see quorumwatch_split_brain_unchecked.",
     "kind scope"};
+constexpr MetricFamily kUnchecked{
+    metric::kSplitBrainUnchecked, gauge,
+    "1 for each member that may be a leader and does not respond, so that a split brain cannot be ruled out. "
+    "Absent otherwise, and for a member that refuses the connection.",
+    "member scope"};
+constexpr MetricFamily kIsolated{metric::kLeaderIsolated, gauge,
+                                 "1 while an unfenced leader is cut off from the majority and this daemon "
+                                 "cannot see whether it was replaced. Absent otherwise.",
+                                 "member scope"};
+constexpr MetricFamily kUnfenced{
+    "quorumwatch_leader_unfenced", gauge,
+    "1 for an unfenced leader while this daemon cannot probe another member that may be a leader. Absent "
+    "otherwise. Prometheus compares these series across daemons.",
+    "member scope"};
 constexpr MetricFamily kLeftBehind{
     metric::kMembersOfAnotherCluster, gauge,
     "Number of members that belong to a different cluster than the leader and can neither become leader nor "
@@ -69,9 +85,10 @@ constexpr MetricFamily kDiverged{
     "scope"};
 
 constexpr const MetricFamily* kFamilies[] = {
-    &kLeaders,    &kClaim,      &kEpoch,       &kElections,     &kRecent,  &kAbsent,    &kAbsentLimit,
-    &kStalled,    &kViews,      &kRegressions, &kQuorumMembers, &kNeeded,  &kTolerated, &kTwoMembers,
-    &kSplitBrain, &kLeftBehind, &kOverlap,     &kOverlaps,      &kDiverged};
+    &kLeaders,     &kClaim,      &kEpoch,      &kElections,   &kRecent,        &kAbsent,
+    &kAbsentLimit, &kStalled,    &kViews,      &kRegressions, &kQuorumMembers, &kNeeded,
+    &kTolerated,   &kTwoMembers, &kSplitBrain, &kLeftBehind,  &kOverlap,       &kOverlaps,
+    &kDiverged,    &kUnchecked,  &kIsolated,   &kUnfenced};
 
 }  // namespace
 
@@ -80,6 +97,7 @@ struct Leadership::State {
   Roster roster;
   Elections elections;
   SplitBrain split_brain;
+  Isolation isolation;
   Absence absence;
   bool concerned = false;  ///< somebody has spoken of leading or of votes
   /// When somebody was last known to lead; before that is known, when the first question went out.
@@ -96,6 +114,8 @@ struct Leadership::State {
   void report_elections(SteadyTime now, ScopeSamples& out) const;
   void report_quorum(const Standing& standing, ScopeSamples& out) const;
   void report_split_brain(const Standing& standing, ScopeSamples& out) const;
+  void report_isolation(const Standing& standing, ScopeSamples& out) const;
+  void report_unchecked(const Standing& standing, ScopeSamples& out) const;
 };
 
 Leadership::Leadership() : state_(std::make_unique<State>()) {}
@@ -106,6 +126,7 @@ Leadership& Leadership::operator=(Leadership&&) noexcept = default;
 void Leadership::begin() {
   state_->roster.begin();
   state_->elections.begin();
+  state_->isolation.begin();
 }
 
 void Leadership::observe(const Facts& facts) {
@@ -122,6 +143,7 @@ void Leadership::observe(const Facts& facts) {
   }
   for (const auto& membership : facts.memberships) s.roster.hear(membership);
   for (const auto& unanswered : facts.unanswered) s.elections.miss(s.roster.miss(unanswered));
+  s.isolation.observe(facts);
 }
 
 void Leadership::resume_absence(SteadyTime since) {
@@ -137,18 +159,23 @@ std::vector<std::string> Leadership::ask_again() const {
   return find_doubtful(state_->roster);
 }
 
-void Leadership::report(SteadyTime now, const Replication& replication, ScopeSamples& out) {
+void Leadership::report(SteadyTime now, const Replication& replication, const ScopeSamples& of_views,
+                        ScopeSamples& out) {
   auto& s = *state_;
   const auto standing = find_standing(s.roster, s.traits);
   // Nobody of this target has ever said anything about leading: hosts and clocks have no leader to lose.
-  if (!s.concerned) return;
-  s.led_by_stranger = standing.led_by_stranger;
-  s.elections.count(s.roster, s.traits, now);
-  s.split_brain.judge(s.roster, s.traits, replication, now);
-  s.report_leader(standing, now, out);
-  s.report_elections(now, out);
-  s.report_quorum(standing, out);
-  s.report_split_brain(standing, out);
+  if (s.concerned) {
+    s.led_by_stranger = standing.led_by_stranger;
+    s.elections.count(s.roster, s.traits, now);
+    s.split_brain.judge(s.roster, s.traits, replication, now);
+    s.report_leader(standing, now, out);
+    s.report_elections(now, out);
+    s.report_quorum(standing, out);
+    s.report_split_brain(standing, out);
+    s.report_isolation(standing, out);
+  }
+  out.merge(of_views);
+  s.report_unchecked(standing, out);
 }
 
 bool Leadership::is_led_by_stranger() const {
@@ -222,6 +249,30 @@ void Leadership::State::report_split_brain(const Standing& standing, ScopeSample
   out.add(kOverlap, seconds(overlap->at_least), {"bound", "lower"});
   if (overlap->at_most) out.add(kOverlap, seconds(*overlap->at_most), {"bound", "upper"});
   if (overlap->diverged) out.add(kDiverged, static_cast<double>(*overlap->diverged));
+}
+
+void Leadership::State::report_isolation(const Standing& standing, ScopeSamples& out) const {
+  const auto& members = roster.members();
+  const auto is_missing = [](const Member& member) { return member.failed() && member.may_lead(); };
+  if (traits.fencing == Fencing::fenced || standing.leader == nullptr ||
+      std::ranges::none_of(members, is_missing))
+    return;
+  for (const auto& member : members) {
+    if (member.claims()) out.add(kUnfenced, 1, {"member", member.name});
+  }
+  // A second leader that this daemon can see is judged as a split brain.
+  if (standing.leaders > 1U || split_brain.unfenced() || !isolation.is_isolated(roster, standing, traits))
+    return;
+  out.add(kIsolated, 1, {"member", standing.leader->name});
+  out.note(Trouble::failing);
+}
+
+void Leadership::State::report_unchecked(const Standing& standing, ScopeSamples& out) const {
+  const auto unchecked = [&](const Member& member) { return is_unchecked(member, roster, standing, traits); };
+  if (std::ranges::none_of(roster.members(), unchecked) || !out.drop_zeros(kSplitBrain)) return;
+  for (const auto& member : roster.members()) {
+    if (unchecked(member)) out.add(kUnchecked, 1, {"member", member.name});
+  }
 }
 
 std::span<const MetricFamily* const> Leadership::families() {

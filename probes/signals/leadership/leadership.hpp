@@ -29,8 +29,10 @@ class Leadership {
   /// Others are members no more.
   void keep_only(const MemberNames& members);
   std::vector<std::string> ask_again() const;
-  /// `replication` says how far two histories have diverged.
-  void report(SteadyTime now, const Replication& replication, ScopeSamples& out);
+  /// `replication` says how far two histories have diverged. `of_views` is what the members' cluster views
+  /// show about quorum and split brain; it is merged into `out`.
+  void report(SteadyTime now, const Replication& replication, const ScopeSamples& of_views,
+              ScopeSamples& out);
   /// As of the last report(): the members hear from a leader that nobody asks.
   bool is_led_by_stranger() const;
 

@@ -48,6 +48,7 @@ Member& Roster::miss(const Unanswered& unanswered) {
   auto& member = look_up(unanswered.member);
   note_question(member, unanswered.asked);
   member.answered = false;
+  member.failure = unanswered.error.kind();
   return member;
 }
 

@@ -19,7 +19,8 @@ struct Member {
   unsigned looks = 0;     ///< how often it was asked in this round
   unsigned voters = 0;    ///< how many voters its own configuration counts; 0: it never said
   unsigned quorum = 0;    ///< as in Membership
-  std::optional<unsigned> heard_from;  ///< how many of them it hears from, by what it said in this round
+  std::optional<unsigned> heard_from;      ///< how many of them it hears from, by what it said in this round
+  ErrorKind failure = ErrorKind::timeout;  ///< of the last probe that failed
 
   std::optional<Reign> reign;     ///< the last one, ended or not
   std::optional<Reign> previous;  ///< the one before
@@ -37,6 +38,7 @@ struct Member {
   /// It led or followed somebody when all was quiet, so that losing the leader is news (elections.hpp).
   bool well = false;
 
+  bool failed() const { return looks > 0 && !answered; }
   bool claims() const { return answered && said.claim == Claim::leader; }
   bool denies() const { return answered && said.claim == Claim::not_leader; }
   /// A member that never answered may be one that leads.

@@ -204,6 +204,10 @@ void PostgresCluster::add_claim(const PostgresSaid& said, Facts& into) {
     claim.tenure.epoch = said.timeline;
     // A server that ended and came back as a primary may have had another one in between.
     claim.tenure.token = std::to_string(said.started);
+    const auto receivers = receivers_.find(said.member);
+    claim.lists_replicas =
+        said.timeline && receivers != receivers_.end() &&
+        std::cmp_equal(receivers->second.size(), std::ranges::count_if(said.senders, is_replica));
   } else if (said.receiver) {
     claim.tenure.epoch = said.receiver->timeline;
     if (auto leader = find_leader(said)) {

@@ -76,6 +76,12 @@ void FactWriter::add_claim(const RedisNodeSaid& node) {
   } else if (node.leads()) {
     claim.claim = Claim::leader;
     claim.handing_over = node.info.failing_over;
+    claim.lists_replicas =
+        std::ranges::none_of(node.info.replicas, [this](const wire::RedisReplica& replica) {
+          return replica.state == "online" && (replica.offset.value_or(0) == 0 || replica.port == 0 ||
+                                               names_.name_of(replica.ip, replica.port).empty());
+        });
+    claim.fences_itself = node.info.clustered || node.info.good_replicas == 0U;
     // Every promotion mints a replid and every start of a process a run id, so the two together never come
     // back.
     if (!node.info.run_id.empty()) claim.tenure.token = node.info.run_id + "/" + node.tenure;

@@ -114,6 +114,20 @@ TEST(RuleEngine, AnAlertOfAMemberThatIsSilentIsUnknown) {
   EXPECT_EQ(firing(), "");
 }
 
+TEST(RuleEngine, ASplitBrainResolvesAlthoughAnotherMemberIsUnchecked) {
+  Bench bench("  - {alert: A, expr: quorumwatch_split_brain == 1}\n");
+  bench.add(R"(quorumwatch_split_brain{system="s",target="t"} 1 stale)");
+  bench.health.targets = {
+      {.system = "s", .target = "t", .answered = true, .names = nullptr, .silent = {"c"}}};
+  bench.step(0);
+  bench.step(1);
+  EXPECT_FALSE(bench.engine.alerts(kStart, {}).at(0)->ends_at) << "no member reports its role";
+  bench.health.targets[0].names = std::make_shared<const std::set<std::string, std::less<>>>(
+      std::set<std::string, std::less<>>{"quorumwatch_split_brain_unchecked"});
+  bench.step(2);
+  EXPECT_TRUE(bench.engine.alerts(kStart, {}).at(0)->ends_at);
+}
+
 TEST(RuleEngine, AThresholdThatIsNotConfiguredIsNotMissingData) {
   Bench bench(
       "  - {alert: A, expr: lag > quorumwatch_threshold_lag or (lag > 5 unless "

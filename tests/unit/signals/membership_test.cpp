@@ -128,7 +128,7 @@ TEST_F(ClusterViewsTest, ASplitBrainIsRememberedWhileOneSideIsUnreachable) {
   rounds(14, 1min);
   EXPECT_EQ(split(), 1);
   rounds(2, 1min);
-  EXPECT_EQ(split(), 0);
+  EXPECT_EQ(split(), std::nullopt) << "neither confirmed nor ruled out";
 }
 
 TEST_F(ClusterViewsTest, WithoutAMajorityRuleMembersThatMissEachOtherAreSplit) {
