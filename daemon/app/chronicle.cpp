@@ -191,8 +191,8 @@ void Chronicle::on_move(const placement::Move& move, const placement::Standing& 
 void Chronicle::on_alerts(const rules::RuleEngine& engine, bool restored) {
   if (restored) return alerts_.restored(engine);
   auto events = alerts_.on_cycle(engine, clock_.wall());
-  const bool worth_delivery =
-      std::ranges::any_of(events, [](const Event& event) { return event.what == "firing"; });
+  const bool worth_delivery = std::ranges::any_of(
+      events, [](const Event& event) { return event.what == "firing" && !journal::is_update(event); });
   record(std::move(events));
   if (worth_delivery) delivery_.alerts_changed();
 }

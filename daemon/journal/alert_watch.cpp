@@ -5,6 +5,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/journal/event_json.hpp"
 #include "daemon/journal/findings.hpp"
+#include "daemon/journal/updates.hpp"
 
 namespace qw::journal {
 namespace {
@@ -44,11 +45,17 @@ Evidence evidence_of(const ActiveAlert& alert) {
   return out;
 }
 
+std::string summary_of(const ActiveAlert& alert) {
+  const auto text = alert.annotations.get("summary");
+  return text.empty() ? "" : ": " + sanitize(text, kMaxText / 2);
+}
+
 /// The events of one look.
 class Tell {
  public:
-  Tell(const rules::RuleEngine& engine, WallTime at, std::uint64_t& left_out)
-      : engine_(engine), at_(at), left_out_(left_out) {}
+  Tell(const rules::RuleEngine& engine, WallTime at, std::uint64_t& left_out,
+       std::map<Labels, AlertWatch::Journaled>& journaled)
+      : engine_(engine), at_(at), left_out_(left_out), journaled_(journaled) {}
 
   /// Both in order of labels.
   void compare(const rules::AlertStates* before, const rules::AlertStates* now) {
@@ -68,7 +75,10 @@ class Tell {
       }
     }
   }
-  std::vector<Event> take() { return std::move(events_); }
+  std::vector<Event> take() {
+    events_.insert(events_.end(), updates_.begin(), updates_.end());
+    return std::move(events_);
+  }
 
  private:
   /// What ends comes before what takes its place.
@@ -77,10 +87,14 @@ class Tell {
     const auto now = fresh ? fresh->state : AlertState::inactive;
     const bool was_unknown = old && old->unknown_since && before != AlertState::inactive;
     const bool is_unknown = fresh && fresh->unknown_since && now != AlertState::inactive;
-    if (before == now && was_unknown == is_unknown) return;
     const auto& alert = fresh ? *fresh : *old;
-    const auto text = alert.annotations.get("summary");
-    const auto summary = text.empty() ? "" : ": " + sanitize(text, kMaxText / 2);
+    if (now == AlertState::firing) {
+      follow_value(alert);
+    } else if (before == AlertState::firing) {
+      journaled_.erase(alert.labels);
+    }
+    if (before == now && was_unknown == is_unknown) return;
+    const auto summary = summary_of(alert);
     if (was_unknown && !is_unknown)
       tell(alert, kUnknown, Change::ended, Severity::info, "data is available again");
     if (before == AlertState::pending && now != before)
@@ -107,6 +121,23 @@ class Tell {
       ++left_out_;
       return;
     }
+    events_.push_back(event_of(alert, what, change, severity, std::move(text)));
+  }
+
+  /// The report quotes the description of a firing alert, which usually contains its value.
+  void follow_value(const ActiveAlert& alert) {
+    const AlertWatch::Journaled now{.value = alert.value, .at = at_};
+    auto& last = journaled_.try_emplace(alert.labels, now).first->second;
+    if (updates_.size() >= AlertWatch::kMostEvents || !needs_update(last.value, now.value, now.at - last.at))
+      return;
+    last = now;
+    updates_.push_back(as_update(
+        event_of(alert, kFiring, Change::happened, severity_of(alert.labels), "firing" + summary_of(alert)),
+        "grown"));
+  }
+
+  Event event_of(const ActiveAlert& alert, std::string_view what, Change change, Severity severity,
+                 std::string text) const {
     Event event{.at = at_,
                 .kind = Kind::alert,
                 .change = change,
@@ -117,13 +148,14 @@ class Tell {
                 .text = std::move(text),
                 .evidence = evidence_of(alert)};
     make_safe(event);
-    events_.push_back(std::move(event));
+    return event;
   }
 
   const rules::RuleEngine& engine_;
   WallTime at_;
   std::uint64_t& left_out_;
-  std::vector<Event> events_;
+  std::map<Labels, AlertWatch::Journaled>& journaled_;
+  std::vector<Event> events_, updates_;
 };
 
 }  // namespace
@@ -146,7 +178,7 @@ AlertWatch::All AlertWatch::read(const rules::RuleEngine& engine) {
 
 std::vector<Event> AlertWatch::on_cycle(const rules::RuleEngine& engine, WallTime at) {
   auto now = read(engine);
-  Tell tell(engine, at, left_out_);
+  Tell tell(engine, at, left_out_, journaled_);
   for (const auto& [key, states] : known_) {
     const auto found = now.find(key);
     const auto* fresh = found == now.end() ? nullptr : found->second.get();

@@ -27,6 +27,12 @@ class AlertWatch {
   Open open() const;
   std::uint64_t left_out() const { return left_out_; }
 
+  /// The value of a firing alert when it was last journaled.
+  struct Journaled {
+    double value = 0;
+    WallTime at;
+  };
+
  private:
   /// File and group, rule, and which of the rules of this name.
   using Key = std::tuple<std::string, std::string, std::size_t>;
@@ -34,6 +40,7 @@ class AlertWatch {
   static All read(const rules::RuleEngine& engine);
 
   All known_;
+  std::map<Labels, Journaled> journaled_;
   std::uint64_t left_out_ = 0;
 };
 

@@ -16,7 +16,7 @@ void Excerpt::add(Event event) {
   // A clock that was set back must not take out of the middle what came after something that is kept.
   if (event.at >= from_ || !events_.empty()) {
     // What to do first is told from the words of the alerts that fire.
-    const bool fires = event.kind == Kind::alert && event.change == Change::began && event.what == "firing";
+    const bool fires = event.kind == Kind::alert && event.change != Change::ended && event.what == "firing";
     if (!fires) std::erase_if(event.evidence, [](const auto& one) { return is_told_in_words(one.first); });
     event.evidence.shrink_to_fit();
     events_.push_back(std::move(event));

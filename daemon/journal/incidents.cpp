@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/stable_sort.hpp"
 #include "daemon/journal/open_events.hpp"
+#include "daemon/journal/updates.hpp"
 
 namespace qw::journal {
 namespace {
@@ -20,10 +22,25 @@ bool is_effect(const Event& event) {
   return event.kind == Kind::split_brain || event.kind == Kind::quorum;
 }
 
+bool is_hint(const Event& event) {
+  return event.change == Change::began && event.severity == Severity::info;
+}
+
 bool is_precursor(const Event& event) {
-  if (event.change == Change::ended) return false;
+  if (event.change == Change::ended || is_hint(event) || is_update(event)) return false;
   return event.kind == Kind::target || event.kind == Kind::replication || event.kind == Kind::round_trip ||
          event.kind == Kind::clock;
+}
+
+bool is_problem(const Event& event) {
+  if (event.kind == Kind::alert) return event.what == "firing";
+  return event.kind != Kind::delivery && event.kind != Kind::daemon;
+}
+
+/// Orders repeats by severity, and then by duration.
+auto weight_of(const Incident& one) {
+  return std::pair(one.worst->severity,
+                   one.ended != nullptr ? one.ended->at - one.began->at : Nanoseconds::max());
 }
 
 }  // namespace
@@ -32,22 +49,61 @@ std::vector<Incident> find_incidents(const std::vector<Event>& events, WallTime 
   std::vector<Incident> out;
   std::map<About, std::size_t> open;
   for (const auto& event : events) {
-    if (event.change == Change::happened) continue;
     const auto key = about(event);
     const auto found = open.find(key);
     if (event.change == Change::began) {
       if (found == open.end()) {
         open[key] = out.size();
-        out.push_back({.began = &event});
+        out.push_back({.began = &event, .worst = &event});
       }
     } else if (found != open.end()) {
-      out[found->second].ended = &event;
+      auto& one = out[found->second];
+      if (replaces(event, *one.worst)) one.worst = &event;
+      if (event.change != Change::ended) continue;
+      one.ended = &event;
       open.erase(found);
     }
   }
   std::erase_if(
       out, [&](const Incident& one) { return one.began->at > to || (one.ended && one.ended->at < from); });
   sort_stably(out, [](const Incident& one) { return one.began->at; });
+  return out;
+}
+
+std::vector<Incident> find_problems(const std::vector<Incident>& incidents,
+                                    const std::vector<const Event*>& events) {
+  std::vector<Incident> all;
+  std::set<About> lasting;
+  for (const auto& one : incidents) {
+    lasting.insert(about(*one.began));
+    if (is_problem(*one.began)) all.push_back(one);
+  }
+  for (const auto* event : events) {
+    if (event->change == Change::happened && event->severity > Severity::info && is_problem(*event) &&
+        !lasting.contains(about(*event)))
+      all.push_back({.began = event, .ended = event, .worst = event});
+  }
+  sort_stably(all, [](const Incident& one) { return one.began->at; });
+  struct Run {
+    std::size_t row = 0;
+    const Incident* heaviest = nullptr;
+  };
+  std::map<About, Run> runs;
+  std::vector<Incident> out;
+  for (const auto& one : all) {
+    auto& run = runs[about(*one.began)];
+    const auto* last = run.heaviest != nullptr ? out[run.row].ended : nullptr;
+    if (last == nullptr || one.began->at - last->at > kBefore) {
+      run = {.row = out.size(), .heaviest = &one};
+      out.push_back(one);
+      continue;
+    }
+    if (weight_of(one) >= weight_of(*run.heaviest)) run.heaviest = &one;
+    auto& row = out[run.row];
+    row.ended = one.ended;
+    row.worst = run.heaviest->worst;
+    ++row.times;
+  }
   return out;
 }
 
@@ -103,15 +159,17 @@ class Precursors {
     return count > 0 && longest_[count - 1] >= at;
   }
 
-  std::vector<Precursor> of(WallTime at) const {
+  std::vector<Precursor> of(const Event& effect) const {
+    const auto at = effect.at;
     std::map<About, Precursor> latest;
     const auto [first, last] = just_before(at);
     for (auto one = first; one != last; ++one)
       latest.insert_or_assign(about(**one), Precursor{.event = *one, .before = at - (*one)->at});
     // What began longer ago and was still so.
     for (std::size_t i = 0, count = began_by(at); i < count; ++i) {
-      const auto& [began, ended] = lasting_[i];
-      if (ended && ended->at < at) continue;
+      const auto* began = lasting_[i].began;
+      const auto* ended = lasting_[i].ended;
+      if ((ended && ended->at < at) || began->target != effect.target || began->kind == Kind::clock) continue;
       latest.try_emplace(about(*began), Precursor{.event = began, .before = at - began->at, .open = true});
     }
     std::vector<Precursor> out;
@@ -149,7 +207,8 @@ Sequences find_sequences(const std::vector<Event>& events, const std::vector<con
     if (out.list.size() == Sequences::kMost) {
       ++out.left_out;
     } else if (precursors.any((*effect)->at)) {
-      out.list.push_back({.effect = *effect, .before = precursors.of((*effect)->at)});
+      if (auto before = precursors.of(**effect); !before.empty())
+        out.list.push_back({.effect = *effect, .before = std::move(before)});
     }
   }
   std::ranges::reverse(out.list);

@@ -17,6 +17,8 @@ inline constexpr Nanoseconds kBefore = std::chrono::minutes(5);
 struct Incident {
   const Event* began = nullptr;
   const Event* ended = nullptr;  ///< null: it is open still
+  const Event* worst = nullptr;  ///< `began`, or the last update with the highest severity
+  std::size_t times = 1;         ///< only find_problems() joins repeats
 };
 
 /// A time in which no daemon looked.
@@ -43,9 +45,15 @@ struct Sequences {
 
 /// All that lasted within [from, to], in order of time.
 std::vector<Incident> find_incidents(const std::vector<Event>& events, WallTime from, WallTime to);
+/// The rows of a summary, in order of time: conditions, causes and firing alerts from `incidents`, and the
+/// warnings among `events` that happened at one instant. Repeats within kBefore of each other are one
+/// problem.
+std::vector<Incident> find_problems(const std::vector<Incident>& incidents,
+                                    const std::vector<const Event*>& events);
 std::vector<Gap> find_gaps(const std::vector<Event>& events, const ReportOptions& options);
 /// Lost leadership, two leaders, lost quorums, each with what was seen within kBefore of it: members that
-/// fell silent, links, round trips, clocks. Both lists are in order of time.
+/// fell silent, links, round trips, clocks. Hints are left out, as are older conditions of other targets.
+/// Both lists are in order of time.
 Sequences find_sequences(const std::vector<Event>& events, const std::vector<const Event*>& effects);
 
 }  // namespace qw::journal

@@ -126,6 +126,7 @@ void Journal::add(std::vector<Event> events) {
       }
     }
   }
+  std::erase_if(events, is_update);
   self.remember({std::make_move_iterator(events.begin()), std::make_move_iterator(events.end())}, false);
   self.added.notify_all();
 }
@@ -174,6 +175,7 @@ Task<void> Journal::Impl::load() {
   co_await pool.run([loaded, disk = disk, most = options.recent] {
     loaded->outcome = read_journal(disk->folder, [&](Event event) {
       loaded->open.take(event);
+      if (is_update(event)) return;
       loaded->recent.push_back(std::move(event));
       if (loaded->recent.size() > most) loaded->recent.pop_front();
     });

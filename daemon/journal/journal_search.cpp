@@ -153,7 +153,7 @@ class Collector {
 }  // namespace
 
 bool matches(const Event& event, const Search& search) {
-  if (event.at < search.since || event.at >= search.until) return false;
+  if (is_update(event) || event.at < search.since || event.at >= search.until) return false;
   if (search.kind && event.kind != *search.kind) return false;
   return is_about(event.target, search.target);
 }

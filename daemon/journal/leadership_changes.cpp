@@ -7,6 +7,7 @@
 #include "daemon/journal/finders.hpp"
 #include "daemon/model/leaders.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/replicas.hpp"
 
 namespace qw::journal {
 namespace {
@@ -84,9 +85,13 @@ class Finder {
                                 : Severity::warning,
                 .what = "no_leader",
                 .subject = scope_,
-                .text = fmt::format("no known leader for {}{}", spoken_duration(*row_.absent_seconds),
-                                    before_.empty() ? "" : "; last leader: " + join(before_)),
-                .evidence = std::move(evidence)});
+                .text = fmt::format("no known leader for {}{}{}", spoken_duration(*row_.absent_seconds),
+                                    before_.empty() ? "" : "; last leader: " + join(before_),
+                                    row_.unchecked.empty() || row_.leaders == 0.0
+                                        ? ""
+                                        : "; a member that does not respond may still be the leader"),
+                .evidence = std::move(evidence),
+                .size = row_.absent_seconds});
   }
 
   void views() {
@@ -118,6 +123,27 @@ class Finder {
               "members belong to different clusters, each of which may elect its own leader");
   }
 
+  void isolation() {
+    if (row_.isolated.empty() && out_.open_subjects("isolated").empty()) return;
+    for (const auto& claim : row_.claims) {
+      const bool isolated = std::ranges::count(row_.isolated, claim.member) > 0;
+      const auto subject = subject_of(name_in_scope(claim.member, row_.scope));
+      if (!isolated) {
+        out_.fine(Kind::split_brain, "isolated", subject,
+                  leaders_.empty() ? "" : join(leaders_) + leads(leaders_));
+        continue;
+      }
+      out_.holds({.kind = Kind::split_brain,
+                  .severity = Severity::critical,
+                  .what = "isolated",
+                  .subject = subject,
+                  .text = "leader accepts writes while cut off from the majority, so they may be lost; no "
+                          "response from " +
+                          join(row_.unchecked),
+                  .evidence = evidence_of(row_)});
+    }
+  }
+
   void quorum() {
     if (!row_.failures_tolerated || !row_.voters) return;
     const double spare = *row_.failures_tolerated, voters = *row_.voters;
@@ -133,7 +159,8 @@ class Finder {
                   .what = "lost",
                   .subject = scope_,
                   .text = together + (row_.needed ? ", fewer than the quorum" : ", fewer than a majority"),
-                  .evidence = evidence});
+                  .evidence = evidence,
+                  .size = -spare});
     } else {
       out_.fine(Kind::quorum, "lost", scope_, together, evidence);
     }
@@ -227,7 +254,8 @@ class Finder {
 
   void out_split(std::string_view what, const std::optional<double>& flag, Severity severity,
                  std::string text) {
-    if (!flag) return;
+    // Without a flag, the signal has withdrawn its confirmation but cannot check all members.
+    if (!flag && row_.unchecked.empty()) return;
     auto evidence = evidence_of(row_);
     for (const auto& leader : leaders_) evidence.emplace_back(metric::kLeaderClaim, leader);
     add_evidence(evidence, series_name(metric::kSplitBrainOverlapSeconds, "bound", "lower"),
@@ -235,14 +263,15 @@ class Finder {
     add_evidence(evidence, series_name(metric::kSplitBrainOverlapSeconds, "bound", "upper"),
                  row_.overlap_upper_seconds);
     add_evidence(evidence, metric::kSplitBrainDivergedBytes, row_.diverged_bytes);
-    if (*flag != 1) {
+    if (flag != 1.0) {
       const auto now = leaders_.empty() ? "" : join(leaders_) + leads(leaders_);
       const auto lasted = what == "identity" ? "" : overlap();
-      out_.fine(Kind::split_brain, what, scope_,
-                now + (lasted.empty() ? ""
-                                      : (now.empty() ? "leaders overlapped" : "; leaders overlapped") +
-                                            lasted.substr(lasted.starts_with(", for") ? 1U : 0U)),
-                std::move(evidence));
+      auto ending = now;
+      if (!lasted.empty())
+        ending += (now.empty() ? "leaders overlapped" : "; leaders overlapped") +
+                  lasted.substr(lasted.starts_with(", for") ? 1U : 0U);
+      if (!flag) ending += (ending.empty() ? "" : "; ") + describe_unchecked(row_);
+      out_.fine(Kind::split_brain, what, scope_, std::move(ending), std::move(evidence));
       return;
     }
     out_.holds({.kind = Kind::split_brain,
@@ -250,7 +279,8 @@ class Finder {
                 .what = std::string(what),
                 .subject = scope_,
                 .text = std::move(text),
-                .evidence = std::move(evidence)});
+                .evidence = std::move(evidence),
+                .size = row_.overlap_lower_seconds});
   }
 
   const LeadershipRow& row_;
@@ -279,6 +309,7 @@ void find_leadership(const Picked& samples, Memory& memory, Findings& out) {
     finder.absence();
     finder.views();
     finder.split_brain();
+    finder.isolation();
     finder.quorum();
   }
 }

@@ -52,6 +52,7 @@ void find_locks(const Picked& samples, Findings& out) {
                sample.value > threshold_of(samples.tuning, Threshold::leader_stalled)) {
       auto finding = finding_of(sample, Kind::election, Severity::critical, "leader_stalled",
                                 "leader has made no progress for " + spoken_duration(sample.value));
+      finding.size = sample.value;
       stalled.insert(finding.subject);
       out.holds(std::move(finding));
     }

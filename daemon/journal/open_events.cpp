@@ -4,13 +4,20 @@
 
 #include "daemon/base/stable_sort.hpp"
 #include "daemon/journal/findings.hpp"
+#include "daemon/journal/updates.hpp"
 
 namespace qw::journal {
 
 void OpenEvents::take(const Event& event) {
-  if (event.change == Change::happened) return;
   Key key{event.target, event.kind, event.what, event.subject};
-  if (event.change == Change::ended) {
+  if (event.change == Change::happened) {
+    const auto found = open_.find(key);
+    if (found == open_.end() || !replaces(event, found->second)) return;
+    auto& began = found->second;
+    began.severity = event.severity;
+    began.text = event.text;
+    began.evidence = event.evidence;
+  } else if (event.change == Change::ended) {
     open_.erase(key);
   } else if (open_.size() < kMost) {
     open_.try_emplace(std::move(key), event);

@@ -18,7 +18,7 @@ class OpenEvents {
 
   void take(const Event& event);
   /// The beginnings, in order of time. Of something that began again without an end, as after kill -9, the
-  /// first.
+  /// first. Each has the severity, text and evidence of its worst update.
   std::vector<Event> list() const;
 
  private:

@@ -33,7 +33,8 @@ void find_link(const ReplicaRow& row, const std::string& member, Findings& out) 
              .what = "link_down",
              .subject = member,
              .text = describe(row),
-             .evidence = evidence_of(row)});
+             .evidence = evidence_of(row),
+             .size = row.seconds});
 }
 
 void find_lag(const ReplicaRow& row, const std::string& member, const Tuning* tuning, Findings& out) {
@@ -52,7 +53,8 @@ void find_lag(const ReplicaRow& row, const std::string& member, const Tuning* tu
              .what = "lag",
              .subject = member,
              .text = describe(row),
-             .evidence = evidence_of(row)});
+             .evidence = evidence_of(row),
+             .size = row.seconds});
 }
 
 }  // namespace

@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <ranges>
+#include <set>
 #include <span>
 #include <tuple>
 
 #include "daemon/base/duration.hpp"
+#include "daemon/base/name_some.hpp"
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/stable_sort.hpp"
 #include "daemon/base/text.hpp"
@@ -16,6 +19,7 @@
 #include "daemon/journal/excerpt.hpp"
 #include "daemon/journal/incidents.hpp"
 #include "daemon/journal/open_events.hpp"
+#include "daemon/journal/overview.hpp"
 #include "daemon/journal/timeline_entry.hpp"
 
 namespace qw::journal {
@@ -26,6 +30,8 @@ namespace {
 constexpr std::size_t kMostLines = 2000;
 /// What flaps would bury all else.
 constexpr std::size_t kMostRepeats = 3;
+/// Causes, and items of data at risk, in the opening lines.
+constexpr std::size_t kMostNamed = 3;
 constexpr std::string_view kAskForLess = "select a shorter time range or a single target";
 
 std::string date_time(WallTime time) {
@@ -43,18 +49,25 @@ std::string spoken(Nanoseconds duration) {
   return spoken_duration(seconds(duration));
 }
 
-std::string target_of(const Event& event) {
-  if (event.target.system.empty() && event.target.name.empty()) return "";
-  return escape_markdown(event.target.system + " " + event.target.name);
+std::string name_target(const TargetId& target) {
+  if (target.system.empty() && target.name.empty()) return "";
+  return escape_markdown(target.system + " " + target.name);
+}
+std::string name_targets(const std::vector<TargetId>& targets) {
+  std::vector<std::string> names;
+  std::ranges::transform(targets, std::back_inserter(names), name_target);
+  return name_some(names);
 }
 /// "**etcd control-plane** 10.0.0.1:2379"
 std::string whom(const Event& event) {
-  auto out = target_of(event);
+  auto out = name_target(event.target);
   if (!out.empty()) out = "**" + out + "**";
   if (!event.subject.empty()) out += (out.empty() ? "" : " ") + escape_markdown(event.subject);
   return out.empty() ? "quorumwatch" : out;
 }
 std::string sentence(const Event& event) {
+  if (event.kind == Kind::cause && event.change != Change::ended)
+    return "**cause**: " + escape_markdown(event.text);
   const auto text = timeline_entry(event).text;
   return text.empty() ? whom(event) : whom(event) + ": " + escape_markdown(text);
 }
@@ -62,14 +75,77 @@ std::string sentence(const Event& event) {
 std::string evidence_of(const Event& event) {
   std::string out;
   for (const auto& [fact, value] : event.evidence) {
-    if (is_told_in_words(fact)) continue;
+    if (is_told_in_words(fact) || fact == kUpdate) continue;
     out += fmt::format("{}{} = {}", out.empty() ? "" : ", ", escape_markdown(fact), escape_markdown(value));
   }
   return out;
 }
 
-bool is_of_alerts(Kind kind) {
-  return kind == Kind::alert || kind == Kind::delivery || kind == Kind::daemon;
+bool concerns(const Event& event, std::string_view wanted) {
+  if (is_about(event.target, wanted)) return true;
+  return event.kind == Kind::cause &&
+         std::ranges::any_of(targets_of_cause(event),
+                             [wanted](const TargetId& target) { return is_about(target, wanted); });
+}
+
+/// Pending alerts page nobody, and the table of alerts shows the deliveries.
+bool is_routine(const Event& event) {
+  return (event.kind == Kind::alert && event.what == "pending") ||
+         (event.kind == Kind::delivery && event.what == "acknowledged");
+}
+
+std::string describe_causes(const Overview& overview) {
+  if (overview.causes.empty()) return "cause not identified";
+  std::string out;
+  for (const auto* cause : overview.causes | std::views::take(kMostNamed)) {
+    out += (out.empty() ? "" : " ") + escape_markdown(cause->text);
+    // It cannot explain what came before it.
+    if (const auto since = start_of(*cause); since - overview.start > std::chrono::seconds(10))
+      out += fmt::format(" This began {} into the incident.", spoken(since - overview.start));
+  }
+  if (overview.causes.size() > kMostNamed)
+    out += fmt::format(" The summary lists {} more.", overview.causes.size() - kMostNamed);
+  if (!overview.unexplained.empty())
+    out += fmt::format(" No cause was identified for {}.", name_targets(overview.unexplained));
+  return out;
+}
+
+std::string describe_risk(const Overview& overview) {
+  if (overview.at_risk.empty())
+    return overview.incomplete ? "none observed, but some members could not be probed" : "none observed";
+  std::string out;
+  for (const auto* event : overview.at_risk | std::views::take(kMostNamed))
+    out += (out.empty() ? "" : " ") + sentence(*event) + ".";
+  if (overview.at_risk.size() > kMostNamed)
+    out += fmt::format(" The summary lists {} more.", overview.at_risk.size() - kMostNamed);
+  return out;
+}
+
+/// One line of the timeline, with the repeats that follow it and are not listed.
+struct TimelineLine {
+  const Event* event = nullptr;
+  std::size_t repeats = 0;
+  WallTime last = {};
+};
+
+std::vector<TimelineLine> join_repeats(const std::vector<const Event*>& events) {
+  struct Run {
+    std::size_t line = 0, length = 0;
+  };
+  std::map<std::pair<About, Change>, Run> runs;
+  std::vector<TimelineLine> out;
+  for (const auto* event : events) {
+    auto& run = runs[{about(*event), event->change}];
+    if (run.length > 0 && event->at - out[run.line].last > kBefore) run.length = 0;
+    if (++run.length <= kMostRepeats || event->kind == Kind::daemon) {
+      run.line = out.size();
+      out.push_back({.event = event, .last = event->at});
+    } else {
+      ++out[run.line].repeats;
+      out[run.line].last = event->at;
+    }
+  }
+  return out;
 }
 
 class Report {
@@ -80,20 +156,21 @@ class Report {
     if (!std::ranges::is_sorted(events_, {}, &Event::at)) sort_stably(events_, &Event::at);
     for (const auto& event : events_) {
       if (event.kind == Kind::delivery && event.what == "acknowledged") acknowledged_.push_back(&event);
+      if (is_update(event) || is_routine(event)) continue;
       if (!shown_.empty() && is_superseded(*shown_.back(), event)) shown_.pop_back();
       const bool within = event.at >= options.from && event.at <= options.to;
-      if (within && (event.kind == Kind::daemon || is_about(event.target, options.target)))
-        shown_.push_back(&event);
+      if (within && (event.kind == Kind::daemon || concerns(event, options.target))) shown_.push_back(&event);
     }
     for (const auto& one : find_incidents(events_, options.from, options.to)) {
-      if (is_about(one.began->target, options.target)) incidents_.push_back(one);
+      if (concerns(*one.worst, options.target)) incidents_.push_back(one);
     }
+    problems_ = find_problems(incidents_, shown_);
   }
 
   std::string write() {
     head();
-    summary();
     first_steps();
+    summary();
     sequences();
     timeline();
     alerts();
@@ -111,23 +188,46 @@ class Report {
 
   void head() {
     line("# Incident report\n");
-    line("{} to {} UTC ({}), {}.\n", date_time(options_.from), date_time(options_.to),
+    const auto overview = find_overview(problems_, events_, options_.from);
+    if (overview) {
+      line("* **Cause:** {}", describe_causes(*overview));
+      line("* **Start:** {} UTC", date_time(overview->start));
+      line("* **Duration:** {}", describe_duration(*overview));
+      line("* **Affected clusters:** {}",
+           overview->affected.empty() ? "none" : name_targets(overview->affected));
+      line("* **Data at risk:** {}\n", describe_risk(*overview));
+    } else {
+      line("No incident was observed.\n");
+    }
+    line("This report covers {} to {} UTC ({}), {}.{}\n", date_time(options_.from), date_time(options_.to),
          spoken(options_.to - options_.from),
-         options_.target.empty() ? "all targets" : "target " + escape_markdown(options_.target));
-    line(
-        "Generated from the quorumwatch journal. Each time is the start of the probe round that detected the "
-        "event, by the quorumwatch host's clock. The event may have begun up to one probe interval earlier, "
-        "so the order of events less than one interval apart is uncertain.\n");
+         options_.target.empty() ? "all targets" : "target " + escape_markdown(options_.target),
+         overview && overview->others ? " The summary also lists earlier incidents." : "");
     if (options_.skipped_lines > 0) {
       line("Corrupt journal lines skipped: {}.\n", options_.skipped_lines);
     }
   }
 
+  bool is_running() const { return gaps_.empty() || gaps_.back().to < options_.to; }
+
+  std::string describe_duration(const Overview& overview) const {
+    if (!overview.end && !is_running())
+      return fmt::format("at least {}; quorumwatch is not running",
+                         spoken(std::max(gaps_.back().from, overview.start) - overview.start));
+    if (!overview.end) return spoken(options_.to - overview.start) + " so far, **ongoing**";
+    const bool firing = std::ranges::any_of(problems_, [](const Incident& one) {
+      return one.began->kind == Kind::alert && one.ended == nullptr;
+    });
+    return fmt::format("{}, until {} UTC{}", spoken(*overview.end - overview.start), date_time(*overview.end),
+                       firing ? "; some alerts are still firing" : "");
+  }
+
   /// Whether it is open, over, or over as far as anybody knows.
   std::string state_of(const Incident& one) const {
+    if (one.ended && one.ended->change == Change::happened)
+      return one.times > 1 ? "last at " + date_time(one.ended->at) : "-";
     if (one.ended) return "ended " + date_time(one.ended->at);
-    const bool watched = gaps_.empty() || gaps_.back().to < options_.to;
-    return watched ? "**ongoing**" : "unknown: quorumwatch is not running";
+    return is_running() ? "**ongoing**" : "unknown: quorumwatch is not running";
   }
 
   /// The last ones; of how many there were before them it tells.
@@ -148,33 +248,34 @@ class Report {
     return out;
   }
 
+  void summary_row(const Incident& one) {
+    const auto until = one.ended ? one.ended->at : options_.to;
+    auto duration =
+        one.began == one.ended ? "-" : spoken(until - one.began->at) + (one.ended ? "" : " so far");
+    if (one.times > 1) duration = fmt::format("{} times in {}", one.times, duration);
+    // The figures of an open condition are those of its last update.
+    const bool dated = one.ended == nullptr && one.worst != one.began;
+    line("| {} | {}{} | {} | {} | {} |", name(one.worst->severity), sentence(*one.worst),
+         dated ? fmt::format(" (as of {})", date_time(one.worst->at).substr(11)) : "",
+         date_time(one.began->at), duration, state_of(one));
+  }
+
   void summary() {
     line("## Summary\n");
     std::vector<Incident> wrong;
-    for (const auto& one : incidents_) {
-      if (!is_of_alerts(one.began->kind)) wrong.push_back(one);
+    for (const auto& one : problems_) {
+      if (one.began->kind != Kind::alert) wrong.push_back(one);
     }
     if (wrong.empty()) {
-      line("No lasting problems were observed.\n");
+      line("No problems were observed.\n");
     } else {
       auto rows = newest_incidents(std::move(wrong), "problems");
       sort_stably(rows, [](const Incident& one) {
-        return std::pair(one.ended != nullptr, -static_cast<int>(one.began->severity));
+        return std::tuple(one.began->kind != Kind::cause, -static_cast<int>(one.worst->severity),
+                          one.ended != nullptr);
       });
       line("| severity | problem | start (UTC) | duration | status |\n|---|---|---|---|---|");
-      std::map<About, std::size_t> told;
-      std::size_t repeats = 0;
-      for (const auto& one : rows) {
-        if (++told[about(*one.began)] > kMostRepeats) {
-          ++repeats;
-          continue;
-        }
-        const auto until = one.ended ? one.ended->at : options_.to;
-        line("| {} | {} | {} | {}{} | {} |", name(one.began->severity), sentence(*one.began),
-             date_time(one.began->at), spoken(until - one.began->at), one.ended ? "" : " so far",
-             state_of(one));
-      }
-      if (repeats > 0) line("\nRepeats listed only in the timeline: {}.", repeats);
+      for (const auto& one : rows) summary_row(one);
       out_ += '\n';
     }
     const auto count = [&](Kind kind, std::string_view what) {
@@ -192,27 +293,27 @@ class Report {
   /// Of the alerts that fire still: the critical ones before the others, and the oldest first.
   void first_steps() {
     constexpr std::size_t kMostSteps = 10;
-    std::vector<const Event*> firing;
-    for (const auto& [began, ended] : incidents_) {
-      if (began->kind == Kind::alert && began->what == "firing" && !ended) firing.push_back(began);
-    }
-    if (firing.empty()) return;
+    std::vector<const Incident*> firing;
     // Data is lost for as long as two lead, whatever began it.
     std::map<TargetId, WallTime> split;
-    for (const auto& [began, ended] : incidents_) {
-      if (began->kind == Kind::split_brain && began->severity == Severity::critical && !ended)
-        split.emplace(began->target, began->at);
+    for (const auto& one : incidents_) {
+      if (one.ended) continue;
+      if (one.began->kind == Kind::alert && one.began->what == "firing") firing.push_back(&one);
+      if (one.began->kind == Kind::split_brain && one.worst->severity == Severity::critical)
+        split.emplace(one.began->target, one.began->at);
     }
-    sort_stably(firing, [&split](const Event* one) {
-      const auto since = split.find(one->target);
-      return std::pair(-static_cast<int>(one->severity), since == split.end() || one->at < since->second);
+    if (firing.empty()) return;
+    sort_stably(firing, [&split](const Incident* one) {
+      const auto since = split.find(one->began->target);
+      return std::pair(-static_cast<int>(one->worst->severity),
+                       since == split.end() || one->began->at < since->second);
     });
     line("## What to do first\n");
     line(
         "These alerts are still firing. Critical alerts come first, starting with those raised during a "
         "split brain.\n");
     for (std::size_t i = 0; i < firing.size() && i < kMostSteps; ++i) {
-      const auto& event = *firing[i];
+      const auto& event = *firing[i]->worst;
       const auto description = evidence_named(event, "description");
       const auto alert = evidence_named(event, "alertname");
       line("{}. **{}** ({}): {}", i + 1, escape_markdown(alert.empty() ? event.subject : alert),
@@ -225,24 +326,19 @@ class Report {
   }
 
   void sequences() {
-    line("## Events before each loss of leader or quorum\n");
     const auto found = find_sequences(events_, shown_);
-    if (found.list.empty()) {
-      line("No leader or quorum was lost, or nothing was observed in the preceding 5 minutes.\n");
-      return;
-    }
-    line("Events from all targets are included. An earlier event is not necessarily the cause.\n");
+    if (found.list.empty()) return;
+    line("## Events before each loss of leader or quorum\n");
+    line("Events from all targets are included, each once. An earlier event is not necessarily the cause.\n");
     if (found.left_out > 0)
       line("{} earlier losses of a leader or a quorum are omitted; {}.\n", found.left_out, kAskForLess);
-    std::map<About, std::size_t> told;
+    std::set<const Event*> listed;
     for (const auto& [effect, before] : found.list) {
-      const auto times = ++told[about(*effect)];
-      if (times == kMostRepeats + 1)
-        line("* **{}** {}: happened again; further repeats are listed only in the timeline",
-             time_of_day(effect->at), whom(*effect));
-      if (times > kMostRepeats) continue;
+      const auto is_listed = [&listed](const Precursor& one) { return listed.contains(one.event); };
+      if (std::ranges::all_of(before, is_listed)) continue;
       line("* **{}** {}", time_of_day(effect->at), sentence(*effect));
       for (const auto& one : before) {
+        if (!listed.insert(one.event).second) continue;
         if (one.before == Nanoseconds(0)) {
           line("  * in the same probe round: {}", sentence(*one.event));
         } else {
@@ -256,17 +352,27 @@ class Report {
 
   void timeline() {
     line("## Timeline\n");
-    if (shown_.empty()) line("No events.");
+    line("{}", shown_.empty()
+                   ? "No events."
+                   : "Each time is the start of the probe round that detected the event, by the quorumwatch "
+                     "host's clock. The order of events less than one probe interval apart is uncertain.\n");
     std::string day;
-    for (const auto* const event : newest(shown_, "events")) {
+    const auto lines = join_repeats(shown_);
+    for (const auto& [event, repeats, last] : newest(lines, "events")) {
       if (const auto today = day_of(event->at); today != day) {
         line("{}### {}\n", day.empty() ? "" : "\n", today);
         day = today;
       }
       const auto label = timeline_entry(*event).label;
       const auto change = label.empty() ? "" : fmt::format(" *{}*", label);
-      line("* **{}** {}{} {}", time_of_day(event->at), name(event->severity), change, sentence(*event));
-      if (const auto evidence = evidence_of(*event); !evidence.empty()) line("  ({})", evidence);
+      const auto more =
+          repeats == 0 ? "" : fmt::format(" (and {} more like this until {})", repeats, time_of_day(last));
+      line("* **{}** {}{} {}{}", time_of_day(event->at), name(event->severity), change, sentence(*event),
+           more);
+      const bool important =
+          event->kind == Kind::cause || (event->severity == Severity::critical && event->kind != Kind::alert);
+      if (const auto evidence = important ? evidence_of(*event) : ""; !evidence.empty())
+        line("  ({})", evidence);
     }
     out_ += '\n';
   }
@@ -288,7 +394,7 @@ class Report {
     if (fired.empty()) line("No alert fired.");
     const auto rows = newest_incidents(std::move(fired), "alerts");
     if (!rows.empty()) line("| alert | firing since (UTC) | duration | delivered |\n|---|---|---|---|");
-    for (const auto& [began, ended] : rows) {
+    for (const auto& [began, ended, worst, times] : rows) {
       line("| {} | {} | {}{} | {} |", whom(*began), date_time(began->at),
            spoken((ended ? ended->at : options_.to) - began->at), ended ? "" : ", still firing",
            acknowledged(began->at));
@@ -313,7 +419,7 @@ class Report {
       if (silent || (kind == Kind::alert && what == "unknown")) unknown.push_back(one);
     }
     if (unknown.empty()) line("No failed probes were recorded.");
-    for (const auto& [began, ended] : newest_incidents(std::move(unknown), "periods")) {
+    for (const auto& [began, ended, worst, times] : newest_incidents(std::move(unknown), "periods")) {
       line("* {} to {}: {}", date_time(began->at), ended ? date_time(ended->at) : "now", sentence(*began));
     }
     out_ += '\n';
@@ -332,7 +438,7 @@ class Report {
   const ReportOptions& options_;
   std::vector<Gap> gaps_;
   std::vector<const Event*> shown_, acknowledged_;
-  std::vector<Incident> incidents_;
+  std::vector<Incident> incidents_, problems_;
   std::string out_;
 };
 

@@ -26,6 +26,7 @@ constexpr auto kConditionNames = std::to_array<std::pair<std::string_view, std::
     {"identity", "different clusters"},
     {"inquorate", "no quorum"},
     {"io_waits", "I/O blocked"},
+    {"isolated", "isolated leader"},
     {"leftover", "unused multipath map"},
     {"loss", "packet loss"},
     {"loss_backward", "return path loss"},

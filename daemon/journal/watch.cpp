@@ -14,6 +14,7 @@
 #include "daemon/journal/finders.hpp"
 #include "daemon/journal/open_events.hpp"
 #include "daemon/journal/pace.hpp"
+#include "daemon/journal/updates.hpp"
 #include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
@@ -32,6 +33,7 @@ struct Open {
   /// Of what flickers: the first of the rounds that show it no more.
   std::optional<SteadyTime> gone_since = {};
   WallTime gone_at{};
+  Peak peak = {};
 };
 
 /// What was there for a moment is gone at once, too.
@@ -110,11 +112,16 @@ struct Watch::Tell {
     auto event = event_of(finding, Change::began);
     make_safe(event);
     auto condition = condition_of(event);
+    Peak peak;
+    if (finding.size) peak.observe(event, *finding.size);
+    peak.journaled(event.text, finding.size.value_or(0), round.finished);
     auto told = Told::not_yet;
     if (!finding.flickers) told = add_paced(std::move(event)) ? Told::yes : Told::withheld;
-    state.add(
-        std::move(key),
-        {.condition = std::move(condition), .heard = round.finished, .told = told, .began = round.finished});
+    state.add(std::move(key), {.condition = std::move(condition),
+                               .heard = round.finished,
+                               .told = told,
+                               .began = round.finished,
+                               .peak = std::move(peak)});
   }
 
   /// What has held for long enough to be an event.
@@ -148,15 +155,29 @@ struct Watch::Tell {
     condition.unknown_since.reset();
     open.heard = round.finished;
     open.gone_since.reset();
+    const bool begins = open.told == Told::not_yet;
     lasts(open);
-    if (worse) add_paced(std::move(event));
+    if (finding.size) open.peak.observe(event, *finding.size);
+    if ((worse && add_paced(std::move(event))) || begins) {
+      open.peak.journaled(condition.text, finding.size.value_or(0), round.finished);
+    } else if (open.told == Told::yes && updates.size() < kMostEvents) {
+      add_update(open.peak.take_update(round.finished), round.at);
+    }
+  }
+
+  void add_update(std::optional<Event> update, WallTime at) {
+    if (!update || updates.size() >= kMostEvents) return;
+    update->at = at;
+    updates.push_back(std::move(*update));
   }
 
   void ended(std::map<ConditionKey, Open>::iterator at, std::string text, Evidence evidence = {}) {
     const auto& one = at->second;
-    if (one.told == Told::yes)
-      add(end_of(beginning_of(one.condition), one.gone_since ? one.gone_at : round.at, std::move(text),
-                 std::move(evidence)));
+    if (one.told == Told::yes) {
+      const auto end = one.gone_since ? one.gone_at : round.at;
+      add_update(one.peak.final_update(), end);
+      add(end_of(beginning_of(one.condition), end, std::move(text), std::move(evidence)));
+    }
     state.remove(at);
   }
 
@@ -176,6 +197,7 @@ struct Watch::Tell {
   const Round& round;
   std::uint64_t& left_out;
   std::vector<Event> events;
+  std::vector<Event> updates;  ///< apart, so that they never crowd out an event
 };
 
 Watch::Watch() = default;
@@ -206,8 +228,9 @@ std::vector<Event> Watch::on_round(const Round& round) {
     open == state.open.end() ? tell.began(std::move(finding))
                              : tell.goes_on(open->second, std::move(finding));
   }
-  sort_stably(tell.events, &Event::kind);
   if (!tell.events.empty() || state.shown() != shown) ++changes_;
+  tell.events.insert(tell.events.begin(), tell.updates.begin(), tell.updates.end());
+  sort_stably(tell.events, &Event::kind);
   return std::move(tell.events);
 }
 

@@ -62,7 +62,8 @@ void judge_loss(const Way& way, const std::string& subject, Findings& out) {
                      .what = std::string(what),
                      .subject = subject,
                      .text = fmt::format("packet loss{}{}", where, loss_words(way)),
-                     .evidence = evidence_of(way)});
+                     .evidence = evidence_of(way),
+                     .size = way.loss});
   };
   judge(way.forward, "loss_forward", " to the peer");
   judge(way.backward, "loss_backward", " from the peer");
@@ -83,7 +84,8 @@ void judge_slow(const Way& way, const std::string& subject, Findings& out) {
                      .subject = subject,
                      .text = std::string(text) + time_words(way),
                      .evidence = evidence_of(way),
-                     .flickers = true});
+                     .flickers = true,
+                     .size = way.seconds});
   };
   judge(way.wire, "slow_wire", "network latency is at least 50% above its best in the last hour");
   // It is the median, and some packets in ten are enough for the verdict.

@@ -21,7 +21,7 @@ bool is_about_the_same(const Fired& a, const Fired& b) {
 }  // namespace
 
 void FiredBook::hear(const journal::Event& event) {
-  if (event.kind != journal::Kind::alert || event.what != "firing") return;
+  if (event.kind != journal::Kind::alert || event.what != "firing" || journal::is_update(event)) return;
   if (event.change == journal::Change::began) {
     all_.push_back({.alert = event.subject.substr(0, event.subject.find(' ')),
                     .target = event.target,

@@ -61,6 +61,17 @@ class AlertWatchTest : public testing::Test {
   AlertWatch watch;
 };
 
+TEST_F(AlertWatchTest, AFiringAlertIsUpdatedWhenItsValueGrows) {
+  look(0, {{"b", 10}});
+  EXPECT_THAT(words(look(10, {{"b", 10}})), testing::Contains("began firing Slow member=b"));
+  EXPECT_THAT(look(15, {{"b", 50}}), IsEmpty()) << "too soon";
+  EXPECT_THAT(look(30, {{"b", 11}}), IsEmpty()) << "too little";
+  const auto events = look(35, {{"b", 60}});
+  ASSERT_THAT(words(events), ElementsAre("happened firing Slow member=b"));
+  EXPECT_TRUE(is_update(events[0]));
+  EXPECT_EQ(events[0].text, "firing: It is 60 behind.");
+}
+
 TEST_F(AlertWatchTest, AnAlertIsPendingFiresAndEnds) {
   EXPECT_THAT(look(0, {{"b", 1}}), IsEmpty());
   auto events = look(1, {{"b", 9}});

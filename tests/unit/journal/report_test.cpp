@@ -183,14 +183,14 @@ TEST(Report, OfALongTroubleTellsWhatIsStillSoAndTheNewestAndHowMuchElse) {
   constexpr int kAlerts = 10'000;
   const auto report = write_report(long_trouble(kAlerts).events, options(0, 10 * kAlerts));
   const auto summary = part(report, "Summary");
-  EXPECT_THAT(summary, HasSubstr("\n8001 earlier problems are omitted; select a shorter time range"));
+  EXPECT_THAT(summary, HasSubstr("\n18001 earlier problems are omitted; select a shorter time range"));
   EXPECT_THAT(summary, HasSubstr("|---|---|---|---|---|\n| warning | **etcd control-plane** dead:1"));
   EXPECT_THAT(summary, HasSubstr(" m9999:1"));
   EXPECT_THAT(summary, Not(HasSubstr(" m0:1")));
   const auto sequences = part(report, "Events before each loss of leader or quorum");
   EXPECT_THAT(sequences, HasSubstr("9950 earlier losses of a leader or a quorum are omitted"));
   EXPECT_THAT(sequences, HasSubstr("* **14:53:11.000** **etcd control-plane** m9999:1: leads now"));
-  EXPECT_THAT(part(report, "Timeline"), HasSubstr("58000 earlier events are omitted"));
+  EXPECT_THAT(part(report, "Timeline"), HasSubstr("48000 earlier events are omitted"));
   const auto alerts = part(report, "Alerts and delivery");
   EXPECT_THAT(alerts, HasSubstr("8000 earlier alerts are omitted"));
   EXPECT_THAT(alerts, HasSubstr("Down m9999:1 | 2026-11-19 14:53:12 | 3 s | after 1 s by http"));
@@ -235,7 +235,8 @@ TEST(Report, BeginsWithTwoLeadersAndDoesNotBuryThemUnderWhatFlaps) {
   const auto report = write_report(story.events, options(0, 40));
   EXPECT_THAT(part(report, "What to do first"),
               HasSubstr("1. **Split** (critical): Stop one.\n2. **Storm**"));
-  EXPECT_THAT(part(report, "Summary"), HasSubstr("Repeats listed only in the timeline: 7."));
+  EXPECT_THAT(part(report, "Summary"), HasSubstr("| 10 times in 19 s |"));
+  EXPECT_THAT(part(report, "Timeline"), HasSubstr("nobody leads (and 7 more like this until 11:06:58.000)"));
 }
 
 }  // namespace
