@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <cmath>
+
 #include "daemon/base/duration.hpp"
 #include "daemon/journal/finders.hpp"
 #include "daemon/model/member_clocks.hpp"
@@ -24,7 +26,8 @@ void find_member(const ClockRow& row, const ClocksRow& all, Findings& out) {
                .what = "skewed",
                .subject = member,
                .text = describe(row, all),
-               .evidence = evidence_of(row, all)});
+               .evidence = evidence_of(row, all),
+               .size = std::abs(row.offset_seconds.value_or(0))});
   } else if (row.proof == ClockProof::proved_in_sync && out.is_open("skewed", member)) {
     out.fine(Kind::clock, "skewed", member, "clock is back in sync", evidence_of(row, all));
   }

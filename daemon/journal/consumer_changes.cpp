@@ -112,7 +112,8 @@ void find_status(const ConsumerRow& row, const Backlog* said, const StalledOwner
              .subject = subject,
              .text = fmt::format("{}; {}{}{}", name(row.status), describe(row), name_culprit(row, said),
                                  owners.empty() ? "" : "; stalled " + owners),
-             .evidence = evidence_of(row)});
+             .evidence = evidence_of(row),
+             .size = row.messages});
 }
 
 /// "group on topic" of all that is open now.
@@ -150,7 +151,8 @@ void find_lag_over_threshold(const Picked& samples, Findings& out) {
                .subject = name_of(pair),
                .text = fmt::format("{} behind; the threshold is {}", lag,
                                    spoken_duration(pages ? critical : threshold)),
-               .evidence = std::move(evidence)});
+               .evidence = std::move(evidence),
+               .size = sample->value});
   }
 }
 

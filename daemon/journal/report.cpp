@@ -99,9 +99,11 @@ std::string describe_causes(const Overview& overview) {
   std::string out;
   for (const auto* cause : overview.causes | std::views::take(kMostNamed)) {
     out += (out.empty() ? "" : " ") + escape_markdown(cause->text);
+    if (const auto observed = evidence_named(*cause, "observed"); !observed.empty())
+      out += fmt::format(" Evidence: {}.", escape_markdown(observed));
     // It cannot explain what came before it.
     if (const auto since = start_of(*cause); since - overview.start > std::chrono::seconds(10))
-      out += fmt::format(" This began {} into the incident.", spoken(since - overview.start));
+      out += fmt::format(" The cause appeared {} into the incident.", spoken(since - overview.start));
   }
   if (overview.causes.size() > kMostNamed)
     out += fmt::format(" The summary lists {} more.", overview.causes.size() - kMostNamed);
