@@ -108,10 +108,10 @@ def start_if_there(system: str) -> None:
         step(f"NO {system.upper()} in this demo: {trouble}")
 
 
-def start_daemon(configuration: str) -> None:
+def start_daemon(configuration: str, *lab_options: str) -> None:
     path = os.path.join(demo.FOLDER, "quorumwatch.yml")
     write(path, configuration)
-    demo.lab("run", "quorumwatch", "--", os.path.join(demo.BUILD, "quorumwatch"), "run", f"--config.file={path}",
+    demo.lab("run", *lab_options, "quorumwatch", "--", os.path.join(demo.BUILD, "quorumwatch"), "run", f"--config.file={path}",
              f"--web.listen-address=0.0.0.0:{demo.DAEMON_PORT}", f"--storage.path={demo.STATE}")
     wait_for("quorumwatch")
 

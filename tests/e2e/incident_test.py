@@ -62,6 +62,12 @@ def check_pages(said):
 
 
 def check_report(report):
+    cause, start, duration, affected, at_risk = report.splitlines()[2:7]
+    assert re.match(r"\* \*\*Cause:\*\* .*\bpath\b.* node-\d", cause), report
+    assert start.startswith("* **Start:** 2") and "ongoing" in duration, report
+    assert "consul discovery" in affected and "kafka events" in affected and "instance acts as leader" in at_risk, report
+    assert re.search(r"round-trip time is 5\d\d(\.\d)? ms", report), report
+    assert "lock delay" not in report.partition("## Events before")[2].partition("\n## ")[0], report
     first = report.partition("## What to do first")[2].partition("\n## ")[0]
     assert all(name in first for name in ALERTS) and "Stop this instance" in first and "Runbook: " in first, report
     assert "instance acts as leader, but 10." in report.partition("## Timeline")[2], report
