@@ -27,9 +27,13 @@ Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<r
   }
   SignalPlayer signals(tunings);
   auto& span = out.span;
+  WallTime run_began;
   const auto take = [&](recording::Recorded recorded) {
     if (stop.stop_requested()) throw Stopped();
     if (recorded.round.at < since) return;
+    if (std::exchange(run_began, recorded.run->began) != recorded.run->began) {
+      for (auto& set : tried) set.hear_restart();
+    }
     const auto round = signals.play(std::move(recorded));
     if (!span.from) span.from = round->at;
     span.to = std::max(span.to, round->at);

@@ -39,6 +39,10 @@ void RulePlayer::restart(Millis now) {
   watch_.restored(engine_);
   transitions_ = engine_.transitions();
   targets_.clear();
+  const auto stored = store_.snapshot();
+  for (const auto* rounds : {&stored->rounds, &stored->derived}) {
+    for (const auto& round : *rounds) store_.forget(round->target);
+  }
   health_ = nullptr;
   since_ = now;
   due_.clear();
@@ -48,7 +52,7 @@ void RulePlayer::restart(Millis now) {
 
 void RulePlayer::hear(const RoundPtr& round) {
   const auto now = millis(round->finished);
-  if (now - heard_ > kGap) restart(now);
+  if (std::exchange(restarts_, false) || now - heard_ > kGap) restart(now);
   heard_ = std::max(heard_, now);
   evaluate_due(heard_ - 1);
   auto& target = targets_.try_emplace(round->target, round->target).first->second;

@@ -24,6 +24,8 @@ class RulePlayer {
   void hear(const RoundPtr& round);
   /// What became of alerts since the last call.
   std::vector<journal::Event> take_events() { return std::exchange(events_, {}); }
+  /// The next round is the first of a new process, which has the alerts of the last one but not its history.
+  void hear_restart() { restarts_ = true; }
 
  private:
   struct Due {
@@ -56,6 +58,7 @@ class RulePlayer {
   std::shared_ptr<const rules::DataHealth> health_;  ///< null: it changed
   rules::Millis since_ = 0, heard_ = 0;
   std::uint64_t rounds_ = 0;  ///< that rules have written
+  bool restarts_ = false;
   journal::AlertWatch watch_;
   std::uint64_t transitions_ = 0;
   std::vector<journal::Event> events_;

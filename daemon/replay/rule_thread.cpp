@@ -58,6 +58,10 @@ void RuleThread::run() {
     changed_.notify_all();
     try {
       for (auto& round : playing) {
+        if (!round) {
+          player_.hear_restart();
+          continue;
+        }
         player_.hear(round);
         round.reset();
         for (const auto& event : player_.take_events()) book_.hear(event);

@@ -20,6 +20,7 @@ class RuleThread {
 
   /// In order of time. Waits while the rules are too far behind.
   void hear(RoundPtr round);
+  void hear_restart() { hear(nullptr); }
   /// What fired, once all has been played.
   std::vector<Fired> finish();
 

@@ -88,6 +88,37 @@ TEST(Replay, RaisesOneSteadyAlertForAFlakyMemberAndOneForAGap) {
   EXPECT_FALSE(fired[1].to);
 }
 
+TEST(Replay, ARestartKeepsNoHistoryAndItsDowntimeDoesNotCount) {
+  constexpr std::string_view kTimed = R"(groups:
+- name: g
+  rules:
+  - {alert: Held, expr: quorumwatch_leaders > 0, for: 60s}
+  - {alert: Remembered, expr: 'count_over_time(quorumwatch_leaders[10m]) > 6'}
+  - {alert: Led, expr: quorumwatch_leaders > 0, for: 30s}
+)";
+  // Two processes of five rounds each. They watch for 40 s in all, and are 45 s apart.
+  std::string text = "quorumwatch-recording 1\n";
+  for (const std::int64_t began : {1'797'870'000, 1'797'870'065}) {
+    text += fmt::format("run began={0}000000000 line={0}000000000\n", began);
+    for (std::int64_t i = 0; i < 5; ++i) {
+      text += fmt::format(
+          "round system=etcd target=t number={0} started={1}000000000 at={1}000000000 took=1000\n"
+          "look ended=1000\nclaim member=a:2379 claim=leader\n",
+          i + 1, began + (5 * i));
+    }
+  }
+  const auto read = [&text](recording::Reader& into) {
+    into.add(text + "end\n");
+    into.end();
+    return Result<void>();
+  };
+  const auto played = play(read, WallTime(), {read_rules(kTimed)}, every_second(), {});
+  ASSERT_TRUE(played) << played.error().message();
+  EXPECT_EQ(played->read.problem, "");
+  ASSERT_EQ(played->fired.at(0).size(), 1U);
+  EXPECT_EQ(played->fired[0][0].alert, "Led");
+}
+
 TEST(Replay, EndsWhenItIsTold) {
   std::stop_source stop;
   stop.request_stop();
