@@ -87,8 +87,9 @@ class Etcd final : public Probe {
     if (!other) return;
     cluster_.inherit(other->cluster_);
     locks_ = other->locks_;
+    // A token stays valid while it is used, and would hide a wrong password until the next restart.
+    if (username_ != other->username_ || password_ != other->password_) return;
     token_ = other->token_;
-    if (password_ != other->password_) return;
     login_failure_ = other->login_failure_;
     next_login_ = other->next_login_;
   }

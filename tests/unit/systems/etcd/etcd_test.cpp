@@ -824,6 +824,21 @@ TEST_F(EtcdProbeWithUsers, LogsInOnceForAllMembersAndKeepsTheToken) {
   EXPECT_EQ(logins(), 1U);
 }
 
+TEST_F(EtcdProbeWithUsers, AReloadKeepsTheTokenOnlyIfThePasswordIsTheSame) {
+  const auto reload = [this] {
+    const auto before = std::move(probe_);
+    make("username: monitor, password_file: env:QW_TEST_ETCD_PASSWORD");
+    if (before) probe_->inherit(*before);
+    ask();
+  };
+  reload();
+  reload();
+  EXPECT_EQ(logins(), 1U);
+  ASSERT_EQ(::setenv("QW_TEST_ETCD_PASSWORD", "wrong", 1), 0);
+  reload();
+  EXPECT_EQ(logins(), 2U);
+}
+
 TEST_F(EtcdProbeWithUsers, LogsInAgainWhenTheTokenIsNoLongerGood) {
   make("username: monitor, password_file: env:QW_TEST_ETCD_PASSWORD");
   ask();
