@@ -23,8 +23,9 @@ std::vector<Secret> secrets_of(const HttpMember::Token& token) {
 Error describe_status(std::span<const Secret> secrets, const net::HttpReply& reply) {
   const bool refused = reply.status == 401 || reply.status == 403;
   const auto words = mask_secrets(trim(reply.body), secrets);
+  const std::string_view fix = reply.status == 401 ? " (check the username and password, or the token)" : "";
   return {refused ? ErrorKind::rejected : ErrorKind::protocol,
-          fmt::format("HTTP status {}{}{}", reply.status, words.empty() ? "" : ": ", words)};
+          fmt::format("HTTP status {}{}{}{}", reply.status, words.empty() ? "" : ": ", words, fix)};
 }
 
 /// Status 403 normally means a missing permission, but Consul also uses it for an unknown token.

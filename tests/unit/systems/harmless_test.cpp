@@ -129,6 +129,7 @@ TEST_F(Harmless, AFailedHttpLoginBacksOffAndNeverQuotesTheSecret) {
     const auto probe = make(system, keys, http_.address());
     const auto first = poll(*probe).value();
     EXPECT_THAT(first.message(), ::testing::HasSubstr(padding + "*** Basic ***"));
+    EXPECT_THAT(first.message(), ::testing::HasSubstr("check the username and password"));
     EXPECT_EQ(rounds_with_requests(*probe, 5), 2);
     EXPECT_EQ(poll(*probe), first);
     clock_.ahead += 5s;
