@@ -12,6 +12,7 @@
 
 #include <list>
 #include "daemon/base/log.hpp"
+#include "probes/common/bookmarks.hpp"
 #include "probes/common/certificate_watch.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
@@ -63,6 +64,7 @@ class Kafka final : public Probe {
         groups_filter_(options.groups),
         cluster_(options.topics),
         brokers_(access_, options.bootstrap_at),
+        broker_names_(context, "brokers"),
         controllers_(access_, options.controllers_at, options.quorum_fetch_timeout) {
     if (options.canary.enabled) canary_ = std::make_unique<KafkaCanary>(kafka_canary(options));
     for (const auto& one : options.events) events_.emplace_back(context, one);
@@ -73,6 +75,7 @@ class Kafka final : public Probe {
     auto* const other = dynamic_cast<Kafka*>(&before);
     if (!other) return;
     cluster_ = std::move(other->cluster_);
+    broker_names_.values() = other->broker_names_.values();
     rights_ = std::move(other->rights_);
     cooperative_ = std::move(other->cooperative_);
     share_places_ = std::move(other->share_places_);
@@ -103,7 +106,12 @@ class Kafka final : public Probe {
     auto found = co_await async::all(std::move(tasks));
     for (auto& some : found) facts.append(std::move(some));
     if (question.only.empty()) {
-      if (cluster_.is_fresh()) co_await read_events(facts, deadline);
+      if (cluster_.is_fresh()) {
+        co_await broker_names_.load();
+        brokers_.recall_names(broker_names_.values());
+        co_await broker_names_.save(facts);
+        co_await read_events(facts, deadline);
+      }
       add_own_readings(facts);
       brokers_.add_warnings(facts);
       rights_.add_warnings(facts);
@@ -373,6 +381,7 @@ class Kafka final : public Probe {
   NameFilter groups_filter_;
   KafkaCluster cluster_;
   KafkaBrokers brokers_;
+  Bookmarks broker_names_;
   KafkaRights rights_;
   KafkaNamedController named_controller_;
   KafkaCooperative cooperative_;

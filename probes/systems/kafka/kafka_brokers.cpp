@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "daemon/model/warnings.hpp"
 
@@ -48,6 +49,25 @@ void KafkaBrokers::update(const KafkaCluster& cluster) {
   for (const auto id : expected) {
     if (find(id) == nullptr) missed_.push_back(id);
   }
+}
+
+void KafkaBrokers::recall_names(std::map<std::string, std::string>& stored) {
+  std::map<std::string, std::string> current;
+  std::set<std::string> taken;
+  for (const auto& broker : brokers_) {
+    if (broker->gone) continue;
+    current[std::to_string(broker->address.id)] = broker->name();
+    taken.insert(broker->name());
+  }
+  recalled_.clear();
+  for (const auto id : missed_) {
+    const auto found = stored.find(std::to_string(id));
+    // Another broker may have taken over the address.
+    if (found == stored.end() || !taken.insert(found->second).second) continue;
+    recalled_[id] = found->second;
+    current.insert(*found);
+  }
+  stored = std::move(current);
 }
 
 void KafkaBrokers::begin_round() {
@@ -155,11 +175,11 @@ void KafkaBrokers::add_readings(const KafkaCluster& cluster, Facts& into) const 
   }
   if (!cluster.is_fresh()) return;
   for (const auto id : missed_) {
-    const std::string name = fmt::format("broker {}", id);
-    into.unanswered.push_back(
-        {name,
-         {now, now},
-         Error(ErrorKind::unreachable, "the broker is missing from the cluster and its address is unknown")});
+    const bool known = recalled_.contains(id);
+    const std::string name = known ? recalled_.at(id) : fmt::format("broker {}", id);
+    const auto reason = known ? fmt::format("broker {} is missing from the cluster", id)
+                              : "the broker is missing from the cluster and its address is unknown";
+    into.unanswered.push_back({name, {now, now}, Error(ErrorKind::unreachable, reason)});
     into.readings.push_back({&kKafkaBrokerUp, {{"member", name}}, 0.0});
   }
 }

@@ -76,6 +76,10 @@ class KafkaBrokers {
   /// The broker answered, but not what was asked.
   void refused(KafkaBroker& broker, std::string_view what, Asked asked, const Error& error);
 
+  /// Kafka omits a dead broker from its metadata. Names such a broker from `stored`, which maps IDs to the
+  /// last known names, and updates `stored`. Its alerts then keep their labels when the daemon restarts.
+  void recall_names(std::map<std::string, std::string>& stored);
+
   /// Who did not answer in this round.
   void add_unanswered(Facts& into) const;
   void add_warnings(Facts& into) const;
@@ -89,6 +93,7 @@ class KafkaBrokers {
   std::vector<net::HostPort> configured_;
   std::vector<std::unique_ptr<KafkaBroker>> brokers_;
   std::vector<std::int32_t> missed_;
+  std::map<std::int32_t, std::string> recalled_;  ///< the last known names of those in `missed_`
 };
 
 }  // namespace qw::probes

@@ -396,6 +396,25 @@ TEST_F(KafkaRound, CountsPartitionsInTrouble) {
   EXPECT_EQ(reading_in(facts, "quorumwatch_kafka_broker_up", "broker 3"), 0);
 }
 
+TEST_F(KafkaRound, ADeadBrokerKeepsItsNameInTheNextProbe) {
+  auto& partition = topic("orders", {1}).partitions[0];
+  partition.replicas = partition.in_sync = {2, 1};
+  const auto name = broker(2).address();
+  watch();
+  ask();
+  cluster_.alive.erase(2);
+  partition.in_sync = {1};
+  for (int reload = 0; reload < 2; ++reload) {
+    const auto before = std::move(probe_);
+    watch();
+    probe_->inherit(*before);
+    const Facts facts = ask();
+    EXPECT_NE(silent_in(facts, name), nullptr);
+    EXPECT_EQ(silent_in(facts, "broker 2"), nullptr);
+    EXPECT_EQ(reading_in(facts, "quorumwatch_kafka_broker_up", name), 0);
+  }
+}
+
 TEST_F(KafkaRound, CountsPartitionsThatRefuseSafeWrites) {
   struct Row {
     const char* what;
