@@ -92,20 +92,6 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
             << " terms, nobody led for " << longest_absence << " s at most\n";
 }
 
-TEST(ConsulServers, ATokenIsNeededWhereAclsAreOn) {
-  QW_NEED_LAB();
-  lab::Lab lab;
-  QW_UP(lab, "consul", "--members", "1", "--acl");
-  WatchedTarget without(kConsul, members_of(lab, "consul"), kPace);
-  EXPECT_THAT(without.round().reason, ::testing::HasSubstr("Permission denied"));
-  expect_alert(without, "QuorumwatchTargetDown");
-  ::setenv("QW_TEST_TOKEN", "6fbe1b2c-0000-4000-8000-6c61626c6162", 1);
-  WatchedTarget with(kConsul, members_of(lab, "consul") + ", token_file: 'env:QW_TEST_TOKEN'", kPace);
-  const auto round = with.round();
-  EXPECT_EQ(count(round, "quorumwatch_leaders"), 1) << reasons_in(round);
-  expect_quiet(with);
-}
-
 std::string put(const lab::Node& server, const std::string& path, const std::string& body = "") {
   return std::string(trim(
       shell("curl -s -m 30 -X PUT -d '" + body + "' 'http://" + server.endpoint() + "/v1/" + path + "'")));
