@@ -90,6 +90,8 @@ endforeach()
 foreach(name lint queries remade selftest)
   qw_script_test(dashboards ${name} dashboards/${name})
 endforeach()
+qw_script_test(e2e conformance_replay conformance/replay)
+qw_script_test(setups conformance conformance/run etcd.hung mariadb.failover postgres.rolling_restart redis.partition)
 qw_script_test(e2e generated_docs docs/generate --check)
 qw_script_test(e2e promql_differential promql/differential --queries=2000 --show=3)
 # The proof that a difference would be found.

@@ -37,10 +37,10 @@ class Play:
             self.cell.broken = time.time()
             getattr(self, self.cell.scenario)()
         finally:
-            for daemon in self.daemons.values():
+            for name, daemon in self.daemons.items():
                 daemon.stop()
-        for name, daemon in self.daemons.items():
-            setattr(self.cell, name, daemon.recording())
+                setattr(self.cell, name, daemon.recording())
+        for daemon in self.daemons.values():
             self.problems += daemon.differences_from_replay()
 
     # Routine work.

@@ -1,4 +1,4 @@
-"""The rows of the suite, and the judgement of a cell's alerts. live.py causes the faults."""
+"""The rows of the suite, and the check of a cell's alerts. live.py causes the faults."""
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -97,7 +97,8 @@ def _missed_alerts(cell, watched):
     if not set(wanted) & set(before):
         found.append(f"the expected alert is missing; fired: {watched.alerts}")
     elif cell.scenario == "flaky":
-        if len(wanted) > 1:
+        # A Kafka node is two members: a broker and a controller.
+        if len(wanted) > len(set(re.findall(r"member=\S+", " ".join(alert.labels for alert in wanted)))):
             found.append(f"more than one warning fired: {wanted}")
         if (delay := wanted[0].start - watched.time_of(cell.broken)) > ON_TIME_SECONDS:
             found.append(f"{wanted[0]} fired only after {delay:.0f} s")

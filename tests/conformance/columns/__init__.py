@@ -4,7 +4,6 @@ import pkgutil
 import re
 import sys
 
-import column as _  # noqa: F401  (sets the path for the lab's modules)
 from scenarios import SCENARIOS
 
 # Systems without a column, and why.

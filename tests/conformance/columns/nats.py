@@ -1,13 +1,14 @@
 import socket
 
-from column import QueueColumn
+from column import UNMATCHED_PATTERN, QueueColumn
 
 
 class Nats(QueueColumn):
     system, setup, up = "nats", "3 servers, and a stream with 3 replicas", "nats"
     leader_scope, named = "jobs", "jobs"
     skips = dict.fromkeys(("permission", "password"), "The probe needs no account.")
-    known_gaps = {"outage": ("^QuorumLost{scope=jobs} resolved after the restart",
+    known_gaps = {"deleted": UNMATCHED_PATTERN,
+                  "outage": ("^QuorumLost{scope=jobs} resolved after the restart",
                              "After a restart of the daemon, a stream's `QuorumwatchQuorumLost` resolves, because servers that have never answered cannot be "
                              "matched to its replicas. Its `QuorumwatchNoLeader` and the cluster's pages stay.")}
 
