@@ -138,7 +138,7 @@ std::string label_values() {
 
 | Label | Values |
 |---|---|
-| `status` | {}. See the `QuorumwatchConsumerLagging` runbook. `poison`: a message is redelivered repeatedly. `parked`: the queue intentionally has no consumers. |
+| `status` | {}. See the `QuorumwatchConsumerLagging` runbook. `poison`: a message is redelivered repeatedly. `failing`: messages are dropped or moved to an error queue. `unattended`: the queue has no consumer and may not need one. `abandoned`: an old message stays unacknowledged. `parked`: the queue intentionally has no consumers. |
 | `reason` | For a failed probe: {}. See the `QuorumwatchTargetDown` runbook. |
 | `cause` | For an election: `planned` (leadership transfer or switchover), `unplanned`, `unknown` (either of the two), `failed` (an epoch without a leader) |
 | `scope` | A shard (named by its slots), a partition or a lock. Only series about such a part of a target have this label. |

@@ -85,8 +85,10 @@ std::vector<ConsumerRow> rows_of(const Picked& samples, const std::set<Pair>& wa
 /// What would be too many labels.
 std::string name_culprit(const ConsumerRow& row, const Backlog* said) {
   if (said == nullptr) return "";
-  if (row.status == ConsumerStatus::poison && !said->message.empty())
-    return fmt::format(" ({}, delivered {} times)", said->message, said->deliveries);
+  if (row.status == ConsumerStatus::poison && !said->message.empty()) {
+    return said->deliveries == 0 ? fmt::format(" ({})", said->message)
+                                 : fmt::format(" ({}, delivered {} times)", said->message, said->deliveries);
+  }
   return said->holder.empty() ? ""
                               : fmt::format("; {} has held a message for {}", said->holder,
                                             spoken_duration(seconds(said->held)));
@@ -177,7 +179,8 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
          .severity = Severity::critical,
          .what = "messages_lost",
          .subject = name_of(pair_of(*sample)),
-         .text = fmt::format("{:.0f} {} deleted before the group read {}", count,
+         .text = fmt::format("{}{:.0f} {} deleted before the group read {}",
+                             sample->series->labels.get("system") == "kafka" ? "" : "at least ", count,
                              plural(count, "message was", "messages were"), plural(count, "it", "them")),
          .evidence = {{std::string(metric::kConsumerLostMessagesTotal), print_number(sample->value)}}});
   }

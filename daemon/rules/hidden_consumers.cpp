@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "daemon/model/consumer_gaps.hpp"
 #include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
 
 namespace qw::rules {
 namespace {
@@ -16,20 +16,17 @@ std::size_t consumer_hash(std::string_view group, std::string_view topic) {
 }  // namespace
 
 std::shared_ptr<const HiddenConsumers> HiddenConsumers::of(const Round& round) {
-  bool any_gap = false, listing_failed = false;
-  for (const auto& warning : round.facts.warnings) {
-    const bool about_consumers =
-        warning.part == name(GapPart::queues) || warning.part == name(GapPart::consumer_groups);
-    if (!about_consumers || warning.reason == GapReason::missing) continue;
-    any_gap = true;
-    listing_failed |= warning.reason == GapReason::timeout || warning.reason == GapReason::unavailable;
-  }
-  // A permanent gap next to visible consumers, such as one hidden virtual host, must not keep the alerts of a
-  // deleted queue.
-  const bool none_visible = round.facts.backlogs.empty() && round.facts.groups.empty();
-  if (!listing_failed && !(any_gap && none_visible)) return nullptr;
-
   auto out = std::make_shared<HiddenConsumers>();
+  for (const auto& backlog : round.facts.backlogs) {
+    if (backlog.state == QueueState::down || backlog.state == QueueState::unmeasured)
+      out->unmeasured_.push_back(consumer_hash(backlog.group, backlog.topic));
+  }
+  std::ranges::sort(out->unmeasured_);
+  ConsumerGaps gaps;
+  gaps.add(round.facts);
+  out->hides_others_ = gaps.hide_consumers();
+  if (!out->hides_others_) return out->unmeasured_.empty() ? nullptr : out;
+
   for (const auto& sample : round.samples) {
     if (sample.series->family->name != metric::kConsumerLagMessages) continue;
     const auto group = sample.series->labels.get("consumer_group");
@@ -41,8 +38,9 @@ std::shared_ptr<const HiddenConsumers> HiddenConsumers::of(const Round& round) {
 }
 
 bool HiddenConsumers::contains(const Labels& labels) const {
-  return !std::ranges::binary_search(measured_,
-                                     consumer_hash(labels.get("consumer_group"), labels.get("topic")));
+  const auto hash = consumer_hash(labels.get("consumer_group"), labels.get("topic"));
+  return hides_others_ ? !std::ranges::binary_search(measured_, hash)
+                       : std::ranges::binary_search(unmeasured_, hash);
 }
 
 }  // namespace qw::rules

@@ -18,7 +18,10 @@ class HiddenConsumers {
   bool contains(const Labels& labels) const;
 
  private:
-  std::vector<std::size_t> measured_;  ///< sorted hashes of all other consumers
+  // Sorted hashes.
+  std::vector<std::size_t> unmeasured_;  ///< reported without numbers
+  std::vector<std::size_t> measured_;    ///< filled only if `hides_others_`
+  bool hides_others_ = false;            ///< consumers that were not reported may exist too
 };
 
 }  // namespace qw::rules

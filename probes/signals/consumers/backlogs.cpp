@@ -10,10 +10,13 @@ namespace {
 
 constexpr std::size_t kMostQueues = 20'000;
 /// Besides its statuses.
-constexpr std::size_t kMostOfQueue = 12;
+constexpr std::size_t kMostOfQueue = 14;
 constexpr ConsumerStatus kQueueStatuses[] = {
-    ConsumerStatus::lossy, ConsumerStatus::stopped,     ConsumerStatus::poison, ConsumerStatus::stalled,
-    ConsumerStatus::slow,  ConsumerStatus::uncommitted, ConsumerStatus::parked, ConsumerStatus::ok};
+    ConsumerStatus::lossy,      ConsumerStatus::stopped,   ConsumerStatus::forgotten,
+    ConsumerStatus::poison,     ConsumerStatus::failing,   ConsumerStatus::stalled,
+    ConsumerStatus::unattended, ConsumerStatus::abandoned, ConsumerStatus::slow,
+    ConsumerStatus::leaderless, ConsumerStatus::unknown,   ConsumerStatus::uncommitted,
+    ConsumerStatus::parked,     ConsumerStatus::ok};
 
 class QueueWriter {
  public:
@@ -28,6 +31,20 @@ class QueueWriter {
     }
   }
 
+  /// Most queues are plain work queues, which their other series identify as queues.
+  void write_purpose(bool with_numbers) {
+    const auto& said = queue_.last();
+    const bool plain =
+        purpose_name(said.use) == purpose_name(QueueUse::work) && !queue_.is_purpose_inferred();
+    if (plain && with_numbers && (said.consumers || said.unacknowledged)) return;
+    const Samples::Label all[] = {{"consumer_group", said.group},
+                                  {"topic", said.topic},
+                                  {"kind", purpose_name(said.use)},
+                                  {"source", queue_.is_purpose_inferred() ? "inferred" : "known"}};
+    out_.add(consumer_metrics::kPurpose, 1, std::span(all).subspan(said.group.empty() ? 1 : 0));
+    ++written_;
+  }
+
   void write_numbers() {
     const auto& said = queue_.last();
     if (said.counted) count(consumer_metrics::kMessages, queue_.depth());
@@ -39,8 +56,9 @@ class QueueWriter {
     // What waits for nobody is neither late nor missed.
     if (queue_.status() == ConsumerStatus::parked || queue_.status() == ConsumerStatus::uncommitted) return;
     count(consumer_metrics::kLost, said.lost);
+    if (said.dropped > 0U) count(consumer_metrics::kDropped, said.dropped);
     if (said.redelivered) count(consumer_metrics::kRedelivered, queue_.redelivered());
-    write_times();
+    if (queue_.status() != ConsumerStatus::unknown) write_times();
   }
 
  private:
@@ -73,36 +91,40 @@ class QueueWriter {
   std::size_t written_ = 0;
 };
 
-void observe_queue(QueueProgress& progress, const Backlog& backlog, const ConsumerDetail& detail) {
+void apply_purpose(const ConsumerTuning& entry, Backlog& backlog) {
+  // A paused consumer is a fact that no configuration changes.
+  if (backlog.use == QueueUse::delaying && backlog.basis == UseBasis::stated) return;
+  const bool matches_parked = backlog.use == QueueUse::parking || backlog.basis == UseBasis::listed ||
+                              backlog.basis == UseBasis::name;
+  if (!entry.purpose && !(matches_parked && entry.expects_consumers())) return;
+  backlog.use = entry.purpose.value_or(QueueUse::work);
+  backlog.basis = UseBasis::stated;
+  backlog.had_consumer.reset();
+}
+
+void observe_queue(QueueProgress& progress, Backlog backlog, const ConsumerDetail& detail) {
   const auto window = window_of(detail, backlog.group, backlog.topic);
-  const bool may_override = backlog.use == QueueUse::parking && detail.tuning;
-  const auto* entry = may_override ? detail.tuning->find(backlog.group, backlog.topic) : nullptr;
-  if (entry == nullptr || !entry->expects_consumers()) return progress.observe(backlog, window);
-  auto unparked = backlog;
-  unparked.use = QueueUse::work;
-  progress.observe(unparked, window);
+  const auto* entry = detail.tuning ? detail.tuning->find(backlog.group, backlog.topic) : nullptr;
+  if (entry != nullptr) apply_purpose(*entry, backlog);
+  progress.observe(std::move(backlog), window, entry != nullptr && entry->holds_messages);
 }
 
 }  // namespace
 
 void Backlogs::begin() {
-  for (auto& [key, queue] : queues_) queue.told = false;
+  for (auto& [key, queue] : queues_) queue.told = queue.unmeasured = false;
   unjudged_ = unexported_ = 0;
-  listing_failed_ = queues_hidden_ = any_told_ = false;
+  gaps_ = {};
 }
 
 void Backlogs::observe(const Facts& facts) {
   if (!facts.backlogs.empty()) detail_ = facts.traits.consumers;
-  any_told_ = any_told_ || !facts.backlogs.empty();
-  for (const auto& warning : facts.warnings) {
-    if (warning.part != name(GapPart::queues) || warning.reason == GapReason::missing) continue;
-    queues_hidden_ = true;
-    listing_failed_ =
-        listing_failed_ || warning.reason == GapReason::timeout || warning.reason == GapReason::unavailable;
-  }
+  gaps_.add(facts);
   for (const auto& backlog : facts.backlogs) {
     const std::pair key(backlog.topic, backlog.group);
-    if (queues_.size() >= kMostQueues && !queues_.contains(key)) {
+    if (backlog.state == QueueState::unmeasured) {
+      if (const auto known = queues_.find(key); known != queues_.end()) known->second.unmeasured = true;
+    } else if (queues_.size() >= kMostQueues && !queues_.contains(key)) {
       ++unjudged_;
     } else if (auto& queue = queues_[key]; !std::exchange(queue.told, true)) {
       observe_queue(queue.progress, backlog, detail_);
@@ -112,16 +134,19 @@ void Backlogs::observe(const Facts& facts) {
 
 void Backlogs::report(SteadyTime now, Samples& out) {
   const auto unseen = [now](const Queue& queue) { return now - queue.progress.last().asked.received; };
-  const auto is_troubled = [](const Queue& queue) { return queue.progress.status() <= ConsumerStatus::slow; };
-  // An alert stays while its queue cannot be seen. A permanent gap next to visible queues, such as one hidden
-  // virtual host, must not keep the alert of a deleted queue.
-  const bool blind = listing_failed_ || (queues_hidden_ && !any_told_);
+  const auto is_troubled = [](const Queue& queue) {
+    return queue.progress.status() <= ConsumerStatus::leaderless;
+  };
+  // An alert stays while its queue cannot be seen.
+  const auto is_kept = [&](const Queue& queue) {
+    return is_troubled(queue) && (queue.unmeasured || gaps_.hide_consumers());
+  };
   std::erase_if(queues_, [&](const auto& entry) {
-    return unseen(entry.second) > std::chrono::minutes(10) && !(blind && is_troubled(entry.second));
+    return unseen(entry.second) > std::chrono::minutes(10) && !is_kept(entry.second);
   });
   std::vector<const Queue*> shown;
   for (const auto& [key, queue] : queues_) {
-    if (queue.told || (is_troubled(queue) && (blind || unseen(queue) < detail_.window / 2)))
+    if (queue.told || is_kept(queue) || (is_troubled(queue) && unseen(queue) < detail_.window / 2))
       shown.push_back(&queue);
   }
   if (shown.empty()) return;
@@ -133,7 +158,9 @@ void Backlogs::report(SteadyTime now, Samples& out) {
     if (written + kMostOfQueue >= detail_.series_limit) break;
     QueueWriter writer(queue->progress, out);
     writer.write_status(few);
-    if (queue->told) writer.write_numbers();
+    const bool measured = queue->told && queue->progress.last().state == QueueState::up;
+    writer.write_purpose(measured);
+    if (measured) writer.write_numbers();
     written += writer.written();
     --unexported_;
   }

@@ -2,6 +2,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include "daemon/model/consumer_gaps.hpp"
 #include "daemon/model/facts.hpp"
 #include "probes/signals/consumers/queue_progress.hpp"
 
@@ -19,14 +20,13 @@ class Backlogs {
  private:
   struct Queue {
     QueueProgress progress;
-    bool told = false;  ///< in this round
+    bool told = false;        ///< in this round
+    bool unmeasured = false;  ///< in this round, although it exists
   };
   std::map<std::pair<std::string, std::string>, Queue> queues_;  ///< by topic and group
   ConsumerDetail detail_;
   std::size_t unjudged_ = 0, unexported_ = 0;
-  /// By the warnings of this round: whether a queue that was not reported may still exist.
-  bool listing_failed_ = false, queues_hidden_ = false;
-  bool any_told_ = false;
+  ConsumerGaps gaps_;  ///< of this round
 };
 
 }  // namespace qw::signals

@@ -33,9 +33,10 @@ inline constexpr MetricFamily kBeyondEnd{
     "Messages by which the group's committed offset exceeds the log end offset, which means that the log has "
     "lost messages. Absent otherwise.",
     "consumer_group topic"};
-inline constexpr MetricFamily kLost{metric::kConsumerLostMessagesTotal, counter,
-                                    "Messages that were deleted before the group consumed them.",
-                                    "consumer_group topic"};
+inline constexpr MetricFamily kLost{
+    metric::kConsumerLostMessagesTotal, counter,
+    "Messages that were deleted before the group consumed them. For queues, a lower bound.",
+    "consumer_group topic"};
 inline constexpr MetricFamily kRetention{
     metric::kConsumerRetentionSeconds, gauge,
     "Time until retention may delete messages that the group has not consumed. Absent if retention never "
@@ -96,6 +97,16 @@ inline constexpr MetricFamily kDeadLetters{
     "Failed messages that are in a dead-letter queue (parked), or that remain in their own queue because no "
     "other queue accepts them (undeliverable).",
     "topic state"};
+inline constexpr MetricFamily kDropped{
+    metric::kConsumerDroppedMessagesTotal, counter,
+    "Lower bound on the messages that consumers rejected and the queue deleted. Absent if there were none.",
+    "consumer_group topic"};
+inline constexpr MetricFamily kPurpose{
+    metric::kConsumerPurpose, gauge,
+    "1 for the queue's purpose. kind is work, reply, delay, dead_letters or parked. source is inferred (from "
+    "the "
+    "queue's name or settings) or known. A queue without this series is a work queue.",
+    "consumer_group topic kind source"};
 inline constexpr const MetricFamily* kFamilies[] = {&kMessages,
                                                     &kSeconds,
                                                     &kError,
@@ -117,6 +128,8 @@ inline constexpr const MetricFamily* kFamilies[] = {&kMessages,
                                                     &kLeftOut,
                                                     &kUnacknowledged,
                                                     &kRedelivered,
-                                                    &kDeadLetters};
+                                                    &kDeadLetters,
+                                                    &kDropped,
+                                                    &kPurpose};
 
 }  // namespace qw::signals::consumer_metrics

@@ -6,114 +6,181 @@
 namespace qw::signals {
 namespace {
 
-/// Fewer deliveries of one message are retries that an ordinary deployment explains.
-constexpr std::uint64_t kPoisonDeliveries = 5;
-/// A consumer that restarts gives all its messages back at once, which two looks may share.
-constexpr unsigned kPoisonLooks = 3;
-/// A job that keeps no other waiting may take so many windows.
+/// A job that keeps no other waiting may take this many windows.
 constexpr int kLongJob = 10;
-
-std::uint64_t rise_of(std::optional<std::uint64_t> before, std::optional<std::uint64_t> now) {
-  return before && now > before ? *now - *before : 0;
-}
+/// Where retries are normal, a message may be retried for this many windows.
+constexpr int kLongRetries = 5;
 
 }  // namespace
 
-void QueueProgress::observe(const Backlog& now, ConsumerWindow window) {
-  const auto before = std::exchange(last_, now);
-  const auto at = now.asked.received;
-  if (arrivals_.last() != nullptr) {
-    follow(before, window.length);
-  } else {
-    older_ = newer_ = {at, depth(), 0};
+void QueueProgress::observe(Backlog now, ConsumerWindow window, bool holds_messages) {
+  if (now.state != QueueState::up) {
+    suspend(std::move(now));
+    return;
   }
-  if (now.lost.value_or(0) > before.lost.value_or(0)) lost_at_ = at;
-  if (depth() == 0) {
+  const auto before = std::exchange(last_, std::move(now));
+  const auto at = last_.asked.received;
+  if (arrivals_.last() != nullptr) {
+    follow(before, window);
+  } else {
+    older_ = newer_ = mark();
+    frozen_since_ = at - last_.unmoved;
+    low_water_ = depth();
+  }
+  if (last_.lost.value_or(0) > before.lost.value_or(0)) lost_at_ = at;
+  abandoned_ = !holds_messages && has_abandoned_message(window.length);
+  scheduled_ =
+      !abandoned_ && last_.consumers != 0U && (holds_messages || (last_.asks_for_more && last_.waiting == 0));
+  if (due() == 0) {
     arrivals_ = {};
-    repeats_ = {};
     frozen_since_.reset();
   } else if (!frozen_since_) {
     frozen_since_ = at;
+    low_water_ = depth();
   }
   arrivals_.add(at, out_ + depth());
-  if (at - newer_.at >= window.length) older_ = std::exchange(newer_, {at, depth(), out_});
+  if (at - newer_.at >= window.length) older_ = std::exchange(newer_, mark());
   status_ = judge(window);
 }
 
-void QueueProgress::follow(const Backlog& before, Nanoseconds window) {
+/// The history starts again when the queue is back, because its consumers need time to reconnect.
+void QueueProgress::suspend(Backlog now) {
+  status_ = now.state == QueueState::gone ? ConsumerStatus::forgotten : ConsumerStatus::leaderless;
+  // A reply queue goes down with the node that its client was connected to.
+  if (now.use == QueueUse::reply) status_ = ConsumerStatus::unknown;
+  now.lost = last_.lost;
+  last_ = std::move(now);
+  arrivals_ = {};
+  failures_ = {};
+}
+
+void QueueProgress::follow(const Backlog& before, ConsumerWindow window) {
   interval_ = now() - before.asked.received;
   Step step;
   if (before.lineage == last_.lineage) {
-    step = {rise_of(before.added, last_.added), rise_of(before.done, last_.done),
-            rise_of(before.redelivered, last_.redelivered)};
+    step = {.added = rise_of(before.added, last_.added),
+            .done = rise_of(before.done, last_.done),
+            .redelivered = rise_of(before.redelivered, last_.redelivered)};
   }
-  // What expires or is purged leaves the queue too, and no counter tells of it.
+  // Messages that expire or are purged leave the queue too, and no counter shows them.
   const auto had = before.waiting + before.unacknowledged.value_or(0) + step.added;
-  out_ += std::max(step.done, rise_of(depth(), had));
+  step.left = std::max(step.done, rise_of(depth(), had));
+  out_ += step.left;
+  added_ += step.added;
   redelivered_ += step.redelivered;
-  count_repeats(step, window);
-  if (!has_moved(before, step)) return;
+  failures_.observe(before, last_, step, window.for_events());
+  if (before.floor && last_.floor && before.floor != last_.floor) floor_moved_at_ = now();
+  if (before.consumers != last_.consumers) low_water_ = depth();
+  if (!has_moved(before, step, window.length)) return;
   frozen_since_.reset();
+  moved_at_ = now();
   polled_ = before.consumers == 0U && last_.consumers == 0U;
 }
 
-bool QueueProgress::has_moved(const Backlog& before, const Step& step) const {
-  if (before.done && last_.done) return step.done > 0;
-  // An oldest message that is younger than the time between two looks explains is another one.
+bool QueueProgress::has_moved(const Backlog& before, const Step& step, Nanoseconds window) const {
+  const bool floor_moved = floor_moved_at_ == now();
+  if (before.done && last_.done) {
+    if (step.done > 0) return true;
+    // Some clients bypass the counter. Only a new low counts, since expiring messages make the depth waver.
+    const bool removed = last_.evicts || rise_of(before.lost, last_.lost) > 0;
+    return !removed && last_.consumers != 0U && (floor_moved || (frozen_since_ && depth() < low_water_));
+  }
+  // An oldest message that is younger than the time between two polls explains is another one.
   constexpr Nanoseconds kCoarsestClock = std::chrono::seconds(1);
   const auto between = last_.asked.sent - before.asked.received;
   const bool another =
       before.oldest && last_.oldest &&
       (*last_.oldest + kCoarsestClock < *before.oldest + between || last_.oldest < before.oldest);
-  return another || last_.waiting < before.waiting;
+  const bool fell = depth() < before.waiting + before.unacknowledged.value_or(0) ||
+                    (last_.waiting < before.waiting && !last_.done);
+  return another || floor_moved || fell || (step.added > 0 && has_throughput(window));
 }
 
-void QueueProgress::count_repeats(const Step& step, Nanoseconds window) {
-  if (step.done > step.redelivered || now() - repeats_.last > 2 * window) repeats_ = {};
-  if (step.redelivered <= step.done) return;
-  ++repeats_.looks;
-  repeats_.messages += step.redelivered;
-  repeats_.most_held = std::max(repeats_.most_held, last_.unacknowledged.value_or(0));
-  repeats_.last = now();
+/// Whether clearly more was added than the depth grew. The two are sampled at different times, so this takes
+/// a whole window.
+bool QueueProgress::has_throughput(Nanoseconds window) const {
+  const auto added = added_ - older_.added;
+  return now() - older_.at >= window && rise_of(older_.depth, depth()) < added - (added / 4) - 1;
+}
+
+/// In a large batch the messages are old too, but its floor moves.
+bool QueueProgress::has_abandoned_message(Nanoseconds window) const {
+  if (last_.held < kLongJob * window || is_within(floor_moved_at_, window)) return false;
+  return last_.asks_for_more || is_within(moved_at_, last_.held - window);
+}
+
+bool QueueProgress::has_poison_message(Nanoseconds window) const {
+  const bool too_long = !last_.retried_for || *last_.retried_for >= kLongRetries * window;
+  return last_.keeps_failing || failures_.oldest_repeats() ||
+         (last_.deliveries >= kPoisonDeliveries && too_long);
 }
 
 ConsumerStatus QueueProgress::judge(ConsumerWindow window) const {
   using enum ConsumerStatus;
-  if (last_.use != QueueUse::work && last_.consumers.value_or(0) == 0)
-    return last_.use == QueueUse::unread ? uncommitted : parked;
-  if (lost_at_ && now() - *lost_at_ < window.for_events()) return lossy;
-  const bool repeats =
-      repeats_.looks >= kPoisonLooks && repeats_.messages / kPoisonDeliveries >= repeats_.most_held;
+  const bool may_rest = last_.use != QueueUse::work && last_.consumers.value_or(0) == 0;
+  // A consumer contradicts the guess that the queue needs none. A reply queue outlives its client by design.
+  const bool contradicted =
+      is_purpose_inferred() && last_.had_consumer.value_or(false) && last_.use != QueueUse::reply;
+  if (may_rest && !contradicted) return last_.use == QueueUse::unread ? uncommitted : parked;
+  const auto status = judge_work(window);
+  const bool dormant = !last_.had_consumer.value_or(true) && !last_.has_grown;
+  if (status == stopped && (is_purpose_inferred() || dormant)) return unattended;
+  return status;
+}
+
+ConsumerStatus QueueProgress::judge_work(ConsumerWindow window) const {
+  using enum ConsumerStatus;
+  if (is_within(lost_at_, window.for_events())) return lossy;
   // A message that kills its consumer leaves the queue without one most of the time.
-  if (repeats) return poison;
+  if (failures_.mostly_repeats()) return poison;
   const bool pauses = window.allows_pauses && age().value < window.length;
-  const auto status = depth() == 0 || pauses ? ok : judge_waiting(window.length);
-  return status != stopped && last_.deliveries >= kPoisonDeliveries ? poison : status;
+  const auto status = due() == 0 || pauses ? ok : judge_waiting(window.length);
+  if (status == stopped) return status;
+  if (has_poison_message(window.length)) return poison;
+  if (failures_.is_failing(now())) return failing;
+  return abandoned_ && status != stalled ? abandoned : status;
 }
 
 ConsumerStatus QueueProgress::judge_waiting(Nanoseconds window) const {
   using enum ConsumerStatus;
-  const auto frozen = now() - frozen_since_.value_or(now());
   const bool nobody = last_.consumers == 0U;
-  if (std::max(frozen, last_.held) >= kLongJob * window) return nobody ? stopped : stalled;
+  const bool grows = depth() > older_.depth;
+  // Without a counter, a consumer that holds messages may be finishing as many as arrive.
+  const bool invisible =
+      !last_.done && !last_.oldest && !last_.floor && !nobody && last_.unacknowledged.value_or(0) > 0;
+  if (invisible && frozen() >= window) {
+    if (last_.waiting == 0) return unknown;
+    return grows && !last_.added ? slow : stalled;
+  }
+  const auto held = scheduled_ || abandoned_ || is_within(moved_at_, window) ? Nanoseconds{} : last_.held;
+  if (std::max(frozen(), held) >= kLongJob * window) return nobody ? stopped : stalled;
   if (last_.waiting == 0 && (nobody || depth() <= last_.consumers.value_or(1))) return ok;
-  const bool first_look = interval_ == Nanoseconds{};
-  if (nobody && (first_look ? last_.oldest >= window : frozen > (polled_ ? window : Nanoseconds{})))
-    return stopped;
-  if (frozen >= window) return stalled;
-  return depth() > older_.depth && age().value >= window ? slow : ok;
+  if (nobody && has_stopped(window)) return stopped;
+  if (frozen() >= window) return stalled;
+  return grows && age().value >= window ? slow : ok;
+}
+
+bool QueueProgress::has_stopped(Nanoseconds window) const {
+  if (frozen() >= window) return true;
+  if (last_.oldest >= window && !abandoned_ && !is_within(moved_at_, window)) return true;
+  // The default window is as long as the `for` of QuorumwatchConsumerStopped, which then does the waiting.
+  const bool waits = polled_ || last_.unacknowledged.value_or(0) > 0 || window != ConsumerDetail().window;
+  return !waits && frozen() > Nanoseconds{};
 }
 
 QueueProgress::Age QueueProgress::age() const {
-  if (depth() == 0) return {.error = Nanoseconds{}};
-  if (last_.oldest) {
+  const auto retried = failures_.oldest_retried_since();
+  if (retried && !last_.oldest) return {.value = now() - *retried, .error = std::nullopt};
+  if (depth() == 0 || (scheduled_ && due() == 0)) return {.error = Nanoseconds{}};
+  if (last_.oldest && !scheduled_) {
     return {*last_.oldest, last_.oldest_exact ? std::optional(now() - last_.asked.sent) : std::nullopt};
   }
-  // First in, first out: the oldest came when more had come than have left by now. Without counters it
-  // is not known how many passed through.
-  const auto came = arrivals_.passed(out_);
-  if (!came || !last_.done) return {now() - frozen_since_.value_or(now()), std::nullopt};
-  return {now() - came->at, came->at_latest ? std::nullopt : std::optional(2 * interval_)};
+  // First in, first out: the oldest arrived when more had arrived than have been delivered or removed by
+  // now. Without counters it is unknown how many passed through.
+  const auto came = arrivals_.passed(out_ + depth() - due());
+  if (!came || !last_.done) return {frozen(), std::nullopt};
+  if (came->at_latest) return {std::max(now() - came->at, frozen()), std::nullopt};
+  return {now() - came->at, 2 * interval_};
 }
 
 std::optional<QueueProgress::Pace> QueueProgress::pace() const {

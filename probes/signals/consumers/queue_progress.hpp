@@ -4,66 +4,75 @@
 #include "daemon/model/queue_facts.hpp"
 #include "probes/signals/common/position_history.hpp"
 #include "probes/signals/consumers/consumer_window.hpp"
+#include "probes/signals/consumers/queue_failures.hpp"
 
 namespace qw::signals {
 
-/// One queue from look to look, and how its consumers fare.
+/// Follows one queue from poll to poll, and determines its status.
 class QueueProgress {
  public:
-  /// `window`: how long a consumer may take for one message.
-  void observe(const Backlog& now, ConsumerWindow window);
+  /// `window`: how long a consumer may take for one message. `holds_messages`: as in ConsumerTuning.
+  void observe(Backlog now, ConsumerWindow window, bool holds_messages);
 
   const Backlog& last() const { return last_; }
-  /// Those that wait and those that are handed out.
+  /// Waiting and unacknowledged messages.
   std::uint64_t depth() const { return last_.waiting + last_.unacknowledged.value_or(0); }
   ConsumerStatus status() const { return status_; }
   std::uint64_t redelivered() const { return redelivered_; }
+  bool is_purpose_inferred() const {
+    return last_.basis == UseBasis::name || last_.basis == UseBasis::settings;
+  }
 
-  /// Of the oldest message that is not done.
+  /// Of the oldest message that is due and not done.
   struct Age {
     Nanoseconds value{};
-    std::optional<Nanoseconds> error;  ///< nothing: it is at least so old
+    std::optional<Nanoseconds> error;  ///< nullopt: the value is a lower bound
   };
   Age age() const;
   /// Messages a second, over one window or two.
   struct Pace {
     double in, out;
   };
-  /// Nothing where the system does not count them.
+  /// Nullopt if the system does not count them.
   std::optional<Pace> pace() const;
 
  private:
-  /// By how much the counters have risen since the look before.
-  struct Step {
-    std::uint64_t added = 0, done = 0, redelivered = 0;
-  };
+  using Step = QueueFailures::Step;
   struct Mark {
     SteadyTime at;
-    std::uint64_t depth = 0, out = 0;
-  };
-  /// Looks in a row in which more was handed out again than was done.
-  struct Repeats {
-    unsigned looks = 0;
-    std::uint64_t messages = 0, most_held = 1;
-    SteadyTime last;
+    std::uint64_t depth = 0, out = 0, added = 0;
   };
 
-  void follow(const Backlog& before, Nanoseconds window);
-  bool has_moved(const Backlog& before, const Step& step) const;
-  void count_repeats(const Step& step, Nanoseconds window);
+  void suspend(Backlog now);
+  void follow(const Backlog& before, ConsumerWindow window);
+  bool has_moved(const Backlog& before, const Step& step, Nanoseconds window) const;
+  bool has_throughput(Nanoseconds window) const;
+  bool has_abandoned_message(Nanoseconds window) const;
+  bool has_poison_message(Nanoseconds window) const;
   ConsumerStatus judge(ConsumerWindow window) const;
+  ConsumerStatus judge_work(ConsumerWindow window) const;
   ConsumerStatus judge_waiting(Nanoseconds window) const;
+  bool has_stopped(Nanoseconds window) const;
+
   SteadyTime now() const { return last_.asked.received; }
+  bool is_within(std::optional<SteadyTime> at, Nanoseconds span) const { return at && now() - *at < span; }
+  Nanoseconds frozen() const { return now() - frozen_since_.value_or(now()); }
+  /// The messages that a working consumer would finish soon.
+  std::uint64_t due() const { return scheduled_ || abandoned_ ? last_.waiting : depth(); }
+  Mark mark() const { return {.at = now(), .depth = depth(), .out = out_, .added = added_}; }
 
   Backlog last_;
-  ConsumerStatus status_ = ConsumerStatus::unknown;
-  std::uint64_t out_ = 0, redelivered_ = 0;  ///< since the first look
-  PositionHistory arrivals_;                 ///< of out_ + depth(), since the queue was last empty
+  std::uint64_t out_ = 0, added_ = 0, redelivered_ = 0;  ///< since the first poll
+  std::uint64_t low_water_ = 0;  ///< the depth at the last progress, or when the consumers last changed
+  PositionHistory arrivals_;     ///< of out_ + depth(), since nothing was last due
   Nanoseconds interval_{};
-  std::optional<SteadyTime> frozen_since_, lost_at_;
-  bool polled_ = false;  ///< messages were done while it had no consumer: somebody fetches them one by one
+  std::optional<SteadyTime> frozen_since_, moved_at_, floor_moved_at_, lost_at_;
   Mark older_, newer_;
-  Repeats repeats_;
+  QueueFailures failures_;
+  ConsumerStatus status_ = ConsumerStatus::unknown;
+  bool polled_ = false;     ///< messages were done without a subscribed consumer, so a client fetches them
+  bool scheduled_ = false;  ///< the unacknowledged messages are held until they are due
+  bool abandoned_ = false;
 };
 
 }  // namespace qw::signals

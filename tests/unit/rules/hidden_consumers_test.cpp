@@ -14,7 +14,8 @@ constexpr MetricFamily kBacklogSize{
 
 /// The state of an alert about `orders` after a round that measured only the queue `measured`, if any.
 AlertState after_round(const std::vector<Warning>& warnings, std::string_view measured,
-                       const std::string& expression = "quorumwatch_consumer_lag_seconds > 1") {
+                       const std::string& expression = "quorumwatch_consumer_lag_seconds > 1",
+                       const std::string& down = "") {
   const TargetId id{.system = "rabbitmq", .name = "broker"};
   Round round;
   round.number = 2;
@@ -25,6 +26,7 @@ AlertState after_round(const std::vector<Warning>& warnings, std::string_view me
     samples.add(kBacklogSize, 0, {{.name = "topic", .value = measured}});
     round.facts.backlogs.emplace_back();
   }
+  if (!down.empty()) round.facts.backlogs.push_back({.topic = down, .state = QueueState::down});
   round.samples = samples.take();
   SeenTarget seen;
   seen.hear(round, 0);
@@ -56,6 +58,12 @@ TEST(HiddenConsumers, AnAlertResolvesIfItsQueueHasRecoveredOrIsDeleted) {
   EXPECT_EQ(after_round({gap(GapPart::queues, GapReason::missing, "x")}, ""), AlertState::inactive);
   EXPECT_EQ(after_round({gap(GapPart::queues, GapReason::permission, "x")}, "other"), AlertState::inactive);
   EXPECT_EQ(after_round({timeout}, "", "quorumwatch_events_missing_total > 1"), AlertState::inactive);
+}
+
+TEST(HiddenConsumers, AQueueThatIsDownKeepsOnlyItsOwnAlerts) {
+  const std::string lag = "quorumwatch_consumer_lag_seconds > 1";
+  EXPECT_EQ(after_round({}, "other", lag, "orders"), AlertState::firing);
+  EXPECT_EQ(after_round({}, "", lag, "crashed"), AlertState::inactive);
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 #include <gmock/gmock.h>
+#include <functional>
 #include "daemon/model/tuning.hpp"
 #include "daemon/model/warnings.hpp"
 #include "tests/judged.hpp"
@@ -18,10 +19,19 @@ class Queue : public ::testing::Test {
       said_.added = said_.added.value_or(0) + added;
       said_.done = said_.done.value_or(0) + done;
       said_.redelivered = said_.redelivered.value_or(0) + again;
+      poll(1);
+    }
+    return poll(0);
+  }
+  /// So many rounds of 5 s, before each of which `change` is called.
+  std::string_view poll(int rounds, const std::function<void()>& change = [] {}) {
+    for (int i = 0; i < rounds; ++i) {
+      change();
       said_.asked = seen_.asked();
       Facts facts;
       facts.backlogs = {said_};
       facts.traits.consumers.tuning = tuning_;
+      facts.traits.consumers.window = window_;
       seen_.round(facts);
     }
     return name(consumers_of(seen_.last().samples).at(0).status);
@@ -34,6 +44,7 @@ class Queue : public ::testing::Test {
   }
 
   std::shared_ptr<Tuning> tuning_ = std::make_shared<Tuning>();
+  Nanoseconds window_ = 1min;
   probes::Judged seen_;
   Backlog said_{.topic = "jobs", .unacknowledged = 0, .consumers = 2};
 };
@@ -108,7 +119,155 @@ TEST_F(Queue, OneLongJobIsWellAndWorkThatNobodyClaimsIsNot) {
   said_.unacknowledged = 1;
   EXPECT_EQ(pass(100), "ok");
   said_.held = 2h;
-  EXPECT_EQ(pass(1, 5, 5), "stalled");
+  EXPECT_EQ(pass(1), "stalled");
+  EXPECT_EQ(pass(1, 5, 5), "abandoned");
+  EXPECT_EQ(pass(200), "abandoned") << "an idle group is not stalled";
+  EXPECT_EQ(pass(2, 1), "abandoned");
+  EXPECT_EQ(pass(12), "stalled") << "a real stall still shows";
+}
+
+TEST_F(Queue, AGroupThatWorksThroughALargeBatchIsHealthy) {
+  said_ = {.topic = "jobs", .unacknowledged = 1000, .consumers = 0, .done = 0, .held = 1h, .floor = 0};
+  poll(1);
+  for (int i = 0; i < 20; ++i) {
+    --*said_.unacknowledged, ++*said_.done, ++*said_.floor;
+    EXPECT_EQ(poll(3), "ok");
+  }
+}
+
+TEST_F(Queue, AConfiguredWindowAppliesToAQueueWithoutConsumers) {
+  window_ = 30min;
+  said_.consumers = 0;
+  pass(1, 3);
+  EXPECT_EQ(pass(359), "ok");
+  EXPECT_EQ(pass(1), "stopped");
+}
+
+TEST_F(Queue, ARestartDoesNotBeginTheWindowAgain) {
+  add_entry("jobs").window = 1h;
+  said_.consumers = 0;
+  said_.unmoved = 2h;
+  EXPECT_EQ(pass(1, 3), "stopped");
+}
+
+TEST_F(Queue, WithoutCountersAFallingDepthIsProgressAndASteadyOneIsUnknown) {
+  said_.waiting = 900;
+  said_.unacknowledged = 10;
+  EXPECT_EQ(poll(90, [this] { said_.waiting -= 10; }), "ok");
+  EXPECT_EQ(poll(200), "unknown");
+  EXPECT_FALSE(seen_("consumer_lag_seconds"));
+  EXPECT_EQ(poll(5, [this] { said_.waiting += 10; }), "slow");
+}
+
+TEST_F(Queue, WithOnlyAPublishCounterThroughputIsProgress) {
+  said_.unacknowledged = 10;
+  said_.added = 0;
+  const auto publish = [this](std::uint64_t kept) {
+    return [this, kept] { *said_.added += 100, said_.waiting += kept; };
+  };
+  EXPECT_EQ(poll(100, publish(0)), "ok");
+  EXPECT_EQ(poll(40, publish(100)), "stalled");
+}
+
+TEST_F(Queue, AFallingDepthOutweighsAStillCounterUnlessMessagesExpire) {
+  pass(1, 900);
+  const auto drain = [this] { said_.waiting -= 10; };
+  EXPECT_EQ(poll(30, drain), "ok");
+  said_.evicts = true;
+  EXPECT_EQ(poll(30, drain), "stalled");
+}
+
+TEST_F(Queue, ScheduledMessagesAreNotAStallButWaitingOnesAre) {
+  said_.unacknowledged = 30;
+  said_.asks_for_more = true;
+  EXPECT_EQ(pass(200), "ok");
+  EXPECT_EQ(seen_("consumer_lag_seconds"), 0);
+  said_.asks_for_more = false;
+  EXPECT_EQ(pass(14), "stalled");
+  add_entry("jobs").holds_messages = true;
+  EXPECT_EQ(pass(200), "ok");
+  EXPECT_EQ(pass(2, 1), "ok");
+  EXPECT_LE(seen_("consumer_lag_seconds"), 10);
+  EXPECT_EQ(pass(12), "stalled");
+}
+
+TEST_F(Queue, OnePoisonMessageAmongGoodOnesHoldsTheFloor) {
+  said_.unacknowledged = 1;
+  said_.floor = 0;
+  said_.retrying = 1;
+  for (int delivery = 2; delivery <= 5; ++delivery) {
+    EXPECT_EQ(pass(5, 50, 50), "ok");
+    pass(1, 50, 50, 1);
+  }
+  EXPECT_EQ(pass(1, 50, 50), "poison");
+  EXPECT_EQ(seen_("consumer_lag_seconds"), 100);
+  said_.floor = 1200;
+  EXPECT_EQ(pass(1, 50, 50), "ok");
+}
+
+TEST_F(Queue, WhereRetriesAreNormalOnlyLongOnesArePoison) {
+  said_.deliveries = 9;
+  said_.retried_for = 4min;
+  EXPECT_EQ(poll(1), "ok");
+  said_.retried_for = 5min;
+  EXPECT_EQ(poll(1), "poison");
+}
+
+TEST_F(Queue, FailureIsNotProgress) {
+  said_.failed = said_.dropped = 0;
+  pass(1);
+  const auto handle = [this](std::uint64_t failed) {
+    return [this, failed] { *said_.added += 10, *said_.done += 10, *said_.failed += failed; };
+  };
+  EXPECT_EQ(poll(50, handle(2)), "ok");
+  EXPECT_EQ(poll(25, handle(10)), "failing");
+  EXPECT_EQ(poll(25, handle(0)), "ok");
+  said_.dropped = 1;
+  EXPECT_EQ(pass(50), "failing");
+  EXPECT_EQ(describe(consumers_of(seen_.last().samples).at(0)),
+            "consumers reject messages; at least 1 message was dropped");
+  EXPECT_EQ(pass(12), "ok");
+}
+
+TEST_F(Queue, AQueueThatNeverHadAConsumerPagesOnlyOnceItGrows) {
+  said_.consumers = 0;
+  said_.waiting = 2;
+  said_.had_consumer = false;
+  EXPECT_EQ(pass(20), "unattended");
+  said_.has_grown = true;
+  EXPECT_EQ(pass(1, 1), "stopped");
+}
+
+TEST_F(Queue, AGuessNeitherPagesNorSilencesAQueueThatHadAConsumer) {
+  said_.consumers = 0;
+  said_.use = QueueUse::dead_letters;
+  said_.basis = UseBasis::name;
+  said_.had_consumer = false;
+  EXPECT_EQ(pass(3, 5), "parked");
+  const auto row = consumers_of(seen_.last().samples).at(0);
+  EXPECT_EQ(row.purpose, "dead_letters");
+  EXPECT_TRUE(row.purpose_inferred);
+  said_.had_consumer = true;
+  EXPECT_EQ(pass(1), "unattended");
+  auto& entry = add_entry("jobs");
+  entry.purpose = QueueUse::work;
+  EXPECT_EQ(pass(1), "stopped");
+  entry.purpose = QueueUse::dead_letters;
+  EXPECT_EQ(pass(1), "parked");
+  EXPECT_EQ(seen_("consumer_purpose", "source", "known"), 1);
+}
+
+TEST_F(Queue, AQueueThatIsDownGoneOrUnmeasuredKeepsAStatus) {
+  pass(2, 5);
+  said_.state = QueueState::down;
+  EXPECT_EQ(poll(1), "leaderless");
+  EXPECT_FALSE(seen_("consumer_lag_messages"));
+  said_.state = QueueState::unmeasured;
+  EXPECT_EQ(poll(200), "leaderless");
+  said_.state = QueueState::gone;
+  EXPECT_EQ(poll(1), "forgotten");
+  said_.state = QueueState::up;
+  EXPECT_EQ(poll(1), "ok");
 }
 
 TEST_F(Queue, RestartsAndRetriesAreNoPoison) {
