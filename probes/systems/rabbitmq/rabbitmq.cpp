@@ -31,10 +31,10 @@ struct RabbitmqSaid {
 
 class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
  public:
-  Rabbitmq(const Clock& clock, std::deque<HttpMember> members, const RabbitmqOptions& options)
-      : MemberProbe(clock, std::move(members)),
+  Rabbitmq(const ProbeContext& context, std::deque<HttpMember> members, const RabbitmqOptions& options)
+      : MemberProbe(context.clock, std::move(members)),
         same_(options.access),
-        queues_(options.wanted, options.queues.worked) {
+        queues_(context, options.wanted, options.queues) {
     // Nodes miss each other after net_ticktime, a minute, at the latest.
     traits_ = {.fencing = Fencing::fenced,
                .consumers = options.queues.detail,
@@ -159,16 +159,14 @@ ProbeMaker read_rabbitmq(config::Fields& fields) {
       fields, "A user with the `monitoring` tag and a permissions entry on each virtual host.", true);
   options.wanted = read_name_filter(
       fields, "queues", "Queues to monitor, by name. Use `vhost/queue` for a virtual host other than `/`.");
-  options.queues =
-      read_queue_options(fields, {"(?i)(.*[._:-])?(dlq|dead|dead.?letters?|parked|parking(.?lot)?)",
-                                  ".*_(error|skipped)", "mqtt-subscription-.*"});
+  options.queues = read_queue_options(fields, rabbitmq_parked_names());
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members =
         HttpMember::make(context, options.access,
                          HttpMember::Token::basic(options.login.username, options.login.password.value));
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Rabbitmq>(context.clock, std::move(*members), options);
+    return std::make_unique<Rabbitmq>(context, std::move(*members), options);
   };
   return with_certificates(options.access.tls, make);
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include "daemon/base/stable_sort.hpp"
+#include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
 #include "probes/common/raft.hpp"
@@ -42,6 +43,28 @@ std::uint64_t count_dropped(const wire::RabbitmqQueue& queue) {
   return std::min(gone, *queue.redelivered / *queue.delivery_limit);
 }
 
+/// By the topic of a work queue, how many messages applications have published to its error queues, which are
+/// named like "orders_error". The broker does not count dead-lettering as publishing.
+std::map<std::string, std::uint64_t> count_moved(const std::vector<wire::RabbitmqQueue>& queues,
+                                                 const std::vector<RabbitmqUses::Use>& uses) {
+  std::map<std::string, std::uint64_t> out;
+  for (std::size_t i = 0; i < queues.size(); ++i) {
+    const auto& queue = queues[i];
+    if (uses[i].use != QueueUse::dead_letters) continue;
+    const auto suffix = queue.name.find_last_of("._:-");
+    if (suffix != std::string::npos)
+      out[rabbitmq_topic(queue.vhost, queue.name.substr(0, suffix))] += queue.published.value_or(0);
+  }
+  return out;
+}
+
+/// Delayed retries (RabbitMQ 4.3) are also neither ready nor unacknowledged.
+std::uint64_t count_undeliverable(const wire::RabbitmqQueue& queue) {
+  const auto rest =
+      beyond(queue.messages.value_or(0), queue.ready.value_or(0) + queue.unacknowledged.value_or(0));
+  return std::min(rest, queue.dead_letters.value_or(rest));
+}
+
 }  // namespace
 
 bool RabbitmqQueues::wants(const wire::RabbitmqQueue& queue) const {
@@ -50,6 +73,7 @@ bool RabbitmqQueues::wants(const wire::RabbitmqQueue& queue) const {
 }
 
 Task<bool> RabbitmqQueues::ask(HttpMember& node, Nodes nodes, Facts& into, SteadyTime deadline) {
+  co_await memory_->load(clock_->wall());
   // A listing that times out leaves no time for the layout, which then has to come first.
   if (resume_at_ && asked_.received > next_layout_) co_await ask_layout(node, deadline);
   const auto listed = co_await list(node, into, deadline);
@@ -70,8 +94,10 @@ Task<bool> RabbitmqQueues::ask(HttpMember& node, Nodes nodes, Facts& into, Stead
   // The statistics of a node that is gone stay for a while.
   for (auto& queue : queues_)
     queue.serves = queue.serves && nodes.running.contains(queue.leader.empty() ? queue.node : queue.leader);
-  add_backlogs(node.name(), nodes, listed.has_value(), into);
-  if (listed && into.backlogs.empty()) co_await add_totals(node, into, deadline);
+  add_backlogs(node.name(), listed.has_value(), into);
+  if (listed && std::ranges::count(into.backlogs, QueueState::up, &Backlog::state) == 0)
+    co_await add_totals(node, into, deadline);
+  co_await memory_->annotate(into, clock_->wall());
   std::erase_if(queues_, [this](const auto& queue) { return queue.type != "quorum" || !wants(queue); });
   for (const auto& queue : queues_) add_claims(queue, nodes, into);
   if (listed && asked_.received >= next_replicas_) co_await ask_replicas(node, nodes, into, deadline);
@@ -109,8 +135,8 @@ Task<void> RabbitmqQueues::add_totals(HttpMember& node, Facts& into, SteadyTime 
     return asked_.received - one.second >= kFirstStatistics;
   };
   if (std::ranges::none_of(uncounted_since_, is_overdue)) co_return;
-  const auto uses = uses_.find(queues_);
-  std::map<std::string, QueueUse> use_of;
+  const auto uses = find_uses(true);
+  std::map<std::string, RabbitmqUses::Use> use_of;
   for (std::size_t i = 0; i < queues_.size(); ++i)
     use_of[rabbitmq_topic(queues_[i].vhost, queues_[i].name)] = uses[i];
   for (std::uint64_t page = 1; page <= std::min(pages_, kMostPages); ++page) {
@@ -120,14 +146,15 @@ Task<void> RabbitmqQueues::add_totals(HttpMember& node, Facts& into, SteadyTime 
     if (!told) co_return;
     for (const auto& queue : told->value.queues) {
       const auto use = use_of.find(rabbitmq_topic(queue.vhost, queue.name));
-      if (use == use_of.end() || !wants(queue) || !queue.ready) continue;
+      if (use == use_of.end() || !wants(queue) || !queue.serves || !queue.ready) continue;
       // Unacknowledged messages are left out: without counters, a full prefetch would look like a stall.
       into.backlogs.push_back({.topic = use->first,
                                .member = node.name(),
                                .asked = told->asked,
-                               .use = use->second,
+                               .use = use->second.use,
                                .waiting = *queue.ready,
-                               .lineage = queue.node});
+                               .lineage = queue.node,
+                               .basis = use->second.basis});
     }
   }
 }
@@ -167,8 +194,14 @@ Task<void> RabbitmqQueues::ask_layout(HttpMember& node, SteadyTime deadline) {
   hidden_ = std::move(all->value);
 }
 
-void RabbitmqQueues::add_backlogs(const std::string& member, const Nodes& nodes, bool complete, Facts& into) {
-  const auto uses = uses_.find(queues_, complete);
+std::vector<RabbitmqUses::Use> RabbitmqQueues::find_uses(bool complete) {
+  return uses_.find(
+      queues_, [this](const std::string& topic) { return memory_->had_consumer(topic); }, complete);
+}
+
+void RabbitmqQueues::add_backlogs(const std::string& member, bool complete, Facts& into) {
+  const auto uses = find_uses(complete);
+  const auto moved = count_moved(queues_, uses);
   const auto uncounted_before = std::exchange(uncounted_since_, {});
   std::vector<std::string> uncounted, dropping;
   auto reason = GapReason::none;
@@ -176,12 +209,17 @@ void RabbitmqQueues::add_backlogs(const std::string& member, const Nodes& nodes,
     const auto& queue = queues_[i];
     if (!wants(queue)) continue;
     const auto topic = rabbitmq_topic(queue.vhost, queue.name);
-    if (!queue.serves || !queue.ready || !queue.unacknowledged || !queue.messages) {
+    if (!queue.serves) {
+      into.backlogs.push_back({.topic = topic,
+                               .member = member,
+                               .asked = asked_,
+                               .use = uses[i].use,
+                               .state = QueueState::down,
+                               .basis = uses[i].basis});
+      continue;
+    }
+    if (!queue.ready || !queue.unacknowledged || !queue.messages) {
       uncounted.push_back(topic);
-      // A node that is down and a queue without a leader have their own alerts.
-      if (!queue.serves && queue.type != "quorum" && nodes.running.contains(queue.node))
-        reason = GapReason::unavailable;
-      if (!queue.serves) continue;
       const auto known = uncounted_before.find(topic);
       const auto since = uncounted_since_[topic] =
           known == uncounted_before.end() ? asked_.received : known->second;
@@ -191,24 +229,30 @@ void RabbitmqQueues::add_backlogs(const std::string& member, const Nodes& nodes,
     auto& backlog = into.backlogs.emplace_back(Backlog{.topic = topic,
                                                        .member = member,
                                                        .asked = asked_,
-                                                       .use = uses[i],
+                                                       .use = uses[i].use,
                                                        .waiting = *queue.ready,
                                                        .unacknowledged = queue.unacknowledged,
                                                        .consumers = queue.consumers,
                                                        .lineage = queue.node,
                                                        .added = queue.published,
                                                        .done = queue.done,
-                                                       .redelivered = queue.redelivered});
-    if (queue.type == "quorum")
-      backlog.undeliverable = beyond(*queue.messages, *queue.ready + *queue.unacknowledged);
+                                                       .redelivered = queue.redelivered,
+                                                       .basis = uses[i].basis,
+                                                       .evicts = queue.ttl || queue.limited});
+    if (queue.type == "quorum") backlog.undeliverable = count_undeliverable(queue);
+    const auto errors = moved.find(topic);
+    add_failures(queue, errors == moved.end() ? std::nullopt : std::optional(errors->second), backlog);
     if (const auto dropped = count_dropped(queue); dropped > 0) {
       Readings(into).of("topic", topic).add(kRabbitmqDropped, dropped);
       dropping.push_back(topic);
     }
   }
+  std::erase_if(rejects_, [this](const auto& one) {
+    return asked_.received - one.second.last_seen() > std::chrono::minutes(10);
+  });
   if (!uncounted.empty()) {
     auto text = "no statistics are reported for " + name_some(uncounted) +
-                ": the queue is new or has crashed, its node is down, or management.disable_stats or "
+                ": the queue is new, or management.disable_stats or "
                 "management_agent.disable_metrics_collector is on";
     into.warnings.push_back(reason == GapReason::none ? hint(std::move(text))
                                                       : gap(GapPart::queues, reason, std::move(text)));
@@ -216,6 +260,16 @@ void RabbitmqQueues::add_backlogs(const std::string& member, const Nodes& nodes,
   if (!dropping.empty())
     into.warnings.push_back(hint("messages of " + name_some(dropping) +
                                  " were dropped at the delivery limit: set a dead-letter exchange"));
+}
+
+void RabbitmqQueues::add_failures(const wire::RabbitmqQueue& queue, std::optional<std::uint64_t> moved,
+                                  Backlog& backlog) {
+  const auto key = stable_hash(backlog.topic);
+  if (queue.delivered == 0 && queue.consumers.value_or(0) == 0 && !rejects_.contains(key)) return;
+  auto& rejects = rejects_[key];
+  rejects.observe(queue, moved, asked_.received);
+  backlog.dropped = rejects.dropped();
+  backlog.failed = rejects.failed();
 }
 
 /// One node's view: a node that is cut off lists no queues, so that two leaders are never seen.

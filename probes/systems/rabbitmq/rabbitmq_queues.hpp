@@ -1,6 +1,10 @@
 #pragma once
+#include <memory>
+#include <unordered_map>
 #include "probes/common/consumer_options.hpp"
 #include "probes/common/http_member.hpp"
+#include "probes/common/queue_memory.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_rejects.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"
 
 namespace qw::probes {
@@ -10,7 +14,11 @@ extern const MetricFamily kRabbitmqDropped, kRabbitmqHidden;
 /// The queues of a cluster, which any of its nodes tells for all: backlogs, and who leads quorum queues.
 class RabbitmqQueues {
  public:
-  RabbitmqQueues(NameFilter wanted, const NameFilter& worked) : wanted_(std::move(wanted)), uses_(worked) {}
+  RabbitmqQueues(const ProbeContext& context, NameFilter wanted, const QueueOptions& options)
+      : clock_(&context.clock),
+        wanted_(std::move(wanted)),
+        uses_(options),
+        memory_(std::make_unique<QueueMemory>(context)) {}
 
   /// What the node that is asked knows of the nodes, by their names.
   struct Nodes {
@@ -26,12 +34,18 @@ class RabbitmqQueues {
   void add_layout_warnings(Facts& into) const;
   Task<void> ask_layout(HttpMember& node, SteadyTime deadline);
   Task<void> ask_replicas(HttpMember& node, const Nodes& nodes, Facts& into, SteadyTime deadline);
-  void add_backlogs(const std::string& member, const Nodes& nodes, bool complete, Facts& into);
+  void add_backlogs(const std::string& member, bool complete, Facts& into);
+  void add_failures(const wire::RabbitmqQueue& queue, std::optional<std::uint64_t> moved, Backlog& backlog);
+  std::vector<RabbitmqUses::Use> find_uses(bool complete);
   void add_claims(const wire::RabbitmqQueue& queue, const Nodes& nodes, Facts& into) const;
   bool wants(const wire::RabbitmqQueue& queue) const;
 
+  const Clock* clock_;
   NameFilter wanted_;
   RabbitmqUses uses_;
+  std::unique_ptr<QueueMemory> memory_;
+  std::unordered_map<std::uint64_t, RabbitmqRejects>
+      rejects_;                              ///< by a hash of the topic; only queues in use
   std::vector<wire::RabbitmqQueue> queues_;  ///< during ask()
   Asked asked_;
   std::uint64_t pages_ = 1;

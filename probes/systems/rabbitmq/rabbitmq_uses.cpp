@@ -3,6 +3,36 @@
 #include <algorithm>
 
 namespace qw::probes {
+namespace {
+
+// The names that MassTransit, NServiceBus, Spring, Dramatiq and others give to queues of failed messages.
+constexpr const char* kDeadLetterWords =
+    "(?i)(.*[._:-])?(dlq|dlx|dead|dead.?letters?(.?queue)?|errors?|failed|failures|poison|skipped)";
+constexpr const char* kDeadLetterMarks =
+    R"((?i:(dlq|dead.?letters?)[._:-].*)|.*(DLQ|Dlq|DeadLetters?(Queue)?|\.XQ))";
+constexpr const char* kDelayWords = "(?i).*(retry|retries|delay|wait|defer|later|backoff|schedul).*";
+constexpr const char* kGeneratedNames =
+    R"((?i)amq\.gen-.*|.*reply.*|.*[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}.*)";
+/// A work queue rarely gives its consumers less time than this.
+constexpr std::uint64_t kLongestObviousDelayMs = 300'000;
+
+NameFilter names_matching(const std::vector<std::string>& patterns) {
+  return NameFilter::make(patterns, {}).value();
+}
+
+}  // namespace
+
+std::vector<std::string> rabbitmq_parked_names() {
+  return {kDeadLetterWords, kDeadLetterMarks, "(?i)(.*[._:-])?(parked|parking(.?lot)?)",
+          "mqtt-subscription-.*"};
+}
+
+RabbitmqUses::RabbitmqUses(const QueueOptions& options)
+    : worked_(options.worked),
+      parked_basis_(options.parked_is_set ? UseBasis::listed : UseBasis::name),
+      dead_letter_names_(names_matching({kDeadLetterWords, kDeadLetterMarks})),
+      delay_names_(names_matching({kDelayWords})),
+      generated_names_(names_matching({kGeneratedNames})) {}
 
 std::string rabbitmq_topic(const std::string& vhost, const std::string& queue) {
   return vhost == "/" ? queue : vhost + "/" + queue;
@@ -33,34 +63,80 @@ const std::vector<std::string>& RabbitmqUses::targets_of(const wire::RabbitmqQue
   return exact == routes.by_key.end() ? routes.by_pattern : exact->second;
 }
 
-std::vector<QueueUse> RabbitmqUses::find(const std::vector<wire::RabbitmqQueue>& queues, bool complete) {
+bool RabbitmqUses::Listing::is_consumed(const wire::RabbitmqQueue& queue) const {
+  return queue.consumers > 0U || queue.done > 0U || (*had_consumer)(rabbitmq_topic(queue.vhost, queue.name));
+}
+
+bool RabbitmqUses::is_parked(const wire::RabbitmqQueue& queue) const {
+  return !worked_.wants(queue.name) ||
+         (queue.vhost != "/" && !worked_.wants(rabbitmq_topic(queue.vhost, queue.name)));
+}
+
+/// Nullopt if nothing suggests a delay queue. A work queue with a TTL looks like one, so weak evidence gives
+/// a work queue that is in doubt.
+std::optional<RabbitmqUses::Use> RabbitmqUses::use_as_delay(const wire::RabbitmqQueue& queue,
+                                                            const Listing& listing) const {
+  if (!queue.dead_letter_exchange || listing.is_consumed(queue)) return std::nullopt;
+  const auto& targets = targets_of(queue);
+  const auto found = targets.empty() ? listing.by_topic.end() : listing.by_topic.find(targets.front());
+  const auto* const target = found == listing.by_topic.end() ? nullptr : found->second;
+  const auto leads_to = [this](const wire::RabbitmqQueue& from, const wire::RabbitmqQueue& to) {
+    return std::ranges::count(targets_of(from), rabbitmq_topic(to.vhost, to.name)) > 0;
+  };
+  // A policy for a whole virtual host also points the dead-letter queue to itself.
+  if (target != nullptr &&
+      (is_parked(*target) || dead_letter_names_.wants(target->name) || leads_to(*target, *target)))
+    return std::nullopt;
+  constexpr Use kDelay{.use = QueueUse::delaying, .basis = UseBasis::settings};
+  if (delay_names_.wants(queue.name)) return kDelay;
+  // Without a TTL on the queue, each message may have one.
+  const bool feeds_consumer = target != nullptr && listing.is_consumed(*target);
+  if (!queue.ttl && !feeds_consumer) return std::nullopt;
+  const bool circle = target != nullptr && leads_to(*target, queue) && (feeds_consumer || !target->ttl);
+  if (circle || (feeds_consumer && queue.ttl && *queue.ttl <= kLongestObviousDelayMs)) return kDelay;
+  return Use{.use = QueueUse::work, .basis = UseBasis::settings};
+}
+
+RabbitmqUses::Use RabbitmqUses::use_of(const wire::RabbitmqQueue& queue, const Listing& listing) const {
+  const auto delay = use_as_delay(queue, listing);
+  const bool parked = is_parked(queue);
+  // A retry queue may have a name like "orders.failed".
+  if (delay && delay->use == QueueUse::delaying) return *delay;
+  if (parked) {
+    return {.use = dead_letter_names_.wants(queue.name) ? QueueUse::dead_letters : QueueUse::parking,
+            .basis = parked_basis_};
+  }
+  if (!queue.auto_delete && !queue.expires) return delay.value_or(Use());
+  const bool reply = (queue.auto_delete && queue.expires) || generated_names_.wants(queue.name);
+  return {.use = reply ? QueueUse::reply : QueueUse::work, .basis = UseBasis::settings};
+}
+
+std::vector<RabbitmqUses::Use> RabbitmqUses::find(const std::vector<wire::RabbitmqQueue>& queues,
+                                                  const HadConsumer& had_consumer, bool complete) {
   // The bound is for a broker that never delivers a complete list.
   constexpr std::size_t kMostRemembered = 40'000;
-  const bool forget = complete || consumed_.size() + dead_.size() > kMostRemembered;
-  const auto before = forget ? std::exchange(consumed_, {}) : std::set<std::string>();
-  if (forget) dead_.clear();
+  if (complete || dead_.size() > kMostRemembered) dead_.clear();
+  Listing listing{.by_topic = {}, .had_consumer = &had_consumer};
   for (const auto& queue : queues) {
-    auto topic = rabbitmq_topic(queue.vhost, queue.name);
-    if (queue.consumers > 0U || queue.done > 0U || before.contains(topic)) consumed_.insert(std::move(topic));
+    if (const auto& targets = targets_of(queue); !targets.empty())
+      listing.by_topic.try_emplace(targets.front());
   }
-  const auto is_consumed = [this](const std::string& topic) { return consumed_.contains(topic); };
-  std::vector<QueueUse> out;
+  for (const auto& queue : queues) {
+    const auto target = listing.by_topic.find(rabbitmq_topic(queue.vhost, queue.name));
+    if (target != listing.by_topic.end()) target->second = &queue;
+  }
+  std::vector<Use> out;
+  out.reserve(queues.size());
   std::set<const std::vector<std::string>*> ways;
   for (const auto& queue : queues) {
-    const auto& targets = targets_of(queue);
-    // Without a time-to-live of its own, each message may have one.
-    const bool delays = queue.dead_letter_exchange && !is_consumed(rabbitmq_topic(queue.vhost, queue.name)) &&
-                        (queue.expires || (!targets.empty() && is_consumed(targets.front())));
-    const bool parks =
-        delays || !worked_.wants(queue.name) || !worked_.wants(rabbitmq_topic(queue.vhost, queue.name));
-    const auto parked_use = delays ? QueueUse::delaying : QueueUse::parking;
-    out.push_back(parks ? parked_use : QueueUse::work);
-    if (!parks) ways.insert(&targets);
+    if (out.emplace_back(use_of(queue, listing)) == Use()) ways.insert(&targets_of(queue));
   }
   for (const auto* targets : ways) dead_.insert(targets->begin(), targets->end());
   for (std::size_t i = 0; i < queues.size(); ++i) {
-    if (!queues[i].dead_letter_exchange && dead_.contains(rabbitmq_topic(queues[i].vhost, queues[i].name)))
-      out[i] = QueueUse::dead_letters;
+    const auto topic = rabbitmq_topic(queues[i].vhost, queues[i].name);
+    if (!dead_.contains(topic)) continue;
+    if (queues[i].dead_letter_exchange && std::ranges::count(targets_of(queues[i]), topic) == 0) continue;
+    out[i] = {.use = QueueUse::dead_letters, .basis = UseBasis::settings};
   }
   return out;
 }

@@ -13,7 +13,12 @@ void read_queue_settings(JsonReader& from, RabbitmqQueue& out) {
   };
   out.dead_letter_exchange = text("dead-letter-exchange");
   out.dead_letter_key = text("dead-letter-routing-key");
-  out.expires = arguments.has("x-message-ttl") || policy.has("message-ttl");
+  out.ttl =
+      arguments.has("x-message-ttl") ? arguments.if_count("x-message-ttl") : policy.if_count("message-ttl");
+  // A policy that expires unused queues says nothing about their purpose.
+  out.expires = arguments.has("x-expires");
+  out.limited = arguments.has("x-max-length") || arguments.has("x-max-length-bytes") ||
+                policy.has("max-length") || policy.has("max-length-bytes");
   for (const auto limit : {policy.if_count("delivery-limit"), arguments.if_count("x-delivery-limit"),
                            from.if_count("delivery_limit")}) {
     if (limit) out.delivery_limit = limit;
@@ -25,15 +30,17 @@ void read_queue_counts(JsonReader& from, RabbitmqQueue& out) {
   out.ready = from.if_count("messages_ready");
   out.unacknowledged = from.if_count("messages_unacknowledged");
   out.consumers = from.if_count("consumers");
+  out.dead_letters = from.if_count("messages_dlx");
   // Counters that have never moved are left out; rates are there unless all statistics are off.
   if (!from.has("message_stats") && !from.has("messages_details")) return;
   const auto count = [stats = from.if_inner("message_stats")](std::string_view key) {
     return stats.if_count(key).value_or(0);
   };
-  out.published = count("publish");
+  if (count("publish") > 0) out.published = count("publish");
+  out.delivered = count("deliver_get");
+  if (out.delivered == 0 && (out.consumers > 0U || out.unacknowledged > 0U)) return;
   out.done = count("ack") + count("deliver_no_ack") + count("get_no_ack");
   out.redelivered = count("redeliver");
-  out.delivered = count("deliver_get");
 }
 
 }  // namespace
@@ -73,6 +80,7 @@ Result<RabbitmqQueues> parse_rabbitmq_queues(std::string_view body) {
     queue.type = item.name("type");
     queue.node = item.if_name("node").value_or("");
     queue.exclusive = item.flag("exclusive");
+    queue.auto_delete = item.flag("auto_delete");
     const auto state = item.if_name("state");
     queue.serves = state != "down" && state != "crashed" && state != "stopped" && state != "minority";
     read_queue_settings(item, queue);

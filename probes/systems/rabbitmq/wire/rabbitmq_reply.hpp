@@ -22,15 +22,19 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body);
 
 struct RabbitmqQueue {
   std::string vhost, name, type, node;
-  bool exclusive = false;
-  bool serves = true;  ///< false: down, crashed, stopped or in a minority
+  bool exclusive = false, auto_delete = false;
+  bool expires = false;  ///< it was declared with x-expires
+  bool serves = true;    ///< false: down, crashed, stopped or in a minority
   // Nothing: statistics are off, or not there yet.
   std::optional<std::uint64_t> messages, ready, unacknowledged, consumers;
+  std::optional<std::uint64_t> dead_letters;  ///< that a quorum queue still holds
+  // Only AMQP 0-9-1 channels feed these. Nullopt where other clients may be at work.
   std::optional<std::uint64_t> published, done, redelivered;
   std::uint64_t delivered = 0;
   // By its arguments or its policy.
   std::optional<std::string> dead_letter_exchange, dead_letter_key;
-  bool expires = false;  ///< its messages have a time-to-live
+  std::optional<std::uint64_t> ttl;  ///< of its messages, in milliseconds
+  bool limited = false;              ///< it has a maximum length
   std::optional<std::uint64_t> delivery_limit;
   // Of a quorum queue.
   std::string leader;
@@ -42,7 +46,8 @@ struct RabbitmqQueues {
 };
 /// What to ask for: all columns cost ten times as much.
 inline constexpr std::string_view kRabbitmqColumns =
-    "name,vhost,type,state,node,exclusive,arguments,effective_policy_definition,delivery_limit,"
+    "name,vhost,type,state,node,exclusive,auto_delete,messages_dlx,arguments,effective_policy_definition,"
+    "delivery_limit,"
     "messages,messages_ready,messages_unacknowledged,messages_details.rate,consumers,leader,members,online,"
     "message_stats.publish,message_stats.ack,message_stats.redeliver,message_stats.deliver_get,"
     "message_stats.deliver_no_ack,message_stats.get_no_ack";

@@ -1,4 +1,6 @@
 #include <gmock/gmock.h>
+#include "daemon/model/consumers.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_rejects.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
@@ -93,24 +95,161 @@ TEST(Rabbitmq, BehindABalancerMembersHaveTheNamesOfTheirNodes) {
             6);
 }
 
-TEST(Rabbitmq, InACircleOfRetriesTheWorkQueueStillNeedsConsumers) {
-  std::vector<wire::RabbitmqQueue> queues(4);
-  std::vector<wire::RabbitmqBinding> bindings;
-  for (std::size_t i = 0; const auto* name : {"work", "again", "mail", "failed"}) {
-    queues[i].vhost = "/";
-    queues[i++].name = name;
-    bindings.push_back({"/", name, name, ""});
+TEST(Rabbitmq, DelayedRetriesAreNotDeadLetters) {
+  const TextCluster one(
+      kRabbitmq,
+      {broker(
+          quorum_queue(R"("messages":9,"messages_ready":0,"messages_unacknowledged":0,"messages_dlx":2)"))},
+      kUser);
+  EXPECT_EQ(one.value("quorumwatch_consumer_dead_letters"), 2);
+}
+
+TEST(Rabbitmq, ACrashedQueueHasAStatusAndHidesNoOthers) {
+  const TextCluster one(
+      kRabbitmq, {broker(R"({"name":"jobs","vhost":"/","node":"a","type":"classic","state":"crashed"})")},
+      kUser);
+  EXPECT_EQ(one.value("quorumwatch_consumer_status", "status", "leaderless"), 1);
+  EXPECT_FALSE(one.value("quorumwatch_target_incomplete"));
+}
+
+TEST(Rabbitmq, CountersAreUnknownIfNoDeliveryWasCounted) {
+  const TextCluster one(
+      kRabbitmq,
+      {broker(quorum_queue(
+          R"("messages":9,"messages_ready":4,"messages_unacknowledged":5,"messages_details":{})"))},
+      kUser);
+  EXPECT_EQ(one.round().facts.backlogs.at(0).done, std::nullopt);
+}
+
+/// Queues that are each bound to an exchange of the same name.
+class RabbitmqPurposes : public ::testing::Test {
+ protected:
+  wire::RabbitmqQueue& add(const std::string& name, std::optional<std::string> dead_letters_to = std::nullopt,
+                           std::optional<std::uint64_t> ttl = std::nullopt) {
+    auto& queue = queues_.emplace_back();
+    queue.vhost = "/";
+    queue.name = name;
+    queue.dead_letter_exchange = std::move(dead_letters_to);
+    queue.ttl = ttl;
+    bindings_.push_back({"/", name, name, ""});
+    return queue;
   }
-  queues[0].dead_letter_exchange = "again";
-  queues[1].dead_letter_exchange = "work";
-  queues[2].dead_letter_exchange = "failed";
-  queues[0].consumers = 1;
-  RabbitmqUses uses{NameFilter()};
-  uses.set_bindings(bindings);
-  uses.find(queues);
-  queues[0].consumers = 0;
-  EXPECT_THAT(uses.find(queues), ::testing::ElementsAre(QueueUse::work, QueueUse::delaying, QueueUse::work,
-                                                        QueueUse::dead_letters));
+  /// Takes the queues that were added. A guess ends with "?".
+  std::string purposes(bool complete = true) {
+    uses_.set_bindings(bindings_);
+    std::string out;
+    const auto had_consumer = [](const std::string& topic) { return topic == "remembered"; };
+    for (const auto& [use, basis] : uses_.find(std::exchange(queues_, {}), had_consumer, complete))
+      out += fmt::format("{}{}{}", out.empty() ? "" : " ", purpose_name(use),
+                         basis == UseBasis::stated ? "" : "?");
+    return out;
+  }
+
+ private:
+  RabbitmqUses uses_{QueueOptions{.detail = {}, .worked = *NameFilter::make({}, rabbitmq_parked_names())}};
+  std::vector<wire::RabbitmqQueue> queues_;
+  std::vector<wire::RabbitmqBinding> bindings_;
+};
+
+TEST_F(RabbitmqPurposes, InACircleOfRetriesTheWorkQueueStillNeedsConsumers) {
+  add("remembered", "again");
+  add("again", "remembered");
+  add("never-started", "once-more");
+  add("once-more", "never-started", 9000);
+  add("mail", "graveyard");
+  add("graveyard");
+  EXPECT_EQ(purposes(), "work delay? work delay? work dead_letters?");
+}
+
+TEST_F(RabbitmqPurposes, AQueueThatDeadLettersIntoADeadLetterQueueIsAWorkQueue) {
+  add("orders", "orders.dlq");
+  add("orders.dlq").consumers = 1;
+  add("mails", "mails.dlq", 86'400'000);
+  add("mails.dlq");
+  EXPECT_EQ(purposes(), "work dead_letters? work dead_letters?");
+  add("by-policy", "graveyard", 60'000);
+  add("graveyard", "graveyard", 60'000).consumers = 1;
+  EXPECT_EQ(purposes(), "work dead_letters?");
+}
+
+TEST_F(RabbitmqPurposes, WeakEvidenceOfADelayLeavesAWorkQueueInDoubt) {
+  add("mails", "remembered", 86'400'000);
+  add("30s", "remembered", 30'000);
+  add("nsb.v2.delay-level-12", "unbound", 4'096'000);
+  add("remembered");
+  EXPECT_EQ(purposes(), "work? delay? delay? work");
+}
+
+TEST_F(RabbitmqPurposes, ErrorQueuesAreRecognizedByName) {
+  for (const auto* name : {"error", "orders_error", "orders.error", "orders.failed", "dlq.orders",
+                           "ordersDLQ", "orders.dead-letter-queue", "orders.XQ"}) {
+    add(name);
+    EXPECT_EQ(purposes(), "dead_letters?") << name;
+  }
+  for (const auto* name : {"terror", "error-reports", "deadline", "orders.xq"}) {
+    add(name);
+    EXPECT_EQ(purposes(), "work") << name;
+  }
+}
+
+TEST_F(RabbitmqPurposes, ADisposableQueueIsAReplyQueueOrInDoubt) {
+  auto& celery = add("results");
+  celery.auto_delete = celery.expires = true;
+  add("reply_0f1e").expires = true;
+  add("orders").auto_delete = true;
+  EXPECT_EQ(purposes(), "reply? reply? work?");
+}
+
+TEST_F(RabbitmqPurposes, ADeadLetterQueueIsRecognizedOnAnotherPageThanItsSource) {
+  add("graveyard");
+  purposes(false);
+  add("mail", "graveyard");
+  purposes(false);
+  add("graveyard");
+  EXPECT_EQ(purposes(false), "dead_letters?");
+  add("graveyard");
+  EXPECT_EQ(purposes(true), "work");
+}
+
+class RabbitmqRejected : public ::testing::Test {
+ protected:
+  /// Polls every 5 s. Before each poll, this many messages are published and delivered, and some
+  /// acknowledged.
+  void pass(int polls, std::uint64_t delivered, std::uint64_t done) {
+    for (int i = 0; i < polls; ++i) {
+      queue_.published = queue_.published.value_or(0) + delivered;
+      queue_.delivered += delivered;
+      queue_.done = queue_.done.value_or(0) + done;
+      rejects_.observe(queue_, std::nullopt, now_ += std::chrono::seconds(5));
+    }
+  }
+  wire::RabbitmqQueue queue_;
+  RabbitmqRejects rejects_;
+  SteadyTime now_;
+};
+
+TEST_F(RabbitmqRejected, TheCountIsALowerBoundThatBecomesExact) {
+  pass(1, 0, 0);
+  pass(20, 100, 90);
+  EXPECT_THAT(rejects_.dropped(), ::testing::AllOf(::testing::Gt(100U), ::testing::Le(200U)));
+  pass(20, 0, 0);
+  EXPECT_EQ(rejects_.dropped(), 200U);
+  queue_.dead_letter_exchange = "failed";
+  pass(1, 7, 0);
+  pass(20, 0, 0);
+  EXPECT_EQ(rejects_.failed(), 7U);
+}
+
+TEST_F(RabbitmqRejected, LateStatisticsAndRequeuedMessagesAreNotCounted) {
+  pass(1, 0, 0);
+  pass(1, 500, 0);
+  pass(11, 0, 0);
+  pass(1, 0, 500);
+  pass(20, 0, 0);
+  queue_.messages = queue_.ready = 1000;
+  pass(1, 1000, 0);
+  pass(50, 0, 0);
+  EXPECT_EQ(rejects_.dropped(), 0U);
 }
 
 std::string page_request(int page) {
@@ -143,18 +282,6 @@ TEST(Rabbitmq, ASlowListIsUsedAsFarAsItArrivedAndContinuedInTheNextRound) {
   one.look_again();
   EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages"), 12);
   EXPECT_FALSE(one.value("quorumwatch_target_incomplete"));
-}
-
-TEST(Rabbitmq, ADeadLetterQueueIsRecognizedOnAnotherPageThanItsSource) {
-  std::vector<wire::RabbitmqQueue> work(1), failed(1);
-  work[0].vhost = failed[0].vhost = "/";
-  work[0].name = "mail";
-  work[0].dead_letter_exchange = failed[0].name = "failed";
-  RabbitmqUses uses{NameFilter()};
-  uses.set_bindings({{"/", "failed", "failed", ""}});
-  uses.find(work, false);
-  EXPECT_EQ(uses.find(failed, false).at(0), QueueUse::dead_letters);
-  EXPECT_EQ(uses.find(failed, true).at(0), QueueUse::work);
 }
 
 TEST(Rabbitmq, AnAlarmIsReportedForEveryRunningNode) {
