@@ -35,18 +35,17 @@ bool is_heard(const wire::NatsPeer& peer) {
   return !peer.offline && peer.silent > Nanoseconds{} && peer.silent < kLostAfter;
 }
 
-class Nats final : public MemberProbe<HttpMember, NatsSaid> {
+class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
  public:
-  Nats(const Clock& clock, std::deque<HttpMember> members, const NatsOptions& options)
-      : MemberProbe(clock, std::move(members)),
-        options_(options),
-        same_(options.access),
-        backlogs_(options.queues) {}
+  NatsServers(const Clock& clock, std::deque<HttpMember> members, const NatsOptions& options)
+      : MemberProbe(clock, std::move(members)), options_(options), same_(options.access) {}
+
+  /// Where the next answers go; null for follow-up requests, which do not list consumers.
+  void set_backlogs(NatsBacklogs* backlogs) { backlogs_ = backlogs; }
 
   void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Nats*>(&before);
+    auto* const other = dynamic_cast<NatsServers*>(&before);
     if (other == nullptr) return;
-    backlogs_ = std::move(other->backlogs_);
     for (const auto& member : options_.access.members)
       servers_.insert(other->servers_.extract(member.print()));
   }
@@ -131,8 +130,24 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
       if (answer.said.state.meta && answer.said.leads(answer.said.state.meta))
         add_lost_peers(answer, answers, facts);
     }
-    backlogs_.add(all, facts);
+    if (backlogs_ != nullptr) backlogs_->add(all, find_unlisted(answers), facts);
     return facts;
+  }
+
+  NatsMembers find_unlisted(std::span<const Said> answers) {
+    NatsMembers out;
+    for (const auto& client : clients()) {
+      if (too_large_.contains(client.name()) ||
+          std::ranges::count(answers, client.name(), &Said::member) == 0)
+        out.unlisted.insert(client.name());
+    }
+    for (const auto& answer : answers) {
+      if (!answer.said.state.meta || !answer.said.leads(answer.said.state.meta)) continue;
+      for (const auto& peer : answer.said.state.meta->peers) {
+        if (!is_heard(peer)) out.offline.insert(peer.name);
+      }
+    }
+    return out;
   }
 
   void add_groups(const Said& answer, Facts& facts) {
@@ -209,17 +224,45 @@ class Nats final : public MemberProbe<HttpMember, NatsSaid> {
 
   void finish(Facts& facts, bool second_look) override {
     same_.join(facts);
-    if (!second_look) return;
-    facts.backlogs.clear();
-    facts.readings.clear();
+    if (second_look) facts.readings.clear();
   }
 
   NatsOptions options_;
   SameServer same_;
   Balancers balancers_;
-  NatsBacklogs backlogs_;
+  NatsBacklogs* backlogs_ = nullptr;
   std::set<std::string> too_large_;        ///< members whose last list of consumers was too large
   std::map<std::string, Server> servers_;  ///< by member
+};
+
+/// Loads and stores what is known about consumers around each round.
+class Nats final : public Probe {
+ public:
+  Nats(const ProbeContext& context, std::deque<HttpMember> members, const NatsOptions& options)
+      : clock_(&context.clock),
+        servers_(context.clock, std::move(members), options),
+        backlogs_(std::make_unique<NatsBacklogs>(context, options.queues)) {}
+
+  Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
+    const bool whole = question.only.empty();
+    co_await backlogs_->load();
+    servers_.set_backlogs(whole ? backlogs_.get() : nullptr);
+    auto facts = co_await servers_.ask(std::move(question), deadline);
+    if (whole && facts) co_await backlogs_->store(*facts, clock_->wall());
+    co_return facts;
+  }
+
+  void inherit(Probe& before) override {
+    auto* const other = dynamic_cast<Nats*>(&before);
+    if (other == nullptr) return;
+    servers_.inherit(other->servers_);
+    std::swap(backlogs_, other->backlogs_);
+  }
+
+ private:
+  const Clock* clock_;
+  NatsServers servers_;
+  std::unique_ptr<NatsBacklogs> backlogs_;
 };
 
 ProbeMaker read_nats(config::Fields& fields) {
@@ -237,7 +280,7 @@ ProbeMaker read_nats(config::Fields& fields) {
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access);
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Nats>(context.clock, std::move(*members), options);
+    return std::make_unique<Nats>(context, std::move(*members), options);
   };
   return with_certificates(options.access.tls, make);
 }

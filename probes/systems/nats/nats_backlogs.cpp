@@ -1,22 +1,35 @@
 #include "probes/systems/nats/nats_backlogs.hpp"
 
+#include <algorithm>
+
 namespace qw::probes {
 namespace {
 
-/// A mirror of a stream that was made anew says that nothing waits, and copies nothing.
-std::uint64_t count_uncopied(const wire::NatsStream& mirror, const wire::NatsStream& origin) {
-  if (origin.last >= mirror.last) return std::min(origin.messages, origin.last - mirror.last);
-  return origin.created > mirror.created ? origin.messages : 0;
-}
+/// The origin of a mirror or source sends a heartbeat every second or two.
+constexpr Nanoseconds kLinkDownAfter = std::chrono::seconds(20);
 
-void add_copies(std::span<const Answer<NatsSaid>> answers, Facts& into) {
-  std::map<std::string, std::pair<const Answer<NatsSaid>*, const wire::NatsStream*>> led;
+using NatsReplica = std::pair<const Answer<NatsSaid>*, const wire::NatsStream*>;
+/// By topic.
+using LedStreams = std::map<std::string, NatsReplica>;
+
+LedStreams find_led_streams(std::span<const Answer<NatsSaid>> answers) {
+  LedStreams led;
   for (const auto& answer : answers) {
     for (const auto& stream : answer.said.state.streams) {
       if (answer.said.leads(stream.group))
         led[answer.said.topic(stream.account, stream.name)] = {&answer, &stream};
     }
   }
+  return led;
+}
+
+/// A mirror of a stream that was recreated reports no lag, and copies nothing.
+std::uint64_t count_uncopied(const wire::NatsStream& mirror, const wire::NatsStream& origin) {
+  if (origin.last >= mirror.last) return std::min(origin.messages, origin.last - mirror.last);
+  return origin.created > mirror.created ? origin.messages : 0;
+}
+
+void add_copies(const LedStreams& led, Facts& into) {
   for (const auto& [topic, by] : led) {
     const auto& [answer, copy] = by;
     for (const auto& source : copy->sources) {
@@ -28,6 +41,8 @@ void add_copies(std::span<const Answer<NatsSaid>> answers, Facts& into) {
                                              .waiting = source.lag,
                                              .unacknowledged = 0});
       if (source.mirror) backlog.done = copy->last;
+      // `lag` is only what the copy last heard.
+      if (source.failed || source.silent > kLinkDownAfter) backlog.state = QueueState::down;
       const auto origin = led.find(backlog.topic);
       if (source.whole && origin != led.end())
         backlog.waiting = count_uncopied(*copy, *origin->second.second);
@@ -35,63 +50,65 @@ void add_copies(std::span<const Answer<NatsSaid>> answers, Facts& into) {
   }
 }
 
-}  // namespace
+/// The replicas of one work-queue stream. Each server lists only the consumers that it holds.
+struct WorkQueueReplicas {
+  std::size_t count = 0;
+  bool any_consumer = false;
+};
 
-void NatsBacklogs::add(std::span<const Answer<NatsSaid>> answers, Facts& into) {
-  std::map<std::pair<std::string, std::string>, std::pair<const Answer<NatsSaid>*, const wire::NatsConsumer*>>
-      led;
+std::map<std::string, WorkQueueReplicas> find_work_queues(std::span<const Answer<NatsSaid>> answers) {
+  std::map<std::string, WorkQueueReplicas> out;
   for (const auto& answer : answers) {
     for (const auto& stream : answer.said.state.streams) {
-      for (const auto& consumer : stream.consumers) {
-        if (!consumer.durable || !answer.said.leads(consumer.group)) continue;
-        // A leader that is cut off claims on for 20 s, and delivers nothing.
-        auto& known = led[{answer.said.topic(stream.account, stream.name), consumer.name}];
-        if (known.second == nullptr || known.second->deliveries < consumer.deliveries)
-          known = {&answer, &consumer};
-      }
+      if (!stream.work_queue) continue;
+      auto& replicas = out[answer.said.topic(stream.account, stream.name)];
+      ++replicas.count;
+      replicas.any_consumer = replicas.any_consumer || !stream.consumers.empty();
     }
   }
-  for (const auto& [key, by] : led) {
-    describe(
-        *by.second,
-        into.backlogs.emplace_back(Backlog{
-            .topic = key.first, .group = key.second, .member = by.first->member, .asked = by.first->asked}));
-  }
-  add_copies(answers, into);
-  if (answers.empty()) return;
-  std::erase_if(deliveries_, [now = answers.front().asked.sent](const auto& one) {
-    return now - one.second.seen > std::chrono::minutes(1);
-  });
+  return out;
 }
 
-void NatsBacklogs::describe(const wire::NatsConsumer& consumer, Backlog& backlog) {
-  backlog.waiting = consumer.pending;
-  backlog.unacknowledged = consumer.unacknowledged;
-  // A worker that is busy has no pull waiting.
-  const auto patience =
-      std::max(options_.detail.window, consumer.unacknowledged > 0 ? consumer.ack_wait : Nanoseconds{});
-  backlog.consumers =
-      std::max<std::uint64_t>(consumer.listeners, consumer.silent.value_or(patience) < patience ? 1 : 0);
-  if (!options_.worked.wants(backlog.topic) || !options_.worked.wants(consumer.name))
-    backlog.use = QueueUse::parking;
-  if (consumer.paused) {
-    backlog.use = QueueUse::delaying;
-    backlog.consumers.reset();
-  }
+}  // namespace
 
-  // Deliveries that did not move it on in the stream were repeated ones; behind a filter these are at least
-  // so many.
-  auto& known = deliveries_[{backlog.topic, backlog.group}];
-  if (known.created != consumer.created || consumer.deliveries < known.all) {
-    known = {consumer.created, consumer.deliveries, consumer.reached, 0, {}};
+Task<void> NatsBacklogs::load() {
+  co_await consumers_.load();
+}
+
+void NatsBacklogs::add(std::span<const Answer<NatsSaid>> answers, const NatsMembers& members, Facts& into) {
+  if (answers.empty()) return;
+  consumers_.add(answers, members, into);
+  const auto led = find_led_streams(answers);
+  add_copies(led, into);
+  for (const auto& [topic, replicas] : find_work_queues(answers)) {
+    if (replicas.any_consumer) continue;
+    Backlog backlog{.topic = topic, .state = QueueState::unmeasured};
+    if (const auto found = led.find(topic); found != led.end()) {
+      const auto& [answer, stream] = found->second;
+      if (replicas.count > (stream->group ? stream->group->peers.size() : 0))
+        backlog = describe_unread(topic, *answer, *stream);
+    }
+    into.backlogs.push_back(std::move(backlog));
   }
-  const auto delivered = consumer.deliveries - std::exchange(known.all, consumer.deliveries);
-  const auto reached = std::max(known.reached, consumer.reached);
-  known.repeated += delivered - std::min(delivered, reached - std::exchange(known.reached, reached));
-  known.seen = backlog.asked.received;
-  backlog.lineage = consumer.created;
-  backlog.redelivered = known.repeated;
-  backlog.done = known.all - std::min(known.all, known.repeated + consumer.unacknowledged);
+}
+
+Backlog NatsBacklogs::describe_unread(const std::string& topic, const Answer<NatsSaid>& leader,
+                                      const wire::NatsStream& stream) const {
+  return {.topic = topic,
+          .member = leader.member,
+          .asked = leader.asked,
+          .use = worked_.wants(topic) ? QueueUse::work : QueueUse::parking,
+          .waiting = stream.messages,
+          .consumers = 0,
+          .oldest = stream.oldest,
+          .done = 0};
+}
+
+Task<void> NatsBacklogs::store(Facts& facts, WallTime now) {
+  co_await memory_.annotate(facts, now);
+  // A durable consumer or a work-queue stream is created for a worker, whether or not one was ever seen.
+  for (auto& backlog : facts.backlogs) backlog.had_consumer.reset();
+  co_await consumers_.store(facts);
 }
 
 }  // namespace qw::probes

@@ -31,7 +31,12 @@ NatsConsumer read_nats_consumer(JsonReader& from, std::optional<WallTime> now) {
   out.paused = from.flag("paused");
   out.pending = or_zero(from, "num_pending");
   out.unacknowledged = or_zero(from, "num_ack_pending");
-  out.listeners = from.flag("push_bound") ? 1 : or_zero(from, "num_waiting");
+  out.pulls = or_zero(from, "num_waiting");
+  out.pushes = from.flag("push_bound");
+  out.filtered = config.has("filter_subjects") || !config.if_name("filter_subject").value_or("").empty();
+  out.expires = or_zero(config, "inactive_threshold") > 0;
+  out.floor = or_zero(from.if_inner("ack_floor"), "stream_seq");
+  out.redelivered = or_zero(from, "num_redelivered");
   out.deliveries = or_zero(delivered, "consumer_seq");
   out.reached = or_zero(delivered, "stream_seq");
   out.ack_wait = bounded_time<Nanoseconds>(or_zero(config, "ack_wait"));
@@ -39,6 +44,14 @@ NatsConsumer read_nats_consumer(JsonReader& from, std::optional<WallTime> now) {
                              parse_timestamp(from.if_inner("ack_floor").text("last_active")));
   if (last && now) out.silent = *now - *last;
   return out;
+}
+
+NatsSource read_nats_source(const JsonReader& from, std::string name) {
+  // `active` is -1 until the origin has been heard.
+  return {.name = std::move(name),
+          .lag = or_zero(from, "lag"),
+          .silent = bounded_time<Nanoseconds>(or_zero(from, "active")),
+          .failed = from.has("error") || (from.has("active") && !from.if_count("active"))};
 }
 
 NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
@@ -49,18 +62,27 @@ NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
   out.messages = or_zero(from.if_inner("state"), "messages");
   out.last = or_zero(from.if_inner("state"), "last_seq");
   out.bytes = or_zero(from.if_inner("state"), "bytes");
+  out.first = or_zero(from.if_inner("state"), "first_seq");
+  const auto first_at = parse_timestamp(from.if_inner("state").if_name("first_ts").value_or(""));
+  if (out.messages > 0 && first_at && now) out.oldest = std::max(*now - *first_at, Nanoseconds{});
   const auto config = from.if_inner("config");
+  out.max_age = bounded_time<Nanoseconds>(or_zero(config, "max_age"));
+  out.limits_subjects = or_zero(config, "max_msgs_per_subject") > 0;
+  out.work_queue = config.if_name("retention") == "workqueue";
   out.max_messages = or_zero(config, "max_msgs");
   out.max_bytes = or_zero(config, "max_bytes");
   out.discards_new = config.if_name("discard") == "new";
   for (auto& consumer : from.list("consumer_detail"))
     out.consumers.push_back(read_nats_consumer(consumer, now));
   for (auto& source : from.list("sources"))
-    out.sources.push_back({source.name("name"), or_zero(source, "lag")});
+    out.sources.push_back(read_nats_source(source, source.name("name")));
   if (auto mirror = from.if_inner("config").if_inner("mirror"); mirror.has("name")) {
     const bool whole = mirror.keys().size() == 1;
-    if (whole || from.has("mirror"))
-      out.sources.push_back({mirror.name("name"), or_zero(from.if_inner("mirror"), "lag"), true, whole});
+    if (whole || from.has("mirror")) {
+      auto& source = out.sources.emplace_back(read_nats_source(from.if_inner("mirror"), mirror.name("name")));
+      source.mirror = true;
+      source.whole = whole;
+    }
   }
   return out;
 }

@@ -26,7 +26,12 @@ struct NatsConsumer {
   std::optional<NatsGroup> group;
   bool durable = false, paused = false;
   std::uint64_t pending = 0, unacknowledged = 0;
-  std::uint64_t listeners = 0;        ///< pulls that wait, or the subscription that it pushes to
+  std::uint64_t pulls = 0;  ///< that are waiting
+  bool pushes = false;      ///< to a subscription that exists
+  bool filtered = false;
+  bool expires = false;               ///< it has an inactive_threshold
+  std::uint64_t floor = 0;            ///< the stream's sequence up to which everything is acknowledged
+  std::uint64_t redelivered = 0;      ///< unfinished messages that were delivered more than once
   std::uint64_t deliveries = 0;       ///< repeated ones too
   std::uint64_t reached = 0;          ///< the stream's sequence
   std::optional<Nanoseconds> silent;  ///< since its last delivery or acknowledgement
@@ -38,7 +43,9 @@ struct NatsSource {
   std::string name;
   std::uint64_t lag = 0;
   bool mirror = false;
-  bool whole = false;  ///< a mirror without a filter, of a stream of the same account
+  bool whole = false;    ///< a mirror without a filter, of a stream of the same account
+  Nanoseconds silent{};  ///< since the origin was last heard
+  bool failed = false;   ///< the origin was never heard, or the server reports an error
 };
 
 struct NatsStream {
@@ -48,9 +55,12 @@ struct NatsStream {
   std::uint64_t messages = 0, last = 0;
   std::vector<NatsConsumer> consumers;
   std::vector<NatsSource> sources;
-  std::uint64_t bytes = 0;
+  std::uint64_t bytes = 0, first = 0;
+  std::optional<Nanoseconds> oldest;  ///< the age of the first message
   // From the stream's configuration, if that was requested. 0: no limit.
   std::uint64_t max_messages = 0, max_bytes = 0;
+  Nanoseconds max_age{};
+  bool limits_subjects = false, work_queue = false;
   bool discards_new = false;  ///< at a limit it rejects new messages instead of deleting old ones
 };
 

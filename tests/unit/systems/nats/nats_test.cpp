@@ -72,6 +72,72 @@ TEST(Nats, AStreamWhoseOnlyServerDiesHasNoLeader) {
   EXPECT_GT(two.value("quorumwatch_leader_absent_seconds", "scope", "S"), 0);
 }
 
+TEST(Nats, AConsumerWhoseOnlyServerDiesIsDown) {
+  TextCluster two(kNats,
+                  {nats_server("a", kLedByA, R"({"name":"S"})"),
+                   nats_server("b", kLedByA,
+                               R"({"name":"S","consumer_detail":[{"name":"c","cluster":{"leader":"b"}}]})")});
+  two.member(1).clear();
+  two.look_again();
+  EXPECT_EQ(two.round().facts.backlogs.at(0).state, QueueState::unmeasured) << "only the daemon misses it";
+  two.member(0) =
+      nats_server("a", R"("leader":"a","replicas":[{"name":"b","offline":true}])", R"({"name":"S"})");
+  two.look_again();
+  EXPECT_EQ(two.value("quorumwatch_consumer_status", "status", "leaderless"), 1);
+}
+
+TEST(Nats, AConsumerThatExpiresWithABacklogKeepsAStatus) {
+  for (const std::string retention : {"limits", "workqueue"}) {
+    const auto server = [&retention](std::string_view consumers) {
+      return nats_server(
+          "a", kLedByA,
+          fmt::format(
+              R"({{"name":"S","config":{{"retention":"{}"}},"state":{{"messages":9}},"consumer_detail":[{}]}})",
+              retention, consumers));
+    };
+    TextCluster one(
+        kNats,
+        {server(R"({"name":"c","num_pending":9,"config":{"durable_name":"c","inactive_threshold":5}})")});
+    one.member(0) = server("");
+    one.look_again();
+    one.look_again();
+    EXPECT_EQ(
+        one.value("quorumwatch_consumer_status", "status", retention == "limits" ? "forgotten" : "stopped"),
+        1);
+  }
+}
+
+TEST(Nats, TheLagOfACopyThatIsCutOffIsUnknown) {
+  for (const std::string link :
+       {R"("active":39000000000)", R"("active":-1)", R"("active":5,"error":{"code":404})"}) {
+    const TextCluster one(
+        kNats,
+        {nats_server("a", kLedByA, R"({"name":"copy","sources":[{"name":"S","lag":0,)" + link + "}]}")});
+    EXPECT_EQ(one.value("quorumwatch_consumer_status", "status", "leaderless"), 1) << link;
+    EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
+  }
+}
+
+TEST(Nats, MessagesThatALimitRemovesUnreadAreLostButPurgedOnesAreNot) {
+  const auto server = [](int first, int messages, int deliveries, int reached) {
+    return nats_server(
+        "a", kLedByA,
+        fmt::format(
+            R"({{"name":"S","config":{{"max_msgs":50}},"state":{{"first_seq":{},"messages":{}}},)"
+            R"("consumer_detail":[{{"name":"c","delivered":{{"consumer_seq":{},"stream_seq":{}}}}}]}})",
+            first, messages, deliveries, reached));
+  };
+  TextCluster one(kNats, {server(1, 50, 10, 10)});
+  const auto lost_after = [&one](Words next) {
+    one.member(0) = std::move(next);
+    one.look_again();
+    return one.value("quorumwatch_consumer_lost_messages_total");
+  };
+  EXPECT_EQ(lost_after(server(101, 50, 140, 140)), 0) << "it keeps up";
+  EXPECT_EQ(lost_after(server(201, 50, 150, 202)), 52);
+  EXPECT_EQ(lost_after(server(251, 0, 150, 202)), 52);
+}
+
 TEST(Nats, AMirrorOfAStreamThatWasMadeAnewStandsStill) {
   const TextCluster one(
       kNats,
