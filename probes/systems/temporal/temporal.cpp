@@ -82,7 +82,10 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
                                           " are not monitored: " + told.error().message()));
       }
     }
-    for (const auto* const queue : counted) queue->add_backlogs(server.name(), into);
+    std::map<std::string, TemporalActivitiesByQueue> activities;  // by namespace
+    for (const auto* const queue : counted) queue->add_activities(activities[queue->space()]);
+    for (const auto* const queue : counted)
+      queue->add_backlogs(server.name(), activities[queue->space()], into);
   }
 
   Traits traits_;
@@ -133,7 +136,8 @@ const ProbeKind kTemporal{
     .summary = "Temporal task queues, probed through the HTTP API (1.22 and later)",
     .asks =
         "GET /api/v1/system-info from every frontend, and task queues from one frontend. If a count is "
-        "suspect, the 50 newest running workflows, twice per `consumer_window`. Requires Read on the "
+        "suspect, the 50 newest running workflows, twice per `consumer_window`; otherwise 20 older ones, "
+        "less often. Requires Read on the "
         "namespace.",
     .metrics = {},
     .read = read_temporal,

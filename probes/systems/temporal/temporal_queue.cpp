@@ -1,7 +1,10 @@
 #include "probes/systems/temporal/temporal_queue.hpp"
 
 #include <fmt/format.h>
+#include <set>
+#include "daemon/base/rfc3339.hpp"
 #include "daemon/base/shown_name.hpp"
+#include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
 
 namespace qw::probes {
@@ -10,10 +13,20 @@ namespace {
 constexpr std::size_t kWorkflowTasks = 0, kActivityTasks = 1;
 /// The newest that run; each costs a request.
 constexpr std::size_t kMostSampled = 50;
+/// Old workflows are checked for retries even if nothing is suspect, so fewer are.
+constexpr std::size_t kMostCheckedForRetries = 20;
+/// As many windows as the queue signal allows for retries.
+constexpr int kOldWorkflowWindows = 5;
 /// The server repeats its statistics for 5 s, the age of the oldest task among them.
 constexpr Nanoseconds kTemporalCache = std::chrono::seconds(6);
 
 }  // namespace
+
+void TemporalActivities::merge(const TemporalActivities& other) {
+  const bool any_running = running || other.running;
+  if (other.retried_for > retried_for) *this = other;
+  running = any_running;
+}
 
 Nanoseconds true_task_age(Nanoseconds told, Nanoseconds before, Nanoseconds since) {
   // A young one is taken at its word, so that a busy queue shows no age that it does not have.
@@ -59,63 +72,137 @@ bool TemporalQueue::is_in_doubt() const {
          });
 }
 
+/// A worker whose slots are all taken does not poll, and tasks of terminated workflows stay in the count.
+bool TemporalQueue::are_activities_in_doubt() const {
+  const auto& told = counts_[kActivityTasks];
+  return told.waiting > 0U && (count_workers(kActivityTasks) == 0 || told.oldest >= window_ / 2);
+}
+
 Task<Result<void>> TemporalQueue::ask_workflows(HttpMember& server, TemporalListBudget& budget,
                                                 SteadyTime deadline) {
   listed_ = asked_.received;
-  budget.spend(listed_);
+  const auto own = fmt::format(" AND TaskQueue='{}'", name_);
   // Servers before 1.30 do not know this attribute.
-  auto sample = co_await take_sample(server, " AND TemporalReportedProblems IS NOT NULL", deadline);
-  const auto troubled = sample.value_or(Sample()).tasks[kWorkflowTasks];
-  if (!sample || is_in_doubt()) {
-    budget.spend(listed_);
-    sample = co_await take_sample(server, "", deadline);
+  auto sample = co_await take_sample(server, budget, own + " AND TemporalReportedProblems IS NOT NULL",
+                                     kMostSampled, deadline);
+  auto troubled = sample.value_or(Sample()).tasks[kWorkflowTasks];
+  bool interrupted = sample && sample->interrupted;
+  if (sample) {
+    if (!interrupted) failing_ = sample->undescribed;
+    sample->whole = false;
   }
+  if (!sample || is_in_doubt()) sample = co_await take_sample(server, budget, own, kMostSampled, deadline);
+  // A slow server must not resolve the alert of a workflow that was not reached this time.
+  interrupted = interrupted || !sample || sample->interrupted;
+  if (interrupted && sample_.tasks[kWorkflowTasks].attempts > troubled.attempts)
+    troubled = sample_.tasks[kWorkflowTasks];
   sample_ = sample.value_or(Sample());
   if (auto& tasks = sample_.tasks[kWorkflowTasks]; troubled.attempts > tasks.attempts) {
     tasks.attempts = troubled.attempts;
     tasks.hardest = troubled.hardest;
   }
   if (!sample) co_return std::unexpected(sample.error());
+  if (are_activities_in_doubt()) {
+    auto all = co_await take_sample(server, budget, "", kMostSampled, deadline);
+    if (!all) co_return std::unexpected(all.error());
+    of_namespace_ = std::move(*all);
+  } else {
+    of_namespace_ = {};
+  }
+  co_await find_retries(server, budget, deadline);
   sampled_ = asked_.received;
   co_return Result<void>();
 }
 
-Task<Result<TemporalQueue::Sample>> TemporalQueue::take_sample(HttpMember& server, std::string condition,
+/// An activity that fails at every attempt never waits in the queue, so no count shows it. Workflows that
+/// were found are followed, because newer ones would push them out of the list.
+Task<void> TemporalQueue::find_retries(HttpMember& server, TemporalListBudget& budget, SteadyTime deadline) {
+  std::set<std::string> followed;
+  for (const auto& [queue, activities] : retries_) {
+    if (activities.retried_for >= window_) followed.insert(activities.workflow);
+  }
+  Sample found;
+  const bool due = !searched_for_retries_ || listed_ - *searched_for_retries_ >= 2 * window_;
+  if (due && !sample_.whole && !are_activities_in_doubt()) {
+    searched_for_retries_ = listed_;
+    const auto old = fmt::format(" AND TaskQueue='{}' AND StartTime<'{}'", name_,
+                                 format_time(now_ - (kOldWorkflowWindows * window_)));
+    auto listed = co_await take_sample(server, budget, old, kMostCheckedForRetries, deadline);
+    if (listed) found = std::move(*listed);
+  }
+  co_await describe(server, std::vector(followed.begin(), followed.end()), found, deadline);
+  if (!found.interrupted) retries_.clear();
+  for (const auto& [queue, activities] : found.activities) retries_[queue] = activities;
+}
+
+Task<Result<TemporalQueue::Sample>> TemporalQueue::take_sample(HttpMember& server, TemporalListBudget& budget,
+                                                               std::string condition, std::size_t most,
                                                                SteadyTime deadline) const {
-  const auto query = fmt::format("ExecutionStatus='Running' AND TaskQueue='{}'{}", name_, condition);
+  budget.spend(listed_);
+  const auto query = "ExecutionStatus='Running'" + condition;
   const auto listed = co_await server.get(
-      fmt::format("{}/workflows?pageSize={}&query={}", path_, kMostSampled, net::encode_part(query)),
+      fmt::format("{}/workflows?pageSize={}&query={}", path_, most, net::encode_part(query)),
       &wire::parse_temporal_workflows, deadline);
   if (!listed) co_return std::unexpected(listed.error());
-  Sample out{{}, condition.empty() && !listed->value.more};
-  for (const auto& id : listed->value.ids) {
-    const auto told = co_await server.get(path_ + "/workflows/" + net::encode_part(id),
-                                          &wire::parse_temporal_tasks, deadline);
-    if (!told) {
-      out.whole = false;
-      if (told.error().kind() == ErrorKind::protocol) continue;  // deleted since
-      break;
-    }
-    for (const auto& task : told->value) {
-      if (!task.queue.empty() && task.queue != name_) continue;
-      auto& tasks = out.tasks[task.activity ? kActivityTasks : kWorkflowTasks];
-      // Activities are retried by design.
-      if (!task.activity && task.attempt > tasks.attempts) {
-        tasks.attempts = task.attempt;
-        tasks.hardest = "workflow " + shown_name(id, 200);
-      }
-      if (!task.waits_since) {
-        ++tasks.started;
-      } else if (*task.waits_since <= now_) {
-        ++tasks.waiting;
-        tasks.oldest = std::max(tasks.oldest, now_ - *task.waits_since);
-      }
-    }
-  }
+  Sample out;
+  out.whole = !listed->value.more;
+  co_await describe(server, listed->value.ids, out, deadline);
   co_return out;
 }
 
-std::optional<Backlog> TemporalQueue::backlog_of(std::size_t kind) const {
+Task<void> TemporalQueue::describe(HttpMember& server, std::vector<std::string> ids, Sample& into,
+                                   SteadyTime deadline) const {
+  for (const auto& id : ids) {
+    const auto told = co_await server.get(path_ + "/workflows/" + net::encode_part(id),
+                                          &wire::parse_temporal_tasks, deadline);
+    if (told) {
+      for (const auto& task : told->value) add_task(id, task, into);
+      continue;
+    }
+    into.whole = false;
+    into.interrupted = told.error().kind() != ErrorKind::protocol;
+    if (into.interrupted) break;
+    // Any other workflow that is not found was deleted after it was listed.
+    if (id.contains('/')) into.undescribed = "workflow " + shown_name(id, 200);
+  }
+}
+
+void TemporalQueue::add_task(const std::string& id, const wire::TemporalTask& task, Sample& into) const {
+  if (task.activity) {
+    // The SDKs send a heartbeat at least once a minute.
+    const auto patience = std::max<Nanoseconds>(window_, std::chrono::minutes(2));
+    into.activities[task.queue.empty() ? name_ : task.queue].merge(
+        {.running = task.active_at && now_ - *task.active_at < patience,
+         .attempts = task.attempt,
+         .retried_for = task.backed_off,
+         .workflow = id});
+    into.queues_known = into.queues_known && !task.queue.empty();
+  }
+  if (!task.queue.empty() && task.queue != name_) return;
+  auto& tasks = into.tasks[task.activity ? kActivityTasks : kWorkflowTasks];
+  if (!task.activity && task.attempt > tasks.attempts) {
+    tasks.attempts = task.attempt;
+    tasks.hardest = "workflow " + shown_name(id, 200);
+  }
+  if (!task.waits_since) {
+    ++tasks.started;
+  } else if (*task.waits_since <= now_) {
+    ++tasks.waiting;
+    tasks.oldest = std::max(tasks.oldest, now_ - *task.waits_since);
+  }
+}
+
+void TemporalQueue::add_activities(TemporalActivitiesByQueue& into) const {
+  for (const auto* const found : {&sample_.activities, &retries_}) {
+    for (const auto& [queue, activities] : *found) into[queue].merge(activities);
+  }
+  // Without the name of its task queue, an activity of an arbitrary workflow cannot be attributed.
+  if (!of_namespace_.queues_known) return;
+  for (const auto& [queue, activities] : of_namespace_.activities) into[queue].merge(activities);
+}
+
+std::optional<Backlog> TemporalQueue::backlog_of(std::size_t kind,
+                                                 const TemporalActivities& activities) const {
   const auto& told = counts_[kind];
   const auto& tasks = sample_.tasks[kind];
   const auto workers = count_workers(kind), workflow_workers = count_workers(kWorkflowTasks);
@@ -135,19 +222,42 @@ std::optional<Backlog> TemporalQueue::backlog_of(std::size_t kind) const {
     out.oldest = tasks.oldest + (asked_.received - sampled_.value_or(asked_.received));
   }
   // Tasks of workflows that have ended. An activity may belong to a workflow of another queue.
-  if (kind == kWorkflowTasks && sample_.whole && tasks.waiting == 0 && told.oldest >= window_ / 2) {
+  const auto& owners = kind == kWorkflowTasks ? sample_ : of_namespace_;
+  if (owners.whole && owners.tasks[kind].waiting == 0 && told.oldest >= window_ / 2) {
     out.waiting = 0;
     out.oldest = Nanoseconds{};
   }
   // A worker whose slots are all taken does not poll.
   if (workers == 0 && workflow_workers > 0 && tasks.started > 0) out.consumers = 1;
+  if (kind == kWorkflowTasks) {
+    out.keeps_failing = !failing_.empty();
+    if (out.keeps_failing && out.deliveries < 2) {
+      out.deliveries = 0;
+      out.message = failing_;
+    }
+    return out;
+  }
+  if (workers == 0 && activities.running) out.consumers = 1;
+  if (activities.retried_for > Nanoseconds{}) {
+    out.deliveries = activities.attempts;
+    out.message = "an activity of workflow " + shown_name(activities.workflow, 200);
+    out.retried_for = activities.retried_for;
+  }
   return out;
 }
 
-void TemporalQueue::add_backlogs(const std::string& member, Facts& into) const {
+void TemporalQueue::add_backlogs(const std::string& member, const TemporalActivitiesByQueue& activities,
+                                 Facts& into) const {
+  const auto own = activities.find(name_);
   for (const auto kind : {kWorkflowTasks, kActivityTasks}) {
-    if (auto backlog = backlog_of(kind)) into.backlogs.emplace_back(std::move(*backlog)).member = member;
+    if (auto backlog = backlog_of(kind, own == activities.end() ? TemporalActivities() : own->second))
+      into.backlogs.emplace_back(std::move(*backlog)).member = member;
   }
+  if (!sample_.undescribed.empty())
+    into.warnings.push_back(
+        hint(fmt::format("the pending tasks of {} in task queue {} are not checked, because the HTTP API "
+                         "cannot describe a workflow whose ID contains '/'",
+                         sample_.undescribed, topic_)));
 }
 
 }  // namespace qw::probes

@@ -1,5 +1,6 @@
 #pragma once
 #include <array>
+#include <map>
 #include "probes/common/consumer_options.hpp"
 #include "probes/common/http_member.hpp"
 #include "probes/systems/temporal/wire/temporal_reply.hpp"
@@ -7,7 +8,7 @@
 namespace qw::probes {
 
 /// A token bucket for the list requests to one namespace. By default the server allows 10 a second for all
-/// clients together (frontend.namespaceRPS.visibility), so we use at most 2 a second, and 5 in a burst.
+/// clients together (frontend.namespaceRPS.visibility), so we use at most 2 a second, and 6 in a burst.
 class TemporalListBudget {
  public:
   bool allows(SteadyTime now) const { return full_at_ - now <= 3 * kCost; }
@@ -17,6 +18,19 @@ class TemporalListBudget {
   static constexpr Nanoseconds kCost = std::chrono::milliseconds(500);
   SteadyTime full_at_;
 };
+
+/// What sampled workflows show about the activities of one task queue. They may run on any task queue.
+struct TemporalActivities {
+  bool running = false;  ///< a worker has recently started one or sent a heartbeat
+  // Of the activity that has been retried for longest.
+  std::uint64_t attempts = 0;
+  Nanoseconds retried_for{};
+  std::string workflow = {};
+
+  void merge(const TemporalActivities& other);
+};
+/// By the name of the task queue.
+using TemporalActivitiesByQueue = std::map<std::string, TemporalActivities>;
 
 /// One task queue, whose workflow tasks and activity tasks are a backlog each. The server's count falls to 0
 /// where nobody polls, and stays up after workflows were cancelled: so the workflows themselves are asked
@@ -30,11 +44,14 @@ class TemporalQueue {
   /// A look is these three. `now` is by the server's clock.
   Task<Result<void>> ask_counts(HttpMember& server, WallTime now, SteadyTime deadline);
   bool are_workflows_due() const { return !sampled_ || asked_.received - *sampled_ >= window_ / 2; }
-  /// Sends one or two list requests and charges them to `budget`.
+  /// Sends up to three list requests and charges them to `budget`.
   Task<Result<void>> ask_workflows(HttpMember& server, TemporalListBudget& budget, SteadyTime deadline);
   /// When ask_workflows() was last called, whether or not it succeeded.
   SteadyTime last_listed() const { return listed_; }
-  void add_backlogs(const std::string& member, Facts& into) const;
+  /// Adds what the last samples show about any task queue of the namespace.
+  void add_activities(TemporalActivitiesByQueue& into) const;
+  void add_backlogs(const std::string& member, const TemporalActivitiesByQueue& activities,
+                    Facts& into) const;
 
  private:
   /// What workflows say of their tasks of one kind.
@@ -45,12 +62,22 @@ class TemporalQueue {
   };
   struct Sample {
     std::array<Tasks, 2> tasks;
-    bool whole = false;  ///< all that run were asked
+    TemporalActivitiesByQueue activities;
+    bool whole = false;        ///< all listed workflows were described, and there are no more
+    bool interrupted = false;  ///< by a timeout or a refusal
+    bool queues_known = true;  ///< every activity names its task queue
+    std::string undescribed;   ///< a workflow that the HTTP API cannot address
   };
   std::uint64_t count_workers(std::size_t kind) const;
   bool is_in_doubt() const;
-  Task<Result<Sample>> take_sample(HttpMember& server, std::string condition, SteadyTime deadline) const;
-  std::optional<Backlog> backlog_of(std::size_t kind) const;
+  bool are_activities_in_doubt() const;
+  Task<Result<Sample>> take_sample(HttpMember& server, TemporalListBudget& budget, std::string condition,
+                                   std::size_t most, SteadyTime deadline) const;
+  Task<void> describe(HttpMember& server, std::vector<std::string> ids, Sample& into,
+                      SteadyTime deadline) const;
+  void add_task(const std::string& id, const wire::TemporalTask& task, Sample& into) const;
+  Task<void> find_retries(HttpMember& server, TemporalListBudget& budget, SteadyTime deadline);
+  std::optional<Backlog> backlog_of(std::size_t kind, const TemporalActivities& activities) const;
 
   std::string space_, path_, name_, topic_;
   Nanoseconds window_;
@@ -59,7 +86,10 @@ class TemporalQueue {
   Asked asked_;
   WallTime now_;
   Sample sample_;
-  std::optional<SteadyTime> sampled_;
+  Sample of_namespace_;                ///< taken only while the count of activities is in doubt
+  TemporalActivitiesByQueue retries_;  ///< of older workflows
+  std::string failing_;                ///< a workflow with reported problems that cannot be described
+  std::optional<SteadyTime> sampled_, searched_for_retries_;
   SteadyTime listed_;
 };
 

@@ -1,5 +1,6 @@
 #include "probes/systems/temporal/wire/temporal_reply.hpp"
 
+#include <algorithm>
 #include "daemon/base/rfc3339.hpp"
 #include "probes/wire/foreign_time.hpp"
 #include "probes/wire/json_reader.hpp"
@@ -16,13 +17,46 @@ Nanoseconds read_proto_duration(std::string_view text) {
          std::chrono::milliseconds(parts.size() < 2 ? 0 : parse_uint64(parts[1].substr(0, 3)).value_or(0));
 }
 
+/// Older servers do not report the retry policy, and the default one is assumed.
+Nanoseconds sum_retry_intervals(JsonReader options, std::uint64_t attempt) {
+  constexpr std::uint64_t kMostSummed = 100;
+  constexpr double kYearSeconds = 365.0 * 86'400;
+  auto policy = options.if_inner("retryPolicy");
+  const auto duration = [&policy](std::string_view key, double otherwise) {
+    return policy.has(key) ? seconds(read_proto_duration(policy.text(key))) : otherwise;
+  };
+  double interval = duration("initialInterval", 1);
+  const double longest = duration("maximumInterval", 100 * interval);
+  double coefficient = 2;
+  if (policy.has("backoffCoefficient")) {
+    const auto& value = options.object("retryPolicy")->at("backoffCoefficient");
+    if (value.is_number()) coefficient = std::clamp(value.to_number<double>(), 1.0, 1000.0);
+  }
+  // The interval before the current attempt may not be over.
+  const auto intervals = attempt - std::min<std::uint64_t>(attempt, 2);
+  double sum = 0;
+  for (std::uint64_t i = 0; i < std::min(intervals, kMostSummed); ++i) {
+    sum += interval;
+    interval = std::min(interval * coefficient, longest);
+  }
+  sum += interval * static_cast<double>(intervals - std::min(intervals, kMostSummed));
+  return std::chrono::duration_cast<Nanoseconds>(std::chrono::duration<double>(std::min(sum, kYearSeconds)));
+}
+
 TemporalTask read_temporal_task(JsonReader from, bool activity) {
   // Before 1.23 the state is "Scheduled".
   const auto state = from.text("state");
   const bool waits = state.ends_with("_SCHEDULED") || state == "Scheduled";
-  return {activity, from.if_inner("activityOptions").if_inner("taskQueue").name("name"),
-          waits ? parse_timestamp(from.text("scheduledTime")) : std::nullopt,
-          from.if_count("attempt").value_or(0)};
+  TemporalTask out{.activity = activity,
+                   .queue = from.if_inner("activityOptions").if_inner("taskQueue").name("name"),
+                   .waits_since = waits ? parse_timestamp(from.text("scheduledTime")) : std::nullopt,
+                   .attempt = from.if_count("attempt").value_or(0)};
+  if (!activity) return out;
+  if (!waits)
+    out.active_at = std::max(parse_timestamp(from.text("lastStartedTime")),
+                             parse_timestamp(from.text("lastHeartbeatTime")));
+  out.backed_off = sum_retry_intervals(from.if_inner("activityOptions"), out.attempt);
+  return out;
 }
 
 }  // namespace

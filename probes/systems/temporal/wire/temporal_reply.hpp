@@ -30,6 +30,9 @@ struct TemporalTask {
   std::string queue;                    ///< of an activity, where it is told
   std::optional<WallTime> waits_since;  ///< nothing: a worker has it; a retry lies ahead
   std::uint64_t attempt = 0;
+  // Of an activity.
+  std::optional<WallTime> active_at = std::nullopt;  ///< its last start or heartbeat, if a worker has it
+  Nanoseconds backed_off{};                          ///< the sum of the intervals between its attempts so far
 };
 Result<std::vector<TemporalTask>> parse_temporal_tasks(std::string_view body);
 

@@ -67,6 +67,60 @@ TEST(Temporal, TasksOfCancelledWorkflowsAreNoBacklog) {
   EXPECT_EQ(two.round().facts.unanswered.size(), 1U);
 }
 
+/// The only running workflow has this activity on the task queue `jobs`, whose activity count is `stats`.
+Words with_activity(const std::string& stats, const std::string& activity) {
+  const std::string top = "GET /api/v1/namespaces/default/";
+  auto server = front_end(R"("stats":{})", 1);
+  server[top + "task-queues/jobs"] = http("{" + stats + "}");
+  server[top + "workflows/w HTTP/1.1"] =
+      http(R"({"workflowExecutionInfo":{},"pendingActivities":[)" + activity + "]}");
+  return server;
+}
+constexpr const char* kTwoOldTasks =
+    R"("stats":{"approximateBacklogCount":"2","approximateBacklogAge":"900s"})";
+
+TEST(Temporal, AnActivityWithAFreshHeartbeatProvesAWorker) {
+  const std::string waiting =
+      R"({"state":"PENDING_ACTIVITY_STATE_SCHEDULED","scheduledTime":"2026-11-21T11:45:00Z"},)";
+  for (const std::string time : {"11:59:40", "11:50:00"}) {
+    const TextCluster one(
+        kTemporal,
+        {with_activity(kTwoOldTasks,
+                       waiting +
+                           R"({"state":"PENDING_ACTIVITY_STATE_STARTED","lastHeartbeatTime":"2026-11-21T)" +
+                           time + "Z\"}")},
+        kJobs);
+    EXPECT_EQ(worst_status(one), time == "11:59:40" ? "ok" : "stopped");
+  }
+}
+
+TEST(Temporal, ActivitiesOfTerminatedWorkflowsAreNoBacklog) {
+  const TextCluster one(kTemporal, {with_activity(kTwoOldTasks, "")}, kJobs);
+  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages"), 0);
+  EXPECT_EQ(worst_status(one), "ok");
+}
+
+TEST(Temporal, AnActivityThatIsRetriedForManyWindowsIsPoison) {
+  const auto status = [](int attempt, std::string_view policy) {
+    const auto activity =
+        fmt::format(R"({{"attempt":{},"activityOptions":{{"retryPolicy":{{{}}}}}}})", attempt, policy);
+    return worst_status(TextCluster(kTemporal, {with_activity(R"("stats":{})", activity)}, kJobs));
+  };
+  EXPECT_EQ(status(8, ""), "ok");
+  EXPECT_EQ(status(11, ""), "poison");
+  EXPECT_EQ(status(33, R"("initialInterval":"1s","backoffCoefficient":1.5,"maximumInterval":"2s")"), "ok");
+}
+
+TEST(Temporal, AWorkflowWithReportedProblemsCountsEvenIfItCannotBeDescribed) {
+  auto server = front_end(kPoller + std::string(R"("stats":{})"));
+  server["GET /api/v1/namespaces/default/workflows"] =
+      http(R"({"executions":[{"execution":{"workflowId":"order/17"}}]})");
+  server["GET /api/v1/namespaces/default/workflows/order%2F17 HTTP/1.1"] = http("", "404 No");
+  const TextCluster one(kTemporal, {server}, kJobs);
+  EXPECT_EQ(worst_status(one), "poison");
+  EXPECT_THAT(one.warnings(), HasSubstr("workflow order/17"));
+}
+
 TEST(Temporal, SaysWhatKeepsItFromSeeing) {
   EXPECT_THAT(TextCluster(kTemporal, {{{"GET /api/v1/system-info HTTP/1.1", http("", "404 No")}}}, kJobs)
                   .round()
