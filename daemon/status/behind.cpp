@@ -19,6 +19,7 @@ namespace {
 
 constexpr RowList::Limits kReplicas{.rows = 20, .bytes = 7'000};
 constexpr RowList::Limits kConsumers{.rows = 20, .bytes = 7'000};
+constexpr RowList::Limits kPurposes{.rows = 20, .bytes = 5'000};
 constexpr std::string_view kReplicaLag = metric::kReplicationLagSeconds;
 constexpr std::string_view kConsumerLag = metric::kConsumerLagSeconds;
 
@@ -39,6 +40,7 @@ struct Replicas {
 };
 struct Consumers {
   std::vector<Consumer> behind;
+  std::vector<Consumer> special;  ///< queues that are not plain work queues
   std::size_t all = 0;
 };
 
@@ -76,6 +78,8 @@ Consumers find_consumers(const store::Snapshot& snapshot) {
     for (auto& row : consumers_of(round->samples)) {
       ++out.all;
       const auto exceeded = exceeded_threshold(*round, row);
+      if (row.queue && (row.purpose_inferred || row.purpose != purpose_name(QueueUse::work)))
+        out.special.push_back({.round = round.get(), .row = row, .exceeded = std::nullopt});
       if (row.status < ConsumerStatus::parked || exceeded)
         out.behind.push_back({round.get(), std::move(row), exceeded});
     }
@@ -147,6 +151,46 @@ void write_replica(Html& html, const Replica& replica, const View& view) {
   html.leaf("span", {{"class", "bad"}}, replica.wrong);
 }
 
+std::string describe_purpose(const ConsumerRow& row) {
+  if (!row.purpose_inferred) return row.purpose;
+  return row.purpose + (row.purpose == purpose_name(QueueUse::work) ? " (uncertain)" : " (inferred)");
+}
+
+void write_purpose(Html& html, const Consumer& queue) {
+  const auto line = html.in("tr");
+  {
+    const auto cell = html.in("th", {{"scope", "row"}});
+    write_target(html, queue.round->target);
+    html.leaf("div", {{"class", "member"}}, name_consumer(queue.row.group, queue.row.topic));
+  }
+  html.leaf("td", {{"data-n", "purpose"}}, describe_purpose(queue.row));
+  html.leaf("td", {{"data-n", "messages"}, {"class", "number"}}, number(queue.row.messages));
+}
+
+/// The longest first, because a wrong guess matters most where messages wait.
+void write_purposes(std::vector<Consumer> queues, Html& html) {
+  if (queues.empty()) return;
+  const auto end = queues.begin() + static_cast<std::ptrdiff_t>(std::min(queues.size(), kPurposes.rows));
+  std::ranges::partial_sort(queues, end, {}, [](const Consumer& queue) {
+    return std::tuple<double, const TargetId&, const std::string&, const std::string&>(
+        -queue.row.messages.value_or(0), queue.round->target, queue.row.topic, queue.row.group);
+  });
+  const auto section = begin_section(html, "purposes", "Queue purposes");
+  html.leaf("p", {{"class", "soft"}},
+            "These queues do not page when they have no consumer. All others are work queues. To correct a "
+            "guess, set 'purpose' under 'consumers'.");
+  RowList rows(html, kPurposes);
+  {
+    const auto table = html.in("table");
+    write_head(html, {"queue", "purpose", "messages"});
+    const auto body = html.in("tbody");
+    for (const auto& queue : queues) {
+      if (!rows.add([&queue](Html& row) { write_purpose(row, queue); })) break;
+    }
+  }
+  rows.finish(html, queues.size(), " queues");
+}
+
 void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& stalled, const View& view) {
   const auto& row = consumer.row;
   const auto line = html.in("tr");
@@ -154,6 +198,7 @@ void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& s
     const auto cell = html.in("th", {{"scope", "row"}});
     write_target(html, consumer.round->target);
     html.leaf("div", {{"class", "member"}}, name_consumer(row.group, row.topic));
+    if (row.queue) html.leaf("p", {{"class", "soft"}}, "purpose: " + describe_purpose(row));
   }
   {
     const auto cell = html.in("td", {{"data-n", "lag"}, {"class", "number"}});
@@ -197,8 +242,9 @@ void write_replicas(const View& view, Html& html) {
   rows.finish(html, found.behind.size(), " lagging replicas");
 }
 
-void write_consumers(const View& view, Html& html) {
-  const auto found = find_consumers(*view.snapshot);
+namespace {
+
+void write_consumer_lag(const Consumers& found, const View& view, Html& html) {
   if (found.all == 0) return;
   const auto section = begin_section(html, "consumers", "Consumer lag");
   if (found.all > found.behind.size()) {
@@ -220,6 +266,14 @@ void write_consumers(const View& view, Html& html) {
     }
   }
   rows.finish(html, found.behind.size(), " lagging consumers");
+}
+
+}  // namespace
+
+void write_consumers(const View& view, Html& html) {
+  auto found = find_consumers(*view.snapshot);
+  write_consumer_lag(found, view, html);
+  write_purposes(std::move(found.special), html);
 }
 
 std::string replicas_behind(const View& view) {
