@@ -56,13 +56,15 @@ groups:
             {{ $labels.topic }} more slowly than messages are produced.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
       # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
-      # A configured threshold applies to such a job too.
+      # A queue whose status raises an alert is not reported twice. A configured threshold applies in both cases.
       - alert: QuorumwatchConsumerLagging
         expr: >-
           max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
           or (quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
           unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
-          and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)))
+          and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
+          unless on (system, target, consumer_group, topic)
+          quorumwatch_consumer_status{system!="kafka", status=~"stopped|stalled|poison|unattended|abandoned"} == 1))
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -102,8 +104,8 @@ groups:
         annotations:
           summary: Messages were deleted before they were consumed.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, about {{ $value | humanize }} messages of {{ $labels.topic }}
-            were deleted before group {{ $labels.consumer_group }} consumed them.
+            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, {{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
+            {{ $value | humanize }} messages of {{ $labels.topic }} were deleted before group {{ $labels.consumer_group }} consumed them.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
       - alert: QuorumwatchTopicTruncated
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="truncated"}) == 1

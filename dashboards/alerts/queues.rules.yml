@@ -14,6 +14,54 @@ groups:
             redelivered{{ with $labels.consumer_group }} to {{ . }}{{ end }} and is never acknowledged.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
 
+      - alert: QuorumwatchConsumerFailing
+        expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="failing"}) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Consumers reject messages or move them to an error queue.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: consumers of {{ $labels.topic }} reject messages, which are then dropped, or move
+            most of them to an error, dead-letter or retry queue.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing
+
+      - alert: QuorumwatchMessagesAbandoned
+        expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="abandoned"}) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: An old message was delivered and never acknowledged.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is making progress on
+            {{ $labels.topic }}, but a message that was delivered long ago is still unacknowledged.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned
+
+      # A warning, because nothing proves that the queue needs a consumer.
+      - alert: QuorumwatchQueueUnattended
+        expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="unattended"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Queue of uncertain purpose has a backlog and no consumer.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no consumer. Start its consumer, or set the
+            queue's purpose under `consumers`.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
+
+      # 2 minutes is longer than a broker restart. A quorum queue or stream without a leader raises QuorumwatchNoLeader instead.
+      - alert: QuorumwatchQueueUnavailable
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_consumer_status{status="leaderless", system!="kafka"}) == 1
+          unless on (system, target, topic) label_replace(quorumwatch_leader_absent_seconds{scope!=""} > 0, "topic", "$1", "scope", "(.*)")
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Queue, consumer or mirror is down.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} cannot deliver
+            messages{{ with $labels.consumer_group }} to {{ . }}{{ end }}, because a queue process, server or link is down.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
+
       # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
       - alert: QuorumwatchDeadLettersPileUp
         expr: max without (instance, node, pod, state) (delta(quorumwatch_consumer_dead_letters{state="parked"}[15m])) > 0

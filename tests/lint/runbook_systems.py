@@ -49,7 +49,10 @@ _BY_SIGNALS = {
     "CommitsHang": {"postgres", "mysql"},
     "DivergedWrites": {"redis", "postgres"},
     "ConsumerPoisoned": _QUEUES,
-    "MessagesLost": {"kafka", "redis"},
+    "MessagesLost": {"kafka", "redis", "nats"},
+    "ConsumerForgotten": {"kafka", "nats"},
+    "MessagesAbandoned": {"redis"},
+    "QueueUnavailable": {"rabbitmq", "nats"},
     "ElectionMarginLow": {"etcd", "consul", "kafka", "redis"},
     "LockNotInUse": {"consul", "etcd", "kubernetes", "redis"},
     "HeartbeatMarginLow": {"etcd"},
@@ -58,8 +61,8 @@ _BY_SIGNALS = {
     **dict.fromkeys(("QuorumLost", "QuorumAtRisk"), _RAFT | {"redis", "mysql", "cockroachdb", "pacemaker"}),
     **dict.fromkeys(("ReplicationLag", "ReplicationLagLong"), _REPLICATED),
     **dict.fromkeys(("ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "ConsumerLagLong"), _QUEUES | {"kafka"}),
-    **dict.fromkeys(("ConsumerForgotten", "ConsumerBlocked", "RetentionOvertakes", "TopicTruncated", "RebalanceStorm"), {"kafka"}),
-    **dict.fromkeys(("DeadLettersPileUp", "DeadLettersStuck"), {"rabbitmq"}),
+    **dict.fromkeys(("ConsumerBlocked", "RetentionOvertakes", "TopicTruncated", "RebalanceStorm"), {"kafka"}),
+    **dict.fromkeys(("DeadLettersPileUp", "DeadLettersStuck", "ConsumerFailing", "QueueUnattended"), {"rabbitmq"}),
 }
 
 _CLOCKS = {"etcd", "consul", "postgres", "redis", "mysql", "rabbitmq", "nats", "temporal", "cassandra", "nodes", "clocks", "host"}

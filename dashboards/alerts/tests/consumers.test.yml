@@ -322,3 +322,19 @@ tests:
               description: "kafka strict: group g rebalanced about 6 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
               summary: "Consumer group is rebalancing too often."
+  - name: A stopped queue does not also raise QuorumwatchConsumerLagging, and its losses are a lower bound
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_lag_seconds{system="nats",target="bus",consumer_group="workers",topic="jobs"}', values: "900x20"}
+      - {series: 'quorumwatch_consumer_status{system="nats",target="bus",consumer_group="workers",topic="jobs",status="stopped"}', values: "1x20"}
+      - {series: 'quorumwatch_consumer_lost_messages_total{system="nats",target="bus",consumer_group="workers",topic="jobs"}', values: "0x10 10x10"}
+    alert_rule_test:
+      - {alertname: QuorumwatchConsumerLagging, eval_time: 20m, exp_alerts: []}
+      - alertname: QuorumwatchMessagesLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "critical", target: "bus", system: "nats", consumer_group: "workers", topic: "jobs"}
+            exp_annotations:
+              description: "nats bus: in the last 15 minutes, at least 10 messages of jobs were deleted before group workers consumed them."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
+              summary: "Messages were deleted before they were consumed."

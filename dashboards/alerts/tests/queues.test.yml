@@ -16,6 +16,66 @@ tests:
               description: "rabbitmq broken: a message in jobs keeps being redelivered and is never acknowledged."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned"
               summary: "A message is being redelivered repeatedly (poison message)."
+  - name: QuorumwatchConsumerFailing
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_status{system="rabbitmq",topic="jobs",status="failing",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_consumer_status{system="rabbitmq",topic="jobs",status="failing",target="brief"}', values: "0x18 1 1"}
+    alert_rule_test:
+      - alertname: QuorumwatchConsumerFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "failing"}
+            exp_annotations:
+              description: "rabbitmq broken: consumers of jobs reject messages, which are then dropped, or move most of them to an error, dead-letter or retry queue."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing"
+              summary: "Consumers reject messages or move them to an error queue."
+  - name: QuorumwatchMessagesAbandoned
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_status{system="redis",topic="jobs",consumer_group="workers",status="abandoned",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_consumer_status{system="redis",topic="jobs",consumer_group="workers",status="abandoned",target="brief"}', values: "0x18 1 1"}
+    alert_rule_test:
+      - alertname: QuorumwatchMessagesAbandoned
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "redis", topic: "jobs", consumer_group: "workers", status: "abandoned"}
+            exp_annotations:
+              description: "redis broken: workers is making progress on jobs, but a message that was delivered long ago is still unacknowledged."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned"
+              summary: "An old message was delivered and never acknowledged."
+  - name: QuorumwatchQueueUnattended
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_status{system="rabbitmq",topic="jobs",status="unattended",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_consumer_status{system="rabbitmq",topic="jobs",status="unattended",target="brief"}', values: "0x18 1 1"}
+    alert_rule_test:
+      - alertname: QuorumwatchQueueUnattended
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "unattended"}
+            exp_annotations:
+              description: "rabbitmq broken: jobs has a backlog and no consumer. Start its consumer, or set the queue's purpose under `consumers`."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended"
+              summary: "Queue of uncertain purpose has a backlog and no consumer."
+  - name: QuorumwatchQueueUnavailable
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_consumer_status{system="nats",topic="jobs",consumer_group="workers",status="leaderless",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_consumer_status{system="nats",topic="jobs",consumer_group="workers",status="leaderless",target="brief"}', values: "0x18 1 1"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="nats",scope="jobs",target="broken"}', values: "0x20"}
+      - {series: 'quorumwatch_consumer_status{system="rabbitmq",topic="jobs",status="leaderless",target="no-leader"}', values: "1x20"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="rabbitmq",scope="jobs",target="no-leader"}', values: "0+60x20"}
+      - {series: 'quorumwatch_consumer_status{system="kafka",topic="jobs",status="leaderless",target="log"}', values: "1x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchQueueUnavailable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "critical", target: "broken", system: "nats", topic: "jobs", consumer_group: "workers", status: "leaderless"}
+            exp_annotations:
+              description: "nats broken: jobs cannot deliver messages to workers, because a queue process, server or link is down."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable"
+              summary: "Queue, consumer or mirror is down."
   - name: QuorumwatchDeadLettersPileUp
     interval: 1m
     input_series:

@@ -9,8 +9,8 @@ const GROUP = "{{target}} {{consumer_group}} {{topic}}";
 /** From the best to the worst, as the daemon ranks them. */
 const STATUSES: [string, string][] = [
   ["ok", "green"], ["parked", "text"], ["unsubscribed", "text"], ["recreated", "blue"], ["uncommitted", "text"], ["unknown", "text"], ["leaderless", "orange"], ["slow", "orange"],
-  ["rewound", "blue"], ["rebalancing", "blue"], ["blocked", "orange"], ["stalled", "orange"], ["poison", "orange"], ["forgotten", "orange"], ["stopped", "red"], ["lossy", "red"],
-  ["truncated", "red"],
+  ["rewound", "blue"], ["rebalancing", "blue"], ["blocked", "orange"], ["abandoned", "orange"], ["unattended", "orange"], ["stalled", "orange"],
+  ["failing", "orange"], ["poison", "orange"], ["forgotten", "orange"], ["stopped", "red"], ["lossy", "red"], ["truncated", "red"],
 ];
 const STATUS_WORDS = STATUSES.map(([name, colour], index): Word => [index, name, colour]);
 
