@@ -38,6 +38,7 @@ class Queues(Watching):
         self.poison(daemon)
         self.death(daemon)
         self.assert_metrics_are_sound(daemon)
+        self.losses(daemon)
         self.alarms(daemon)
         self.cut(daemon)
 
@@ -83,6 +84,24 @@ class Queues(Watching):
         daemon.shows('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)
         daemon.shows('count(q_consumer_lag_seconds{topic="jobs"} > 5 < 600)', 4)
         daemon.shows('q_consumer_dead_letters{state="parked"}', 4)
+
+    def losses(self, daemon):
+        self.client("rabbitmq", "rejected", "declare")
+        self.work("rabbitmq", "rejected", "drop")
+        self.lab("run", "feeder", "--", CLIENT, "rabbitmq", self.at["rabbitmq"][0], "rejected", "send", "0")
+        self.client("rabbitmq", "temporary", "declare", "x-expires=3600000")
+        self.client("rabbitmq", "temporary", "send", "2")
+        self.client("nats", "orphan", "declare", 'mirror={"name": "missing"}')
+        self.client("nats", "capped", "declare", "max_msgs=5")
+        daemon.shows('q_consumer_lost_messages_total{topic="capped"}', 0)
+        self.client("nats", "capped", "send", "12")
+        daemon.shows('q_consumer_lost_messages_total{topic="capped"}', 7)
+        daemon.raises("MessagesLost", "at least")
+        daemon.raises("QueueUnattended", "temporary")
+        daemon.raises("QueueUnavailable", "mirror orphan")
+        daemon.raises("ConsumerFailing", "rejected")
+        daemon.says(r"failed dead_letters \(inferred\) 4 .*later delay \(inferred\) 4")
+        self.lab("kill", "feeder")
 
     def alarms(self, daemon):
         daemon.shows("count by (system) (q_alarm_active == 0)", 6, 9)
@@ -131,6 +150,17 @@ class Queues(Watching):
             daemon.shows('q_consumer_lag_messages{consumer_group="late"}')
             daemon.shows('q_consumer_lost_messages_total{consumer_group="done"}', 0)
             daemon.says("XRANGE: NOPERM")
+            replica.ask("ACL", "SETUSER", "quorumwatch", "+xrange")
+            self.abandon(daemon, replica)
+
+    def abandon(self, daemon, server):
+        def take(consumer):
+            entry = server.ask("XADD", "jobs", "*", "n", 0)
+            server.ask("XREADGROUP", "GROUP", "done", consumer, "STREAMS", "jobs", ">")
+            return entry
+
+        take("dead")
+        until(lambda: server.ask("XACK", "jobs", "done", take("a")) and daemon.alerts("MessagesAbandoned"), PATIENCE, daemon.page)
 
 
 if __name__ == "__main__":
