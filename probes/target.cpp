@@ -41,7 +41,8 @@ bool anybody_answered(const Facts& facts) {
   return !facts.claims.empty() || !facts.memberships.empty() || !facts.positions.empty() ||
          !facts.groups.empty() || !facts.topics.empty() || !facts.round_trips.empty() ||
          !facts.clocks.empty() || !facts.clock_states.empty() || !facts.local_clocks.empty() ||
-         !facts.readings.empty() || !facts.grants.empty() || !facts.views.empty();
+         !facts.readings.empty() || !facts.grants.empty() || !facts.name_answers.empty() ||
+         !facts.backends.empty() || !facts.views.empty();
 }
 
 /// Then the facts name every member there is. A probe's own readings name none.

@@ -1,7 +1,9 @@
 #include "daemon/net/address_reply.hpp"
 
 #include <arpa/inet.h>
+#include <algorithm>
 #include <array>
+#include <utility>
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/dns_reader.hpp"
@@ -9,7 +11,8 @@
 namespace qw::net {
 namespace {
 
-constexpr unsigned kTypeA = 1, kTypeCname = 5, kTypeAaaa = 28, kTypeOpt = 41;
+constexpr unsigned kTypeCname = 5, kTypeOpt = 41;
+constexpr unsigned kNoSuchName = 3, kRefused = 5;
 constexpr unsigned kIsReply = 0x8000, kIsAuthoritative = 0x400, kIsCut = 0x200, kWantsRecursion = 0x100,
                    kHasRecursion = 0x80;
 
@@ -18,7 +21,6 @@ void append_numbers(std::string& out, std::initializer_list<unsigned> numbers) {
 }
 
 Result<void> check_flags(unsigned flags, unsigned answers) {
-  constexpr unsigned kNoSuchName = 3, kRefused = 5;
   const auto code = flags & 0xfU;
   if (code == kRefused)
     return fail(ErrorKind::rejected,
@@ -33,6 +35,17 @@ Result<void> check_flags(unsigned flags, unsigned answers) {
   return {};
 }
 
+void read_soa(DnsReader data, const std::string& zone, const std::string& name, AddressReply& into) {
+  // After a CNAME, the record may be that of another zone.
+  if (name != zone && !name.ends_with("." + zone)) return;
+  data.name();  // the primary server
+  data.name();  // the administrator's mailbox
+  const auto serial = data.uint32();
+  if (data.broken()) return;
+  into.zone = sanitize(zone, 255);
+  into.serial = serial;
+}
+
 }  // namespace
 
 std::string AddressQuestion::write() const {
@@ -40,7 +53,7 @@ std::string AddressQuestion::write() const {
   append_numbers(out, {id, recursive ? kWantsRecursion : 0, 1, 0, 0, 1});
   for (const auto label : split(name, '.')) out.append(1, static_cast<char>(label.size())).append(label);
   out += '\0';
-  append_numbers(out, {ipv6 ? kTypeAaaa : kTypeA, 1});
+  append_numbers(out, {std::to_underlying(type), 1});
   out += '\0';
   append_numbers(out, {kTypeOpt, 1232, 0, 0, 0});  // EDNS (RFC 6891): so many bytes may come back
   return out;
@@ -51,17 +64,27 @@ bool AddressQuestion::is_answered_by(std::string_view message) const {
   return reader.uint16() == id && (reader.uint16() & kIsReply) != 0;
 }
 
+bool is_truncated(std::string_view message) {
+  DnsReader reader(message);
+  reader.skip(2);
+  return (reader.uint16() & kIsCut) != 0;
+}
+
 Result<AddressReply> read_address_reply(std::string_view message, const AddressQuestion& question) {
   DnsReader reader(message);
   reader.skip(2);
   const auto flags = reader.uint16(), questions = reader.uint16(), answers = reader.uint16();
   if (const auto good = check_flags(flags, answers); !good) return std::unexpected(good.error());
-  reader.skip(4);
+  const auto authorities = reader.uint16();
+  reader.skip(2);
   if (questions != 1 || lower_case(reader.name()) != question.name)
     return fail(ErrorKind::protocol, "the DNS response does not match the query");
   reader.skip(4);
   AddressReply out;
-  for (unsigned i = 0; i < answers; ++i) {
+  out.exists = (flags & 0xfU) != kNoSuchName;
+  const bool ipv6 = question.type == DnsType::aaaa, soa = question.type == DnsType::soa;
+  // Below the apex of a zone, its SOA record is in the authority section.
+  for (unsigned i = 0; i < answers + (soa ? authorities : 0); ++i) {
     const auto owner = lower_case(reader.name());
     const auto type = reader.uint16();
     reader.skip(2);
@@ -69,16 +92,22 @@ Result<AddressReply> read_address_reply(std::string_view message, const AddressQ
     auto data = reader;
     reader.skip(length);
     if (reader.broken()) return fail(ErrorKind::protocol, "malformed DNS message");
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    if (question.ipv6 ? type == kTypeAaaa && length == 16 : type == kTypeA && length == 4) {
+    const Nanoseconds ttl = std::chrono::seconds(told > 0x7fffffff ? 0 : told);  // RFC 2181 8
+    const bool wanted = type == std::to_underlying(question.type);
+    if (soa) {
+      if (wanted) read_soa(data, owner, question.name, out);
+      continue;
+    }
+    if (wanted && length == (ipv6 ? 16 : 4)) {
+      std::array<char, INET6_ADDRSTRLEN> text{};
       out.addresses.insert(
-          ::inet_ntop(question.ipv6 ? AF_INET6 : AF_INET, &message[data.at()], text.data(), text.size()));
+          ::inet_ntop(ipv6 ? AF_INET6 : AF_INET, &message[data.at()], text.data(), text.size()));
+      out.address_ttl = std::max(ttl, out.address_ttl.value_or(ttl));
     } else if (type != kTypeCname) {
       continue;
     } else if (owner == question.name) {
       out.alias = sanitize(lower_case(data.name()), 255);
     }
-    const Nanoseconds ttl = std::chrono::seconds(told > 0x7fffffff ? 0 : told);  // RFC 2181 8
     out.shortest_ttl = std::min(ttl, out.shortest_ttl.value_or(ttl));
     out.longest_ttl = std::max(ttl, out.longest_ttl.value_or(ttl));
   }

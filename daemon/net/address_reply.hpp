@@ -8,10 +8,13 @@
 /// Questions for addresses to one name server, past every cache of ours.
 namespace qw::net {
 
+enum class DnsType : std::uint8_t { a = 1, soa = 6, aaaa = 28 };
+
 struct AddressQuestion {
   std::uint16_t id = 0;
   std::string name;  ///< in lower case, without the last dot; its labels have 1 to 63 bytes
-  bool ipv6 = false, recursive = true;
+  DnsType type = DnsType::a;
+  bool recursive = true;
 
   std::string write() const;
   /// Whether the message is a reply with its id.
@@ -23,7 +26,14 @@ struct AddressReply {
   std::string alias;                ///< where the name's own CNAME points
   /// Of the records of the whole chain; nothing: there are none.
   std::optional<Nanoseconds> shortest_ttl, longest_ttl;
+  std::optional<Nanoseconds> address_ttl;
+  bool exists = true;  ///< false: NXDOMAIN
+  /// The reply to an SOA query: the zone that contains the name, and its serial.
+  std::string zone;
+  std::optional<std::uint32_t> serial;
 };
+/// Whether the server asks for the query to be repeated over TCP.
+bool is_truncated(std::string_view message);
 /// Errors: rejected (REFUSED, SERVFAIL, a referral), too_large (it needs TCP), protocol.
 Result<AddressReply> read_address_reply(std::string_view message, const AddressQuestion& question);
 

@@ -1,6 +1,7 @@
 #pragma once
 #include <string>
 #include <vector>
+#include "daemon/net/starttls.hpp"
 #include "daemon/net/stream.hpp"
 
 namespace qw::net {
@@ -10,15 +11,39 @@ struct Certificate {
   WallTime not_before, not_after;
 };
 
-/// The first certificate of a PEM text. Errors: protocol.
-Result<Certificate> parse_certificate(std::string_view pem);
+/// All certificates of a PEM file, or the one in a DER file; never none. Errors: protocol.
+Result<std::vector<Certificate>> parse_certificates(std::string_view file);
 
-/// What is said in plain before TLS begins.
-enum class Greeting : std::uint8_t { none, postgres, mysql };
+/// Why a client would reject a served certificate.
+struct CertificateDefect {
+  /// The most specific first.
+  enum class Reason : std::uint8_t { expired, wrong_name, untrusted, not_yet_valid };
+  Reason reason = Reason::untrusted;
+  std::string text;
+  /// The configuration does not say what clients expect, so they may accept the certificate: they may trust a
+  /// private CA, or connect by a name instead of the member's IP address.
+  bool is_guess = false;
+};
 
-/// Shakes hands and hangs up. The server's own certificate comes first, then the authorities that it stands
-/// on; others that it sent along are left out. They are returned also where one side refuses the other.
-Task<Result<std::vector<Certificate>>> read_served(Net& net, HostPort to, std::shared_ptr<TlsContext> tls,
-                                                   Greeting greeting, SteadyTime deadline);
+struct Served {
+  /// The server's own certificate, then its CAs. Others that the server sent are left out.
+  std::vector<Certificate> chain;
+  bool verified = false;  ///< false with insecure_skip_verify
+  std::vector<CertificateDefect> defects = {};
+};
+
+/// Which certificate to request from a server that has several for one name.
+enum class KeyType : std::uint8_t { any, rsa, ecdsa };
+
+struct ServedQuestion {
+  HostPort to;
+  std::string address = {};  ///< connect to this address of the host; empty: the first that accepts
+  Greeting greeting = Greeting::none;
+  KeyType key_type = KeyType::any;
+};
+
+/// Performs a handshake and disconnects. The certificates are returned even if one side rejects the other.
+Task<Result<Served>> read_served(Net& net, ServedQuestion question, std::shared_ptr<TlsContext> tls,
+                                 SteadyTime deadline);
 
 }  // namespace qw::net

@@ -48,12 +48,14 @@ class Connection final : public Stream {
   Task<Result<std::size_t>> read_some(std::span<char> into, SteadyTime deadline) override;
   Task<Result<void>> write(std::string_view bytes, SteadyTime deadline) override;
   /// On a plain connection, which is of no more use then.
-  Task<Result<std::vector<Certificate>>> see_chain(std::shared_ptr<TlsContext> context, std::string host,
-                                                   SteadyTime deadline);
+  Task<Result<Served>> see_chain(std::shared_ptr<TlsContext> context, ServedQuestion question,
+                                 SteadyTime deadline);
   bool quiet() const override;
   std::string peer() const override { return peer_; }
 
  private:
+  Result<void> prepare_tls(const std::string& host);
+  Task<Result<void>> run_handshake(SteadyTime deadline);
   Error failed(const error_code& error, std::string_view while_what);
   OwnCertificate own_certificate();
   bool arm(SteadyTime deadline, std::string_view activity);
@@ -91,11 +93,19 @@ bool is_no_handshake(const error_code& error) {
          SSL_R_WRONG_VERSION_NUMBER;
 }
 
-Task<Result<void>> Connection::shake_hands(std::string host, SteadyTime deadline) {
+Result<void> Connection::prepare_tls(const std::string& host) {
   auto& context = context_->impl();
   tls_.emplace(socket_, context.context);
-  auto prepared = context.prepare(tls_->native_handle(), host);
+  return context.prepare(tls_->native_handle(), host);
+}
+
+Task<Result<void>> Connection::shake_hands(std::string host, SteadyTime deadline) {
+  auto prepared = prepare_tls(host);
   if (!prepared) co_return prepared;
+  co_return co_await run_handshake(deadline);
+}
+
+Task<Result<void>> Connection::run_handshake(SteadyTime deadline) {
   if (!arm(deadline, "performing the TLS handshake")) co_return std::unexpected(deadline_error(activity_));
   auto done = co_await tls_->async_handshake(asio::ssl::stream_base::client, kToken);
   const auto& [error] = done;
@@ -109,21 +119,31 @@ Task<Result<void>> Connection::shake_hands(std::string host, SteadyTime deadline
   co_return Result<void>();
 }
 
-Task<Result<std::vector<Certificate>>> Connection::see_chain(std::shared_ptr<TlsContext> context,
-                                                             std::string host, SteadyTime deadline) {
+Task<Result<Served>> Connection::see_chain(std::shared_ptr<TlsContext> context, ServedQuestion question,
+                                           SteadyTime deadline) {
   context_ = std::move(context);
-  const auto shaken = co_await shake_hands(std::move(host), deadline);
-  auto chain = chain_of(tls_->native_handle());
-  if (chain.empty())
+  if (const auto prepared = prepare_tls(question.to.host); !prepared)
+    co_return std::unexpected(prepared.error());
+  prepare_inspection(tls_->native_handle(), question.key_type);
+  // The handshake continues after each error, so that all are found and the server sees an orderly client.
+  const auto errors = std::make_shared<std::vector<int>>();
+  tls_->set_verify_callback([errors](bool good, asio::ssl::verify_context& state) {
+    if (!good) errors->push_back(X509_STORE_CTX_get_error(state.native_handle()));
+    return true;
+  });
+  const auto shaken = co_await run_handshake(deadline);
+  auto served = served_by(tls_->native_handle(), context_->impl(), question.to.host, *errors);
+  if (served.chain.empty())
     co_return std::unexpected(shaken ? Error(ErrorKind::protocol, "the server presented no certificate")
                                      : shaken.error());
+  if (shaken) co_await end_session(*this, question.greeting, deadline);
   // Servers write a line to their log for a connection that ends without a word.
-  if (shaken && deadline_.arm(deadline)) {
+  if (shaken && socket_.is_open() && deadline_.arm(deadline)) {
     SSL_set_shutdown(tls_->native_handle(), SSL_RECEIVED_SHUTDOWN);
     co_await tls_->async_shutdown(kToken);
     deadline_.disarm();
   }
-  co_return chain;
+  co_return served;
 }
 
 Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime deadline) {
@@ -269,13 +289,15 @@ Task<Result<std::string>> read_exactly(Stream& stream, std::size_t count, Steady
   co_return out;
 }
 
-Task<Result<std::vector<Certificate>>> read_served(Net& net, HostPort to, std::shared_ptr<TlsContext> tls,
-                                                   Greeting greeting, SteadyTime deadline) {
+Task<Result<Served>> read_served(Net& net, ServedQuestion question, std::shared_ptr<TlsContext> tls,
+                                 SteadyTime deadline) {
+  const HostPort to{question.address.empty() ? question.to.host : question.address, question.to.port};
   const auto plain = co_await Stream::connect(net, to, nullptr, deadline);
   if (!plain) co_return std::unexpected(plain.error());
-  const auto greeted = co_await greet(**plain, greeting, deadline);
+  const auto greeted = co_await greet(**plain, question.greeting, deadline);
   if (!greeted) co_return std::unexpected(greeted.error());
-  co_return co_await dynamic_cast<Connection&>(**plain).see_chain(std::move(tls), to.host, deadline);
+  co_return co_await dynamic_cast<Connection&>(**plain).see_chain(std::move(tls), std::move(question),
+                                                                  deadline);
 }
 
 }  // namespace qw::net

@@ -69,6 +69,7 @@ Result<std::shared_ptr<TlsContext>> TlsContext::make(const TlsFiles& files) {
   SSL_CTX_set_options(native, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
   impl->server_name = files.server_name;
   impl->verify = !files.insecure_skip_verify;
+  impl->system_roots = files.ca_file.empty();
   if (impl->verify) {
     if (auto loaded = load_authorities(impl->context, files.ca_file); !loaded)
       return std::unexpected(loaded.error());

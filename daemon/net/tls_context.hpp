@@ -17,11 +17,13 @@ struct TlsContext::Impl {
   asio::ssl::context context;
   std::string server_name;
   bool verify = true;
+  bool system_roots = true;  ///< there is no ca_file
 };
 
-/// The chain that was built for the peer of a handshake, trusted or not.
-std::vector<Certificate> chain_of(const SSL* ssl);
-/// Asks the server to go on in TLS.
-Task<Result<void>> greet(Stream& plain, Greeting greeting, SteadyTime deadline);
+/// Adjusts a prepared connection that only reads the server's certificates.
+void prepare_inspection(SSL* ssl, KeyType key_type);
+/// What the handshake with `host` showed. `errors` are all X509_V_ERR_ codes of the verification.
+Served served_by(const SSL* ssl, const TlsContext::Impl& context, const std::string& host,
+                 const std::vector<int>& errors);
 
 }  // namespace qw::net

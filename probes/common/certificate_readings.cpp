@@ -2,9 +2,13 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
 #include "daemon/base/duration.hpp"
 #include "daemon/model/member_clocks.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -13,8 +17,9 @@ namespace {
 constexpr MetricFamily kCertificateExpiry{
     "quorumwatch_certificate_expiry_seconds", MetricType::gauge,
     "Time until the certificate expires, by the local or member clock that is confirmed to be furthest "
-    "ahead; part is leaf (the member's certificate), authority (its first CA to expire) or file (member is "
-    "the path).",
+    "ahead; part is leaf (the member's certificate), file (the first certificate of a file; member is the "
+    "path) or "
+    "authority (the first to expire of the member's CAs, or of the file's other certificates).",
     "member part"};
 constexpr MetricFamily kCertificateLifetime{"quorumwatch_certificate_lifetime_seconds", MetricType::gauge,
                                             "Length of the certificate's validity period.", "member part"};
@@ -32,9 +37,22 @@ constexpr MetricFamily kCertificateStale{
     metric::kCertificateFileNewer, MetricType::gauge,
     "1 if a file in `files` has a newer certificate for the same subject than the one the member serves.",
     "member"};
-constexpr const MetricFamily* kCertificateFamilies[] = {&kCertificateExpiry, &kCertificateLifetime,
+constexpr MetricFamily kCertificateInvalid{
+    "quorumwatch_certificate_invalid",
+    MetricType::gauge,
+    "1 if a client would reject the member's certificate. Only the first reason that applies is 1: expired, "
+    "wrong_name, untrusted or not_yet_valid. Only for `certificates` targets without `insecure_skip_verify`.",
+    "member reason",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::target,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchCertificateInvalid",
+     .what = "certificate_invalid",
+     .label = "reason",
+     .text = "clients reject the certificate"}};
+constexpr const MetricFamily* kCertificateFamilies[] = {&kCertificateExpiry,  &kCertificateLifetime,
                                                         &kCertificateRenewal, &kCertificateRefused,
-                                                        &kCertificateStale};
+                                                        &kCertificateStale,   &kCertificateInvalid};
 
 /// Of "10.0.0.1:5432", "ntp://10.0.0.1" and "[::1]:80".
 std::string_view host_in(std::string_view member) {
@@ -141,6 +159,50 @@ void add_certificate_readings(const std::vector<PlacedCertificate>& all, const C
     out.add(kCertificateRenewal, renewal - std::min(life / 10, renewal / 3));
     if (one.part == "leaf") compare_with_files(one, all, member);
   }
+}
+
+void add_certificate_verdict(const std::string& member, const net::Served& served, Facts& into) {
+  using Reason = net::CertificateDefect::Reason;
+  constexpr std::array<std::string_view, 4> kReasons{"expired", "wrong_name", "untrusted", "not_yet_valid"};
+  if (!served.verified) return;
+  std::set<std::size_t> certain, guessed;
+  std::set<std::string> texts;
+  for (const auto& defect : served.defects) {
+    const bool is_new =
+        (defect.is_guess ? guessed : certain).insert(std::to_underlying(defect.reason)).second;
+    if (!defect.is_guess) {
+      texts.insert(defect.text);
+    } else if (is_new) {
+      const std::string_view fix = defect.reason == Reason::wrong_name
+                                       ? "'server_name' to the name that clients use"
+                                       : "'ca_file' under 'tls' to the CA that clients trust";
+      into.warnings.push_back(gap(
+          GapPart::certificates, GapReason::missing,
+          fmt::format("{}: set {}, or 'insecure_skip_verify' to monitor only the dates", defect.text, fix),
+          member));
+    }
+  }
+  for (std::size_t reason = 0; reason < kReasons.size(); ++reason) {
+    if (guessed.contains(reason) && !certain.contains(reason)) continue;
+    const bool first = !certain.empty() && *certain.begin() == reason;
+    Readings(into)
+        .of("member", member)
+        .of("reason", kReasons[reason])
+        .add(kCertificateInvalid, first, first ? name_some(texts) : "");
+  }
+}
+
+const net::Certificate* first_authority_to_expire(const std::vector<net::Certificate>& certificates) {
+  const net::Certificate* out = nullptr;
+  for (std::size_t i = 1; i < certificates.size(); ++i) {
+    const auto& one = certificates[i];
+    const auto is_renewal = [&one](const net::Certificate& other) {
+      return other.not_after > one.not_after && other.subject == one.subject;
+    };
+    if ((out == nullptr || one.not_after < out->not_after) && std::ranges::none_of(certificates, is_renewal))
+      out = &one;
+  }
+  return out;
 }
 
 }  // namespace qw::probes

@@ -28,5 +28,9 @@ ClockOffsets find_clock_offsets(const std::vector<std::string>& members, const s
 Nanoseconds expected_renewal(const PlacedCertificate& one);
 void add_certificate_readings(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks,
                               WallTime now, Facts& into);
+/// Whether clients would accept what `member` serves.
+void add_certificate_verdict(const std::string& member, const net::Served& served, Facts& into);
+/// The certificate after the first that expires first, unless the list also has its renewal. Null if none.
+const net::Certificate* first_authority_to_expire(const std::vector<net::Certificate>& certificates);
 
 }  // namespace qw::probes

@@ -13,7 +13,7 @@ std::string habit_key(const net::Certificate& one) {
   return std::to_string(stable_hash(one.subject));
 }
 
-Result<std::vector<net::Certificate>> certificate_in(const std::string& path) {
+Result<net::Served> certificates_in(const std::string& path) {
   constexpr std::uintmax_t kMostPemBytes = 1U << 20U;
   std::error_code problem;
   if (std::filesystem::file_size(path, problem) > kMostPemBytes)
@@ -21,9 +21,57 @@ Result<std::vector<net::Certificate>> certificate_in(const std::string& path) {
   std::string text;
   const auto read = storage::read_file(path, [&text](std::string_view block) { text += block; });
   if (!read) return std::unexpected(read.error());
-  const auto one = net::parse_certificate(text);
-  if (!one) return std::unexpected(one.error());
-  return std::vector{*one};
+  auto all = net::parse_certificates(text);
+  if (!all) return std::unexpected(all.error());
+  return net::Served{.chain = std::move(*all)};
+}
+
+/// The chain that expires first, with the defects of all. An address that fails is skipped, as clients do.
+Result<net::Served> worst_of(const std::vector<Result<net::Served>>& all) {
+  const auto expiry = [](const net::Served& one) {
+    return std::pair(std::ranges::min_element(one.chain, {}, &net::Certificate::not_after)->not_after,
+                     one.chain.front().not_after);
+  };
+  auto out = all.front();
+  std::vector<net::CertificateDefect> defects;
+  for (const auto& one : all) {
+    if (!one) continue;
+    defects.insert(defects.end(), one->defects.begin(), one->defects.end());
+    if (!out || expiry(*one) < expiry(*out)) out = one;
+  }
+  if (out) out->defects = std::move(defects);
+  return out;
+}
+
+Task<Result<net::Served>> read_every_address(net::Net& net, net::ServedQuestion question,
+                                             std::shared_ptr<net::TlsContext> tls, SteadyTime deadline) {
+  constexpr std::size_t kMostHandshakes = 8;
+  const auto addresses = co_await net.resolver().resolve(question.to.host, deadline);
+  if (!addresses) co_return std::unexpected(addresses.error());
+  if (addresses->size() < 2) co_return co_await net::read_served(net, question, tls, deadline);
+  std::vector<std::string> sorted;
+  for (const auto& address : *addresses) sorted.push_back(address.to_string());
+  std::ranges::sort(sorted);
+  sorted.resize(std::min(sorted.size(), kMostHandshakes));
+  std::vector<Task<Result<net::Served>>> tasks;
+  for (const auto& address : sorted) {
+    question.address = address;
+    tasks.push_back(net::read_served(net, question, tls, deadline));
+  }
+  auto all = co_await async::all(std::move(tasks));
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    auto& served = all[i];
+    if (!served) continue;
+    for (auto& defect : served->defects) defect.text += " (at " + sorted[i] + ")";
+  }
+  co_return worst_of(all);
+}
+
+/// Whether the server accepted the connection and did not get to the end of its handshake.
+bool aborted_handshake(const Error& error) {
+  const auto& text = error.message();
+  return is_tls_failure(error) || (error.kind() == ErrorKind::timeout &&
+                                   (text.contains("while reading") || text.contains("TLS handshake")));
 }
 
 class WithCertificates final : public Probe {
@@ -65,7 +113,10 @@ CertificateWatch::CertificateWatch(const ProbeContext& context, std::shared_ptr<
 void CertificateWatch::inherit(CertificateWatch& before) {
   habits_.values() = before.habits_.values();
   sources_ = before.sources_;
-  for (auto& [name, source] : sources_) source.next = {};
+  for (auto& [name, source] : sources_) {
+    source.next = {};
+    source.handshakes.succeeded();
+  }
 }
 
 Task<std::vector<Unanswered>> CertificateWatch::ask(std::set<std::string> members, Facts& into,
@@ -87,21 +138,18 @@ Task<std::vector<Unanswered>> CertificateWatch::ask(std::set<std::string> member
   std::vector<PlacedCertificate> all;
   std::vector<Unanswered> silent;
   for (const auto& member : members) {
-    const auto& [chain, failure, next] = sources_[member];
-    if (failure) silent.push_back(*failure);
-    if (failure || chain.empty()) continue;
-    all.push_back(place_first(member, "leaf"));
-    if (chain.size() > 1)
-      all.push_back(
-          {member, "authority",
-           *std::ranges::min_element(chain.begin() + 1, chain.end(), {}, &net::Certificate::not_after)});
+    const auto& source = sources_[member];
+    if (source.failure) silent.push_back(*source.failure);
+    if (source.failure || source.served.chain.empty()) continue;
+    place(member, "leaf", all);
+    if (options_.as_client) add_certificate_verdict(member, source.served, into);
   }
   for (const auto& file : options_.files) {
     if (const auto& failure = sources_[file.value].failure) {
       into.warnings.push_back(
           gap(GapPart::certificates, GapReason::unreadable, file.value + ": " + failure->error.message()));
     } else {
-      all.push_back(place_first(file.value, "file"));
+      place(file.value, "file", all);
     }
   }
   if (context_.last_rounds && now >= next_clocks_) {
@@ -117,44 +165,82 @@ Task<bool> CertificateWatch::read_member(std::string member, SteadyTime deadline
   const auto address = net::HostPort::parse(member);
   if (!address) co_return false;
   const auto sent = context_.clock.steady();
-  auto chain = co_await net::read_served(context_.net, *address, tls_, options_.greeting, deadline);
-  note(member, std::move(chain), sent);
+  if (!sources_[member].handshakes.check(sent)) {
+    sources_[member].next = sent + options_.pause / 10;
+    co_return false;
+  }
+  std::vector<Task<Result<net::Served>>> tasks;
+  for (const auto key_type : options_.key_types) {
+    const net::ServedQuestion question{.to = *address, .greeting = options_.greeting, .key_type = key_type};
+    tasks.push_back(
+        (options_.as_client ? read_every_address : net::read_served)(context_.net, question, tls_, deadline));
+  }
+  const auto by_key_type = co_await async::all(std::move(tasks));
+  auto served = worst_of(by_key_type);
+  for (std::size_t i = 0; i < by_key_type.size() && served; ++i) {
+    const auto& one = by_key_type[i];
+    if (one) continue;
+    const std::string type = options_.key_types[i] == net::KeyType::rsa ? "RSA" : "ECDSA";
+    served = std::unexpected(
+        is_tls_failure(one.error())
+            ? Error(ErrorKind::rejected,
+                    "the server has no " + type + " certificate: install one, or remove 'dual_certificates'")
+            : one.error());
+  }
+  if (served) {
+    sources_[member].handshakes.succeeded();
+  } else if (options_.greeting == net::Greeting::mysql && aborted_handshake(served.error())) {
+    sources_[member].handshakes.failed(served.error(), sent);
+  }
+  note(member, std::move(served), sent);
   co_return true;
 }
 
 Task<bool> CertificateWatch::read_file(std::string path) {
-  const auto read = std::make_shared<Result<std::vector<net::Certificate>>>();
-  co_await context_.work([read, path] { *read = certificate_in(path); });
+  const auto read = std::make_shared<Result<net::Served>>();
+  co_await context_.work([read, path] { *read = certificates_in(path); });
   note(path, std::move(*read), context_.clock.steady());
   co_return true;
 }
 
-void CertificateWatch::note(const std::string& name, Result<std::vector<net::Certificate>> chain,
-                            SteadyTime sent) {
+void CertificateWatch::note(const std::string& name, Result<net::Served> served, SteadyTime sent) {
   constexpr std::size_t kMostHabits = 1000;
   auto& source = sources_[name];
   source.next = sent + options_.pause / 10;
-  if (!chain) {
-    source.failure = {name, {sent, context_.clock.steady()}, chain.error()};
+  if (!served) {
+    source.failure = {name, {sent, context_.clock.steady()}, served.error()};
     return;
   }
   const auto wall = context_.clock.wall();
-  if (!source.chain.empty() && chain->front().not_after > source.chain.front().not_after) {
+  if (!source.served.chain.empty() &&
+      served->chain.front().not_after > source.served.chain.front().not_after) {
     // A renewal in the last hundredth of its life was a rescue.
-    const auto& old = source.chain.front();
+    const auto& old = source.served.chain.front();
     if (old.not_after - wall > (old.not_after - old.not_before) / 100 &&
         habits_.values().size() < kMostHabits)
-      habits_.values()[habit_key(chain->front())] =
+      habits_.values()[habit_key(served->chain.front())] =
           std::to_string((old.not_after - wall) / std::chrono::seconds(1));
   }
-  source.chain = std::move(*chain);
+  source.served = std::move(*served);
   source.failure.reset();
-  if (source.chain.front().not_after - wall > expected_renewal(place_first(name, "")) + options_.pause)
+  if (source.served.chain.front().not_after - wall > expected_renewal(place_first(name, "")) + options_.pause)
     source.next = sent + options_.pause;
 }
 
+void CertificateWatch::place(const std::string& name, std::string_view part,
+                             std::vector<PlacedCertificate>& into) {
+  into.push_back(place_first(name, part));
+  const auto& chain = sources_[name].served.chain;
+  if (chain.size() < 2) return;
+  // A file may have a CA beside its renewal, but a served chain needs all of its certificates.
+  const auto* const authority = part == "file" ? first_authority_to_expire(chain)
+                                               : &*std::ranges::min_element(chain.begin() + 1, chain.end(),
+                                                                            {}, &net::Certificate::not_after);
+  if (authority != nullptr) into.push_back({name, "authority", *authority});
+}
+
 PlacedCertificate CertificateWatch::place_first(const std::string& name, std::string_view part) {
-  PlacedCertificate out{name, part, sources_[name].chain.front(), options_.renew_before};
+  PlacedCertificate out{name, part, sources_[name].served.chain.front(), options_.renew_before};
   const auto habit = habits_.values().find(habit_key(out.certificate));
   if (habit != habits_.values().end())
     out.habit = parse_uint64(habit->second).transform(&wire::bounded_time<std::chrono::seconds>);

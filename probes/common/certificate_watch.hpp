@@ -1,6 +1,7 @@
 #pragma once
 #include <map>
 #include <set>
+#include "probes/common/backoff.hpp"
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/certificate_readings.hpp"
 
@@ -14,6 +15,10 @@ class CertificateWatch {
     std::optional<Nanoseconds> renew_before = std::nullopt;  ///< until a renewal was seen
     std::vector<config::Path> files = {};
     Nanoseconds pause = std::chrono::minutes(10);
+    /// Check every address of a member's host name, and report whether clients would accept the certificates.
+    /// Other targets find that out on their own connections.
+    bool as_client = false;
+    std::vector<net::KeyType> key_types = {net::KeyType::any};
   };
   CertificateWatch(const ProbeContext& context, std::shared_ptr<net::TlsContext> tls, Options options);
 
@@ -24,13 +29,16 @@ class CertificateWatch {
 
  private:
   struct Source {
-    std::vector<net::Certificate> chain;  ///< the last that was read
+    net::Served served;  ///< the last that was read
     std::optional<Unanswered> failure;
     SteadyTime next;
+    /// MySQL blocks this host after 100 failed handshakes.
+    Backoff handshakes{{0, std::chrono::minutes(1), std::chrono::hours(24)}};
   };
   Task<bool> read_member(std::string member, SteadyTime deadline);
   Task<bool> read_file(std::string path);
-  void note(const std::string& name, Result<std::vector<net::Certificate>> chain, SteadyTime sent);
+  void note(const std::string& name, Result<net::Served> served, SteadyTime sent);
+  void place(const std::string& name, std::string_view part, std::vector<PlacedCertificate>& into);
   PlacedCertificate place_first(const std::string& name, std::string_view part);
 
   ProbeContext context_;

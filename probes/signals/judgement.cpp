@@ -14,6 +14,8 @@ void Judgement::begin() {
   round_trips_.begin();
   safety_margin_.begin();
   clocks_.begin();
+  names_.begin();
+  backends_.begin();
 }
 
 void Judgement::observe(const Facts& facts) {
@@ -25,6 +27,8 @@ void Judgement::observe(const Facts& facts) {
   round_trips_.observe(facts);
   safety_margin_.observe(facts);
   clocks_.observe(facts);
+  names_.observe(facts);
+  backends_.observe(facts);
 }
 
 void Judgement::keep_only(const MemberNames& members) {
@@ -57,10 +61,13 @@ void Judgement::report(SteadyTime now, Samples& out) {
   round_trips_.report(now, out);
   safety_margin_.report(round_trips_.tails(), out);
   clocks_.report(now, out);
+  names_.report(now);
 }
 
 void Judgement::add_readings(std::vector<Reading>& into) const {
   into.insert(into.end(), views_.readings().begin(), views_.readings().end());
+  into.insert(into.end(), names_.readings().begin(), names_.readings().end());
+  into.insert(into.end(), backends_.readings().begin(), backends_.readings().end());
 }
 
 void Judgement::add_gaps(std::vector<Warning>& into) const {
@@ -70,6 +77,7 @@ void Judgement::add_gaps(std::vector<Warning>& into) const {
   backlogs_.add_gaps(into);
   round_trips_.add_gaps(into);
   clocks_.add_gaps(into);
+  into.insert(into.end(), names_.hints().begin(), names_.hints().end());
 }
 
 std::span<const MetricFamily* const> signal_families() {

@@ -4,11 +4,13 @@
 #include <vector>
 
 #include "daemon/model/facts.hpp"
+#include "probes/signals/backends/backends.hpp"
 #include "probes/signals/clock/clock.hpp"
 #include "probes/signals/consumers/backlogs.hpp"
 #include "probes/signals/consumers/consumer_lag.hpp"
 #include "probes/signals/locks/lock_claims.hpp"
 #include "probes/signals/membership/cluster_views.hpp"
+#include "probes/signals/names/names.hpp"
 #include "probes/signals/round_trip/round_trip.hpp"
 #include "probes/signals/round_trip/safety_margin.hpp"
 #include "probes/signals/scopes.hpp"
@@ -58,6 +60,8 @@ class Judgement {
   RoundTrips round_trips_;
   SafetyMargin safety_margin_;
   Clocks clocks_;
+  Names names_;
+  Backends backends_;
 };
 
 /// Every family that any signal can report, for the metric reference.

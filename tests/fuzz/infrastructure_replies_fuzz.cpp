@@ -1,4 +1,5 @@
-// Any bytes as what Pacemaker, HAProxy, multipathd or a name server says, or as a certificate: no crash.
+// Any bytes as what Pacemaker, HAProxy, multipathd, a name server or a STARTTLS server says, or as a
+// certificate: no crash.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -16,6 +17,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(qw::wire::parse_haproxy_stats(text));
   static_cast<void>(qw::wire::parse_multipath_maps(text));
   static_cast<void>(qw::net::read_address_reply(text, {.name = "x"}));
-  static_cast<void>(qw::net::parse_certificate(text));
+  static_cast<void>(qw::net::read_address_reply(text, {.name = "x", .type = qw::net::DnsType::soa}));
+  static_cast<void>(qw::net::parse_certificates(text));
+  static_cast<void>(qw::net::mysql_offers_tls(text));
+  static_cast<void>(qw::net::read_ldap_result(text));
   return 0;
 }

@@ -49,7 +49,9 @@ void Reachability::observe(const Facts& facts, SteadyTime now) {
     if (claim.scope.empty() && (claim.votes || claim.claim != Claim::unknown))
       note(claim.member, nullptr, now);
   }
-  // Probes that measure no round trips (DNS, certificates, local sockets) name members only in readings.
+  for (const auto& answer : facts.name_answers) note(answer.member, nullptr, now);
+  for (const auto& backend : facts.backends) note(backend.member, nullptr, now);
+  // Probes that measure no round trips (certificates, local sockets) name members only in readings.
   if (facts.round_trips.empty()) {
     for (const auto& reading : facts.readings) {
       for (const auto& [label, value] : reading.labels) {

@@ -1,5 +1,5 @@
-// Measures when the certificates that members serve and that files hold end, by each member's clock.
-// Asks for a handshake, and says nothing after it.
+// Measures when the certificates that members serve and that files hold end, by each member's clock, and
+// whether clients accept them. Performs a handshake, and ends the session after it.
 // Cannot see client certificates that are not among `files`.
 #include "probes/common/access.hpp"
 #include "probes/common/certificate_watch.hpp"
@@ -28,20 +28,34 @@ class Certificates final : public Probe {
   CertificateWatch watch_;
 };
 
+net::Greeting greeting_named(std::string_view protocol) {
+  if (protocol == "postgres") return net::Greeting::postgres;
+  if (protocol == "mysql") return net::Greeting::mysql;
+  if (protocol == "smtp") return net::Greeting::smtp;
+  if (protocol == "imap") return net::Greeting::imap;
+  return protocol == "ldap" ? net::Greeting::ldap : net::Greeting::none;
+}
+
 ProbeMaker read_certificates(config::Fields& fields) {
   auto access = read_http_access(fields, 443,
                                  "Addresses of TLS servers. The default port is 443. Other targets with "
                                  "`tls` already monitor their own members' certificates.",
                                  false);
   access.tls.enabled = true;
-  CertificateWatch::Options options{.pause = std::chrono::minutes(1)};
+  CertificateWatch::Options options{.pause = std::chrono::minutes(1), .as_client = true};
   std::string protocol = "tls";
-  fields.optional("server_name", &access.tls.server_name,
-                  "Server name to request (SNI). Defaults to each member's host.");
-  fields.optional("protocol", config::Choice{&protocol, {"tls", "postgres"}},
-                  "Protocol that the port uses before the TLS handshake.");
+  fields.optional(
+      "server_name", &access.tls.server_name,
+      "Server name to request (SNI) and to expect in the certificate. Defaults to each member's host.");
+  fields.optional("protocol", config::Choice{&protocol, {"tls", "postgres", "mysql", "smtp", "imap", "ldap"}},
+                  "Protocol that the port uses before the TLS handshake (STARTTLS). Ports that start with "
+                  "TLS, such as 465, 636 and 993, need `tls`.");
+  bool dual = false;
+  fields.optional("dual_certificates", &dual,
+                  "Whether the members serve both an RSA and an ECDSA certificate. Both are then checked.");
   fields.optional("files", &options.files,
-                  "PEM files to monitor. The first certificate in each file is also compared with served "
+                  "PEM or DER files to monitor, with all their certificates. The first certificate in each "
+                  "file is also compared with served "
                   "certificates that have the same subject.");
   fields.optional(
       "renew_before", &options.renew_before,
@@ -49,7 +63,12 @@ ProbeMaker read_certificates(config::Fields& fields) {
       "of the lifetime or 30 days remaining. The value is also learned from the first observed renewal.");
   fields.check("members", access.found || !access.members.empty() || !options.files.empty(),
                "needs at least one address, or 'files'");
-  if (protocol == "postgres") options.greeting = net::Greeting::postgres;
+  fields.check("dual_certificates", !dual || (protocol != "mysql" && protocol != "postgres"),
+               "MySQL and PostgreSQL serve only one certificate: remove this key");
+  options.greeting = greeting_named(protocol);
+  if (dual) options.key_types = {net::KeyType::rsa, net::KeyType::ecdsa};
+  // Each check is a denied login in the server's log.
+  if (options.greeting == net::Greeting::mysql) options.pause = std::chrono::minutes(10);
   return [access, options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = ProbeContext::tls(access.tls);
     if (!tls) return std::unexpected(tls.error());
@@ -57,7 +76,8 @@ ProbeMaker read_certificates(config::Fields& fields) {
   };
 }
 
-constexpr std::string_view kCertificatesAdvice = "Add `server_name` if the server has several certificates.";
+constexpr std::string_view kCertificatesAdvice =
+    "Add `server_name`, the name that clients use, and `tls.ca_file` for a private CA.";
 constexpr KnownProgram kCertificatesPrograms[] = {
     {.program = "haproxy",
      .listens_on = 443,
@@ -78,7 +98,8 @@ const ProbeKind kCertificates{
     .system = "certificates",
     .summary = "Certificates on TLS ports and in files",
     .asks =
-        "A TLS handshake every minute (every 10 minutes for other targets), and 10 times as often while a "
+        "A TLS handshake every minute (every 10 minutes for MySQL and for other targets), and 10 times as "
+        "often while a "
         "renewal is due. No permissions are required.",
     .metrics = certificate_families(),
     .read = read_certificates,

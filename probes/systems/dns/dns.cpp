@@ -1,17 +1,16 @@
 // Measures how long names may be cached, and which servers give an old address or not the leader's.
-// Asks each server for A and AAAA of each name, by UDP (no permission needed).
+// Asks each server for A and AAAA of each name, and authoritative servers for the SOA serial if they differ
+// (no permission needed).
 // Cannot see what clients have cached themselves, nor connections that they keep.
 #include "daemon/base/ascii.hpp"
 #include "daemon/base/letters.hpp"
-#include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
 #include "daemon/model/warnings.hpp"
-#include "daemon/net/address_reply.hpp"
-#include "daemon/net/udp.hpp"
 #include "probes/common/members.hpp"
 #include "probes/probe.hpp"
-#include "probes/systems/dns/dns_name.hpp"
+#include "probes/signals/names/name_metrics.hpp"
+#include "probes/systems/dns/dns_queries.hpp"
 
 namespace qw::probes {
 namespace {
@@ -22,115 +21,67 @@ constexpr std::uint16_t kDnsPort = 53;
 
 struct DnsOptions {
   std::vector<std::string> names;
-  std::vector<net::HostPort> resolvers, authoritative;
+  std::vector<NameServer> servers;
+  std::string changes = "address";
   Nanoseconds budget = std::chrono::seconds(30);
   std::optional<TargetId> follows;
 };
-
-std::string_view as_chars(std::span<const std::byte> bytes) {
-  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-}
 
 class Dns final : public Probe {
  public:
   Dns(ProbeContext context, DnsOptions options)
       : context_(std::move(context)), options_(std::move(options)) {}
 
-  void inherit(Probe& before) override {
-    if (auto* const other = dynamic_cast<Dns*>(&before)) names_ = other->names_;
-  }
-
   Task<Result<Facts>> ask(Question /*question*/, SteadyTime deadline) override {
     Facts facts;
     const auto now = context_.clock.steady();
-    if (options_.follows) {
-      const auto leader = co_await find_leader(facts, now + (deadline - now) / 2);
-      for (const auto& name : options_.names) names_[name].follow(leader ? &*leader : nullptr, now);
-    }
+    WatchedName watched{.name = {},
+                        .failover_budget = options_.budget,
+                        .alias_moves = options_.changes == "cname",
+                        .follows = options_.follows.has_value()};
+    if (options_.follows) co_await find_leader(watched, facts, now + (deadline - now) / 2);
     if (now >= next_) {
       next_ = now + kDnsPause;
       co_await ask_servers(deadline);
     }
+    for (const auto& name : options_.names) {
+      watched.name = name;
+      facts.names.push_back(watched);
+    }
+    facts.name_answers = answers_;
     facts.unanswered = unanswered_;
-    for (auto& [name, known] : names_)
-      known.add(context_.clock.steady(), options_.budget, Readings(facts).of("name", name), facts.warnings);
     co_return facts;
   }
 
  private:
-  using Answers = std::map<std::string, DnsAnswer>;  ///< by name
-
   Task<void> ask_servers(SteadyTime deadline) {
-    unanswered_.clear();
-    std::vector<Task<Answers>> tasks;
-    for (const auto* servers : {&options_.resolvers, &options_.authoritative}) {
-      for (const auto& server : *servers)
-        tasks.push_back(ask_server(server, servers == &options_.authoritative, deadline));
-    }
-    const auto all = co_await async::all(std::move(tasks));
-    for (const auto& name : options_.names) {
-      std::vector<DnsAnswer> answers;
-      for (const auto& of_server : all) {
-        if (of_server.contains(name)) answers.push_back(of_server.at(name));
-      }
-      names_[name].hear(std::move(answers));
-    }
-  }
-
-  Task<Answers> ask_server(net::HostPort server, bool authoritative, SteadyTime deadline) {
     const auto sent = context_.clock.steady();
-    std::vector<Task<Result<net::AddressReply>>> tasks;
-    for (const auto& name : options_.names) {
-      for (const bool ipv6 : {false, true})
-        tasks.push_back(ask_one(
-            server, {static_cast<std::uint16_t>(random_number()), name, ipv6, !authoritative}, deadline));
-    }
-    const auto replies = co_await async::all(std::move(tasks));
-    Answers out;
-    std::optional<Error> failure;
-    for (std::size_t i = 0; i < options_.names.size(); ++i) {
-      const auto& four = replies[2 * i];
-      if (!four) {
-        failure = four.error().within(options_.names[i]);
-        continue;
+    std::vector<Task<std::vector<Result<NameAnswer>>>> tasks;
+    tasks.reserve(options_.names.size());
+    for (const auto& name : options_.names)
+      tasks.push_back(query_name(context_, options_.servers, name, !options_.follows, deadline));
+    const auto by_name = co_await async::all(std::move(tasks));
+    answers_.clear();
+    unanswered_.clear();
+    for (std::size_t i = 0; i < options_.servers.size(); ++i) {
+      const auto before = answers_.size();
+      std::optional<Error> failure;
+      for (const auto& of_name : by_name) {
+        const auto& answer = of_name[i];
+        if (answer) {
+          answers_.push_back(*answer);
+        } else {
+          failure = answer.error();
+        }
       }
-      // Some servers refuse a type of which they have no record.
-      const auto six = replies[2 * i + 1].value_or(net::AddressReply());
-      auto& answer =
-          out[options_.names[i]] = {server.print(),
-                                    authoritative,
-                                    sent,
-                                    {four->addresses, six.addresses, {}},
-                                    four->shortest_ttl.value_or(six.shortest_ttl.value_or(Nanoseconds{})),
-                                    std::max(four->longest_ttl, six.longest_ttl).value_or(Nanoseconds{})};
-      if (!four->alias.empty()) answer.records[2] = {four->alias};
+      // An authoritative server may have only some of the names.
+      const auto& server = options_.servers[i];
+      if (failure && (!server.authoritative || answers_.size() == before))
+        unanswered_.push_back({server.address.print(), {sent, context_.clock.steady()}, *failure});
     }
-    // An authoritative server may have only some of the names.
-    if (failure && (!authoritative || out.empty()))
-      unanswered_.push_back({server.print(), {sent, context_.clock.steady()}, *failure});
-    co_return out;
   }
 
-  Task<Result<net::AddressReply>> ask_one(net::HostPort server, net::AddressQuestion question,
-                                          SteadyTime deadline) const {
-    const auto addresses = co_await context_.net.resolver().resolve(server.host, deadline);
-    if (!addresses) co_return std::unexpected(addresses.error());
-    const auto text = question.write();
-    const auto bytes = std::as_bytes(std::span(text));
-    const net::UdpQuestion packet{.to = {addresses->front(), server.port},
-                                  .bytes = {bytes.begin(), bytes.end()},
-                                  .largest_answer = 1500,
-                                  .is_answer = [&question](std::span<const std::byte> reply) {
-                                    return question.is_answered_by(as_chars(reply));
-                                  }};
-    const auto now = context_.clock.steady();
-    auto answer = co_await net::ask_udp(context_.net.executor(), packet, now + (deadline - now) / 2);
-    if (!answer) answer = co_await net::ask_udp(context_.net.executor(), packet, deadline);
-    if (!answer) co_return std::unexpected(answer.error());
-    co_return net::read_address_reply(as_chars(answer->bytes), question);
-  }
-
-  Task<std::optional<DnsLeader>> find_leader(Facts& facts, SteadyTime deadline) {
+  Task<void> find_leader(WatchedName& into, Facts& facts, SteadyTime deadline) {
     const auto rounds = context_.last_rounds ? context_.last_rounds() : std::vector<RoundPtr>();
     const auto round =
         std::ranges::find_if(rounds, [this](const RoundPtr& one) { return one->target == options_.follows; });
@@ -140,35 +91,34 @@ class Dns final : public Probe {
         facts.warnings.push_back(
             gap(GapPart::leadership, GapReason::missing,
                 "the leader is unknown: this daemon must also probe the target in 'follows'"));
-      co_return std::nullopt;
+      co_return;
     }
     std::map<std::string, bool> leads;
     for (const auto& one : (*round)->facts.unanswered) leads[one.member] = false;
     for (const auto& claim : (*round)->facts.claims) {
       if (claim.scope.empty() && claim.may_lead) leads[claim.member] = claim.claim == Claim::leader;
     }
-    if (std::ranges::count_if(leads, [](const auto& one) { return one.second; }) != 1) co_return std::nullopt;
-    DnsLeader out;
+    if (std::ranges::count_if(leads, [](const auto& one) { return one.second; }) != 1) co_return;
     for (const auto& [member, is_leader] : leads) {
       const auto at = net::HostPort::parse(member);
       if (!at) continue;
       const auto addresses = co_await context_.net.resolver().resolve(at->host, deadline);
       if (!addresses) continue;
-      if (is_leader) out.name = member;
+      if (is_leader) into.leader = member;
       for (const auto& address : *addresses)
-        (is_leader ? out.addresses[address.is_v4() ? 0 : 1] : out.others).insert(address.to_string());
+        (is_leader ? into.leader_addresses : into.other_addresses).push_back(address_record(address));
     }
     // Members may share a host.
-    std::erase_if(out.others, [&out](const std::string& one) {
-      return out.addresses[0].contains(one) || out.addresses[1].contains(one);
+    std::erase_if(into.other_addresses, [&into](const NameRecord& one) {
+      return std::ranges::count(into.leader_addresses, one.value, &NameRecord::value) > 0;
     });
-    co_return out.name.empty() ? std::nullopt : std::optional(out);
   }
 
   ProbeContext context_;
   DnsOptions options_;
-  std::map<std::string, DnsName> names_;
-  std::vector<Unanswered> unanswered_;  ///< at the last look
+  // The results of the last poll.
+  std::vector<NameAnswer> answers_;
+  std::vector<Unanswered> unanswered_;
   SteadyTime next_;
 };
 
@@ -200,11 +150,16 @@ ProbeMaker read_dns(config::Fields& fields) {
                   "Authoritative servers for the names. If neither this nor `follows` is set, the answer "
                   "from most resolvers is considered correct.");
   std::set<net::HostPort> seen;
-  options.resolvers = read_members(fields, {.default_port = kDnsPort}, resolvers, seen);
-  options.authoritative =
-      read_members(fields, {.key = "authoritative", .default_port = kDnsPort}, authoritative, seen);
+  for (const auto& address : read_members(fields, {.default_port = kDnsPort}, resolvers, seen))
+    options.servers.push_back({address, false});
+  for (const auto& address :
+       read_members(fields, {.key = "authoritative", .default_port = kDnsPort}, authoritative, seen))
+    options.servers.push_back({address, true});
   fields.optional("failover_budget", &options.budget,
                   "How long clients may receive a stale address after a failover.");
+  fields.optional("failover_changes", config::Choice{&options.changes, {"address", "cname"}},
+                  "The record that a failover changes. Its TTL is compared with `failover_budget`; for "
+                  "`cname`, the longest TTL in the chain is.");
   fields.optional("follows", &follows,
                   "Another target of this daemon, as system/name. The DNS names are expected to point to its "
                   "current leader.");
@@ -232,9 +187,11 @@ const ProbeKind kDns{
     .system = "dns",
     .summary = "DNS names that change on failover, checked at the resolvers that clients use",
     .asks =
-        "A and AAAA records for each name from each server, over UDP, at most every 30 s. No permissions are "
-        "required.",
-    .metrics = dns_families(),
+        "A and AAAA records for each name from each server, every 30 s, over UDP and after a truncated "
+        "response over TCP. If answers differ, "
+        "authoritative servers get up to 32 more queries per name, and one for the SOA record. No "
+        "permissions are required.",
+    .metrics = signals::kNameFamilies,
     .read = read_dns,
     .reads_others = true,
     .programs = kDnsPrograms,

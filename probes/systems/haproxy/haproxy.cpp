@@ -8,7 +8,8 @@
 #include "probes/common/http_member.hpp"
 #include "probes/common/local.hpp"
 #include "probes/common/member_probe.hpp"
-#include "probes/systems/haproxy/haproxy_backend.hpp"
+#include "probes/signals/backends/backend_metrics.hpp"
+#include "probes/systems/haproxy/haproxy_backends.hpp"
 
 namespace qw::probes {
 namespace {
@@ -20,7 +21,7 @@ struct HaproxyOptions {
   std::string path = "/stats";
   config::TlsOptions tls;
   Login login;
-  std::map<std::string, std::string> expected;  ///< by backend
+  BackendExpectations expected;
   Nanoseconds check_interval = std::chrono::seconds(3);
 };
 
@@ -77,8 +78,10 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     co_return Said{proxy.name(), {sent, clock().steady()}, std::move(*stats)};
   }
 
-  /// A Date is that of a web server in front of it.
-  void finish(Facts& facts, bool /*second_look*/) override { facts.clocks.clear(); }
+  void finish(Facts& facts, bool second_look) override {
+    facts.clocks.clear();  // a Date header is that of a web server in front of the proxy
+    if (second_look) facts.backends.clear();
+  }
 
   Facts read(std::span<const Said> answers) override {
     Facts facts;
@@ -91,24 +94,24 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     const auto warn = [&](GapReason reason, std::string text) {
       facts.warnings.push_back(gap(GapPart::backends, reason, std::move(text), answer.member));
     };
-    auto& known = backends_[answer.member];
-    std::erase_if(known, [&answer](const auto& one) { return !answer.said.contains(one.first); });
-    std::size_t left_out = 0;
+    std::size_t unlisted = 0, ignored = 0;
     bool blind = false;
     for (const auto& [name, backend] : answer.said) {
-      const auto listed = options_.expected.find(name);
-      const auto expect = listed == options_.expected.end() ? "automatic" : listed->second;
-      if (expect == "automatic" && known.size() >= kMostBackends && !known.contains(name)) {
-        ++left_out;
+      const auto expect = options_.expected.of(name);
+      if (expect == BackendExpectation::ignore) {
+        // One is enough to show that the proxy responded.
+        if (ignored++ == 0) facts.backends.push_back({answer.member, answer.asked, name, expect});
         continue;
       }
-      known[name].add(backend, expect, answer.asked.received,
-                      Readings(facts).of("member", answer.member).of("backend", name));
-      if (expect == "one_up") add_claims(answer, name, facts);
-      blind = blind || (expect != "one_up" && backend.servers.size() > 1 && backend.algorithm.empty());
+      if (!options_.expected.by_name.contains(name) && ++unlisted > kMostBackends) continue;
+      facts.backends.push_back({answer.member, answer.asked, name, expect, balancing_of(backend),
+                                backend.used, servers_of(backend)});
+      if (expect == BackendExpectation::one_up) add_claims(answer, name, facts);
+      blind = blind || (expect != BackendExpectation::one_up && backend.servers.size() > 1 &&
+                        backend.algorithm.empty());
     }
-    for (const auto& [name, expect] : options_.expected) {
-      if (!answer.said.contains(name))
+    for (const auto& [name, expect] : options_.expected.by_name) {
+      if (expect != BackendExpectation::ignore && !answer.said.contains(name))
         warn(GapReason::missing,
              "HAProxy reports no backend " + name + ": check 'backends' and HAProxy's `stats scope`");
     }
@@ -117,8 +120,8 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
           hint("load imbalance cannot be evaluated because HAProxy does not report its balancing algorithm: "
                "set `stats show-legends`, or `level operator` on the socket",
                answer.member));
-    if (left_out > 0)
-      warn(GapReason::limit, "only 2,000 backends are monitored in addition to those in 'backends'");
+    if (unlisted > kMostBackends)
+      warn(GapReason::limit, "only 2,000 backends are monitored in addition to those named in 'backends'");
   }
 
   /// Its checks ask each server whether it leads. Each proxy has an opinion of its own.
@@ -154,7 +157,6 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
 
   ProbeContext context_;
   HaproxyOptions options_;
-  std::map<std::string, std::map<std::string, HaproxyBackend>> backends_;  ///< by member and name
   int fall_ = 1;  ///< the most checks that must fail before a server is down
 };
 
@@ -201,16 +203,7 @@ ProbeMaker read_haproxy(config::Fields& fields) {
     options.tls.enabled |= member.starts_with("https://");
   }
   options.login = read_login(fields, "User name from `stats auth`.");
-  fields.list("backends", "Expectations for individual backends. Unlisted backends use `automatic`.",
-              [&options](config::Fields& inner) {
-                std::string name, expect = "all_up";
-                inner.required("name", &name, "Backend name, as in haproxy.cfg.");
-                inner.optional("expect", config::Choice{&expect, {"one_up", "all_up", "automatic"}},
-                               "Which servers should be up. `one_up`: only the leader passes the health "
-                               "check, and the backend is a scope. `all_up`: every enabled server. "
-                               "`automatic`: the highest number of servers seen up at the same time.");
-                inner.check("name", options.expected.emplace(name, expect).second, "is listed twice");
-              });
+  options.expected = read_backend_expectations(fields);
   fields.optional("check_interval", &options.check_interval,
                   "The longest `inter` among the `one_up` backends, which the statistics do not include. Two "
                   "servers that are both up for longer than `fall` times this value count as two leaders.");
@@ -233,7 +226,7 @@ const ProbeKind kHaproxy{
     .asks =
         "CSV statistics, from the statistics page (with `stats show-legends`) or from `show stat` on a "
         "socket (level user; level operator for load imbalance).",
-    .metrics = haproxy_families(),
+    .metrics = signals::kBackendFamilies,
     .read = read_haproxy,
     .programs = kHaproxyPrograms,
 };

@@ -56,5 +56,30 @@ TEST_F(CertificateReadings, AFileIsHeldAgainstWhatIsServedUnderItsSubject) {
   EXPECT_FALSE(seen_("certificate_file_newer"));
 }
 
+TEST_F(CertificateReadings, OneReasonCountsAndAGuessIsOnlyAGap) {
+  using enum net::CertificateDefect::Reason;
+  Facts facts;
+  add_certificate_verdict(
+      "n1:1",
+      {{}, true, {{not_yet_valid, "early"}, {untrusted, "no chain"}, {wrong_name, "other name", true}}},
+      facts);
+  seen_.round(facts);
+  EXPECT_EQ(seen_("certificate_invalid", "reason", "untrusted"), 1);
+  EXPECT_EQ(seen_("certificate_invalid", "reason", "not_yet_valid"), 0);
+  EXPECT_FALSE(seen_("certificate_invalid", "reason", "wrong_name"));
+  ASSERT_EQ(facts.warnings.size(), 1U);
+  EXPECT_THAT(facts.warnings[0].text, ::testing::StartsWith("other name: set 'server_name'"));
+}
+
+TEST(CertificateFiles, ARenewedCaReplacesTheOldOneBesideIt) {
+  const auto ending = [](std::string subject, int left) {
+    return net::Certificate{std::move(subject), {}, kToday + days(left)};
+  };
+  std::vector all{ending("CN=leaf", 1), ending("CN=root", 900), ending("CN=team", 2)};
+  EXPECT_EQ(first_authority_to_expire(all)->subject, "CN=team");
+  all.push_back(ending("CN=team", 1000));
+  EXPECT_EQ(first_authority_to_expire(all)->subject, "CN=root");
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -40,6 +40,7 @@ struct StatsRow {
 HaproxyServer::State server_state(const StatsRow& row) {
   using enum HaproxyServer::State;
   const auto status = row["status"];
+  if (status == "MAINT (resolution)") return unresolved;
   if (status.starts_with("MAINT") || status.starts_with("DRAIN") || status.starts_with("NOLB") ||
       row["weight"] == "0")
     return off;
@@ -66,7 +67,8 @@ HaproxyServer read_haproxy_server(const StatsRow& row) {
           .fall = row.count("check_fall"),
           .chosen = row.count("lbtot"),
           .answers = answers,
-          .failures = failures};
+          .failures = failures,
+          .undecided = row["hrsp_2xx"].empty() ? row.count("scur") : 0};
 }
 
 }  // namespace

@@ -13,7 +13,8 @@ struct HaproxyServer {
     failing,    ///< still up, and its last check failed
     unchecked,  ///< it is served, and nobody knows
     down,
-    off,  ///< on purpose: maintenance, drained, weight 0, a spare slot
+    off,         ///< on purpose: maintenance, drained, weight 0
+    unresolved,  ///< MAINT (resolution): DNS has no address for this slot
   };
   std::string name, address;  ///< the address is told only with show-legends, and at an operator's socket
   State state = State::unknown;
@@ -21,8 +22,9 @@ struct HaproxyServer {
   std::uint64_t weight = 0, sessions = 0, fall = 0;
   // Since the last reload.
   std::uint64_t chosen = 0, answers = 0, failures = 0;
+  std::uint64_t undecided = 0;  ///< open TCP sessions, which `answers` includes
 
-  bool is_usable() const { return state != State::down && state != State::off; }
+  bool is_usable() const { return state != State::down && state != State::off && state != State::unresolved; }
 };
 
 struct HaproxyBackend {

@@ -45,6 +45,26 @@ TEST(Haproxy, SpareSlotsAndStandbysAreNotExpected) {
       1);
 }
 
+TEST(Haproxy, OnlyAnOperatorsMaintenanceLowersTheExpectationToZero) {
+  const auto expected = [](const std::string& status) {
+    return TextCluster(kHaproxy, {proxy({status, status})}).value("quorumwatch_backend_expected_servers");
+  };
+  EXPECT_EQ(expected("MAINT"), 0);
+  EXPECT_EQ(expected("MAINT (resolution)"), 1);
+}
+
+TEST(Haproxy, ANameOverridesThePatternsOfWhichTheFirstWins) {
+  const auto expected = [](const std::string& backends) {
+    const TextCluster one(kHaproxy, {proxy({"UP", "DOWN"})}, "backends: [" + backends + "]");
+    EXPECT_EQ(one.warnings(), "");
+    return one.value("quorumwatch_backend_expected_servers");
+  };
+  EXPECT_FALSE(expected("{name: b, expect: ignore}, {name: gone, expect: ignore}"));
+  EXPECT_FALSE(expected("{match: 'a|b', expect: ignore}, {match: '.*'}"));
+  EXPECT_EQ(expected("{match: '.*', expect: ignore}, {name: b}"), 2);
+  EXPECT_EQ(expected("{match: 'b.+', expect: ignore}"), 1);
+}
+
 TEST(Haproxy, TheLoadIsWeighedAsItIsBalanced) {
   const auto imbalance = [](const std::vector<std::string>& then, const std::string& algorithm) {
     TextCluster one(kHaproxy, {proxy({"UP,9000", "UP,1000"}, algorithm)});
