@@ -61,24 +61,42 @@ groups:
             neither monitored nor failed over.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
-      # Does not fire if all servers are disabled or the backend has never been used. QuorumwatchNoLeader covers one_up.
+      # Does not fire if all servers are disabled or the backend has never been used. QuorumwatchNoLeader covers one_up without a server.
+      # The value is 0 without a usable server, and 1 if the usable ones fail every request.
       - alert: QuorumwatchBackendDown
         expr: >-
           max without (instance, node, pod) (quorumwatch_backend_usable_servers) == 0
           and on (system, target, member, backend) quorumwatch_backend_expected_servers{expect!="one_up"} > 0
+          or max without (instance, node, pod) (quorumwatch_backend_all_requests_failing) == 1
         for: 45s
         labels: {severity: critical}
         annotations:
-          summary: Load balancer backend has no usable server.
+          summary: Load balancer backend cannot serve requests.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }} has no usable server.
+            {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }}
+            {{ if eq $value 0.0 }}has no usable server{{ else }}fails every request{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
+
+      # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
+      - alert: QuorumwatchBackendOnBackup
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_backend_on_backup) == 1
+          unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Load balancer backend has only backup servers left.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: no regular server of backend {{ $labels.backend }} on {{ $labels.member }} is usable,
+            so its backup servers receive all requests.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup
 
       # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
       - alert: QuorumwatchBackendDegraded
         expr: >-
           max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0) < max without (instance, node, pod, expect) (
           quorumwatch_backend_expected_servers{expect="all_up"} or quorumwatch_backend_expected_servers / 2)
+          unless on (system, target, member, backend) (quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1)
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -102,7 +120,9 @@ groups:
 
       # The proxy keeps sending requests to the server, so the fault does not clear by itself.
       - alert: QuorumwatchBackendFailing
-        expr: max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
+          unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -112,11 +132,23 @@ groups:
             fails {{ $value | humanizePercentage }} of its requests.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
+      # Servers are queried every 30 s, so one answer between the deletion and the creation of a record does not fire.
+      - alert: QuorumwatchDnsNameMissing
+        expr: max without (instance, node, pod) (quorumwatch_dns_name_missing) == 1
+        for: 45s
+        labels: {severity: critical}
+        annotations:
+          summary: DNS name does not resolve.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: no resolver returns an address for {{ $labels.name }}.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
+
       # No `for`, because the value is already a proven duration.
       - alert: QuorumwatchDnsBehind
         expr: >-
           max without (instance, node, pod) (quorumwatch_dns_behind_seconds)
           > on (system, target, name) group_left () max by (system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
+          unless on (system, target, name) quorumwatch_dns_name_missing == 1
         labels: {severity: critical}
         annotations:
           summary: DNS name still resolves to the old address.
@@ -124,6 +156,20 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been returning a stale address for {{ $labels.name }} for
             {{ $value | humanizeDuration }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
+
+      # For servers whose SOA serials do not show which one is stale. Zone transfers take less than 10 minutes.
+      - alert: QuorumwatchDnsServersDisagree
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_dns_authoritative_conflict) == 1
+          unless on (system, target, name) (quorumwatch_dns_behind_seconds > 0 or quorumwatch_dns_name_missing == 1)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Authoritative DNS servers return different answers.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: the authoritative servers return answers for {{ $labels.name }} that have nothing
+            in common.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsServersDisagree
 
       # Warns before a failover is affected.
       - alert: QuorumwatchDnsTtlTooLong
@@ -150,6 +196,19 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) has
             {{ $value | humanizeDuration }} of validity left.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
+
+      # QuorumwatchCertificateExpires covers expired certificates. Members are checked every minute.
+      - alert: QuorumwatchCertificateInvalid
+        expr: max without (instance, node, pod) (quorumwatch_certificate_invalid{reason!="expired"}) == 1
+        for: 90s
+        labels: {severity: critical}
+        annotations:
+          summary: Clients reject a TLS certificate.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }}
+            {{ if eq $labels.reason "wrong_name" }}is for another name{{ else if eq $labels.reason "untrusted" }}has no valid chain to a trusted
+            CA{{ else }}is not valid yet{{ end }}.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid
 
       # Based on when this certificate is usually renewed. Fires until QuorumwatchCertificateExpires takes over.
       - alert: QuorumwatchCertificateOverdue

@@ -39,6 +39,61 @@ frontend servers
   http-request return status 500 if {{ dst_port 82 }}
   http-request return status 200
 """
+BROKEN_BACKENDS = """\
+global
+  maxconn 100
+defaults
+  mode http
+  timeout client 10s
+  timeout server 10s
+  timeout connect 10s
+  default-server inter 300ms
+resolvers discovery
+  nameserver zone {zone}:53
+  hold nx 1s
+  timeout resolve 300ms
+frontend site
+  bind :80
+  use_backend %[path,field(2,/)]
+frontend servers
+  bind :81-82
+  http-request return status 503 if {{ dst_port 82 }}
+  http-request return status 200
+backend discovered
+  server-template app 3 app.example:81 check resolvers discovery init-addr none
+backend sorry
+  server app 127.0.0.1:83 check
+  server page 127.0.0.1:81 check backup
+backend broken
+  server app 127.0.0.1:82 check
+backend idle-blue
+  server app 127.0.0.1:83 check
+"""
+NSD = """\
+server:
+  username: ""
+  database: ""
+  pidfile: ""
+  zonelistfile: {0}.list
+  xfrdfile: {0}.state
+remote-control:
+  control-enable: no
+zone:
+  name: example
+  zonefile: {0}.zone
+"""
+# An authoritative server that returns one of two addresses, the second in every tenth response. No Debian package does.
+WEIGHTED = """
+import itertools, socket
+server = socket.socket(type=socket.SOCK_DGRAM)
+server.bind(("", 53))
+last_bytes = itertools.cycle([1] * 9 + [2])
+while True:
+    query, client = server.recvfrom(1500)
+    question = query[12:query.index(0, 12) + 5]
+    record = bytes.fromhex("c00c 0001 0001 00000005 0004 0a0000") + bytes([next(last_bytes)]) if question[-3] == 1 else b""
+    server.sendto(query[:2] + bytes([0x84, 0, 0, 1, 0, bool(record), 0, 0, 0, 0]) + question + record, client)
+"""
 
 
 def haproxy_config(first, second, socket):
@@ -92,6 +147,53 @@ class FailoverPath(Watching):
         daemon.shows('q_split_brain{kind="unfenced", scope="pg"}', 1)
         daemon.raises("SplitBrain")
         self.assert_metrics_are_sound(daemon)
+
+    def test_backends_that_cannot_serve(self):
+        self.write("hosts", "127.0.0.1 app.example\n")
+        zone = dnsmasq(self, "zone", "--addn-hosts=" + self.path("hosts"), "--local=/example/")
+        self.write("haproxy.cfg", BROKEN_BACKENDS.format(zone=zone["address"]) + BLOCKS["conf haproxy haproxy.cfg"])
+        proxy = self.lab("run", "proxy", "--", "haproxy", "-db", "-f", self.path("haproxy.cfg"))["address"]
+        daemon = self.watch(f"- {{system: haproxy, name: front, members: ['{proxy}:8404'], backends: [{{match: 'idle-.*', expect: ignore}}]}}\n")
+        daemon.shows("q_backend_usable_servers", 1, 1, 1)
+        self.shell(f"curl -s 'http://{proxy}/{{discovered,sorry,broken,idle-blue}}/[1-20]'")
+        daemon.raises("BackendOnBackup", "backend sorry")
+        daemon.raises("BackendDown", f"backend broken on {proxy}:8404 fails every request")
+        daemon.shows('q_backend_expected_servers{backend="discovered"}', 1)
+        self.write("hosts", "")
+        os.kill(zone["pid"], signal.SIGHUP)
+        daemon.raises("BackendDown", "backend discovered")
+        daemon.says("service discovery returns no address")
+        self.assertEqual(sorted(one["labels"]["backend"] for one in daemon.alerts() if "backend" in one["labels"]), ["broken", "discovered", "sorry"])
+
+    def test_names_that_are_missing_stale_weighted_or_large(self):
+        def zone(name, serial, record):
+            self.write(name + ".zone", f"$TTL 5\n@ SOA ns admin {serial} 3600 600 86400 5\n@ NS ns\ndb A {record}\n")
+            self.write(name + ".conf", NSD.format(self.path(name)))
+            return self.lab("run", name, "--", "nsd", "-d", "-c", self.path(name + ".conf"))["address"]
+
+        new, old, twin = zone("new", 8, "10.0.0.2"), zone("old", 7, "10.0.0.1"), zone("twin", 8, "10.0.0.1")
+        weighted = self.lab("run", "weighted", "--", "/usr/bin/python3", "-c", WEIGHTED)["address"]
+        self.write("hosts", "".join(f"10.0.1.{n} large.example\n" for n in range(1, 121)))
+        resolver = dnsmasq(self, "resolver", "--local=/example/", "--addn-hosts=" + self.path("hosts"), "--local-ttl=5", "--host-record=db.example,10.0.0.2",
+                           "--cname=alias.example,db.example,300")["address"]
+        for server in (new, old, twin, weighted, resolver):
+            self.shell(f"until dig +short +tries=1 +time=1 db.example @{server} | grep -q ^10; do sleep 0.2; done", ["timeout", "60"])
+        targets = {"gone": "names: [gone.example]", "stale": f"names: [db.example], authoritative: [{new}, {old}]",
+                   "twins": f"names: [db.example], authoritative: [{new}, {twin}]", "weighted": f"names: [db.example], authoritative: [{weighted}]",
+                   "managed": "names: [alias.example]", "moved": "names: [alias.example], failover_changes: cname"}
+        daemon = self.watch("".join(f"- {{system: dns, name: {name}, members: [{resolver}], {keys}}}\n" for name, keys in targets.items()), interval="5s")
+        daemon.raises("DnsNameMissing", "gone.example")
+        daemon.raises("DnsServersDisagree", "twins")
+        daemon.raises("DnsTtlTooLong", "moved")
+        daemon.says(rf"{old}:53 db.example: DNS record is out of date: .{{0,60}}its SOA serial is 7, and {new}:53 has 8")
+        daemon.shows('q_dns_behind_seconds{target="weighted"}', 0, 0)
+        daemon.shows('q_dns_ttl_seconds{target="managed"}', 5)
+        self.assertEqual(sorted(one["labels"]["target"] for one in daemon.alerts()
+                                if "Dns" in one["labels"]["alertname"] and one["labels"]["target"] != "stale"), ["gone", "moved", "twins"])
+
+        self.assertIn(" tc ", self.shell(f"dig +ignore +bufsize=1232 large.example @{resolver}"))
+        self.write("quorumwatch.yml", f"targets: [{{system: dns, name: large, names: [large.example], members: [{resolver}]}}]")
+        self.until(lambda one: any("and 115 more" in reading["detail"] for reading in one.all["facts"]["readings"] if "detail" in reading), "all addresses")
 
     def test_a_clock_three_days_ahead_refuses_a_good_certificate(self):
         address, *_ = self.servers("chrony", "--offset", str(3 * 86400))

@@ -89,7 +89,7 @@ tests:
             exp_annotations:
               description: "haproxy broken: backend web on n1 has no usable server."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDown"
-              summary: "Load balancer backend has no usable server."
+              summary: "Load balancer backend cannot serve requests."
   - name: QuorumwatchBackendDegraded
     interval: 1m
     input_series:
@@ -150,6 +150,106 @@ tests:
               description: "dns broken: n1 has been returning a stale address for db.example for 1m 30s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
               summary: "DNS name still resolves to the old address."
+  - name: a backup server that works warns once, and one that fails every request pages once
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_backend_usable_servers{system="haproxy",member="n1",backend="web",target="works"}', values: "1x20"}
+      - {series: 'quorumwatch_backend_expected_servers{system="haproxy",member="n1",backend="web",target="works",expect="automatic"}', values: "4x20"}
+      - {series: 'quorumwatch_backend_on_backup{system="haproxy",member="n1",backend="web",target="works"}', values: "1x20"}
+      - {series: 'quorumwatch_backend_failure_ratio{system="haproxy",member="n1",backend="web",target="works"}', values: "0x20"}
+      - {series: 'quorumwatch_backend_all_requests_failing{system="haproxy",member="n1",backend="web",target="works"}', values: "0x20"}
+      - {series: 'quorumwatch_backend_usable_servers{system="haproxy",member="n1",backend="web",target="fails"}', values: "1x20"}
+      - {series: 'quorumwatch_backend_expected_servers{system="haproxy",member="n1",backend="web",target="fails",expect="automatic"}', values: "4x20"}
+      - {series: 'quorumwatch_backend_on_backup{system="haproxy",member="n1",backend="web",target="fails"}', values: "1x20"}
+      - {series: 'quorumwatch_backend_failure_ratio{system="haproxy",member="n1",backend="web",target="fails"}', values: "1x20"}
+      - {series: 'quorumwatch_backend_all_requests_failing{system="haproxy",member="n1",backend="web",target="fails"}', values: "1x20"}
+      - {series: 'quorumwatch_backend_on_backup{system="haproxy",member="n1",backend="web",target="fine"}', values: "0x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchBackendOnBackup
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "haproxy", target: "works", member: "n1", backend: "web"}
+            exp_annotations:
+              description: "haproxy works: no regular server of backend web on n1 is usable, so its backup servers receive all requests."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup"
+              summary: "Load balancer backend has only backup servers left."
+      - alertname: QuorumwatchBackendDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "critical", system: "haproxy", target: "fails", member: "n1", backend: "web"}
+            exp_annotations:
+              description: "haproxy fails: backend web on n1 fails every request."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDown"
+              summary: "Load balancer backend cannot serve requests."
+      - alertname: QuorumwatchBackendDegraded
+        eval_time: 20m
+        exp_alerts: []
+      - alertname: QuorumwatchBackendFailing
+        eval_time: 20m
+        exp_alerts: []
+  - name: a missing name pages once
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_dns_name_missing{system="dns",name="db",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_dns_behind_seconds{system="dns",name="db",target="broken",member="r"}', values: "0+60x20"}
+      - {series: 'quorumwatch_dns_failover_budget_seconds{system="dns",name="db",target="broken"}', values: "30x20"}
+      - {series: 'quorumwatch_dns_name_missing{system="dns",name="db",target="fine"}', values: "0x19 1"}
+    alert_rule_test:
+      - alertname: QuorumwatchDnsNameMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "critical", system: "dns", target: "broken", name: "db"}
+            exp_annotations:
+              description: "dns broken: no resolver returns an address for db."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing"
+              summary: "DNS name does not resolve."
+      - alertname: QuorumwatchDnsBehind
+        eval_time: 20m
+        exp_alerts: []
+  - name: QuorumwatchDnsServersDisagree
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_dns_authoritative_conflict{system="dns",name="db",target="broken"}', values: "1x20"}
+      - {series: 'quorumwatch_dns_behind_seconds{system="dns",name="db",target="broken",member="a"}', values: "0x20"}
+      - {series: 'quorumwatch_dns_authoritative_conflict{system="dns",name="db",target="known"}', values: "1x20"}
+      - {series: 'quorumwatch_dns_behind_seconds{system="dns",name="db",target="known",member="a"}', values: "0+60x20"}
+      - {series: 'quorumwatch_dns_authoritative_conflict{system="dns",name="db",target="fine"}', values: "0x15 1x5"}
+    alert_rule_test:
+      - alertname: QuorumwatchDnsServersDisagree
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "dns", target: "broken", name: "db"}
+            exp_annotations:
+              description: "dns broken: the authoritative servers return answers for db that have nothing in common."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsServersDisagree"
+              summary: "Authoritative DNS servers return different answers."
+  - name: QuorumwatchCertificateInvalid
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_certificate_invalid{system="certificates",member="n0",reason="wrong_name",target="api"}', values: "1x20"}
+      - {series: 'quorumwatch_certificate_invalid{system="certificates",member="n1",reason="untrusted",target="api"}', values: "1x20"}
+      - {series: 'quorumwatch_certificate_invalid{system="certificates",member="n2",reason="not_yet_valid",target="api"}', values: "1x20"}
+      - {series: 'quorumwatch_certificate_invalid{system="certificates",member="n3",reason="expired",target="api"}', values: "1x20"}
+      - {series: 'quorumwatch_certificate_invalid{system="certificates",member="fine",reason="untrusted",target="api"}', values: "0x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchCertificateInvalid
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n0", reason: "wrong_name"}
+            exp_annotations:
+              description: "certificates api: the certificate of n0 is for another name."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
+              summary: "Clients reject a TLS certificate."
+          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n1", reason: "untrusted"}
+            exp_annotations:
+              description: "certificates api: the certificate of n1 has no valid chain to a trusted CA."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
+              summary: "Clients reject a TLS certificate."
+          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n2", reason: "not_yet_valid"}
+            exp_annotations:
+              description: "certificates api: the certificate of n2 is not valid yet."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
+              summary: "Clients reject a TLS certificate."
   - name: QuorumwatchDnsTtlTooLong
     interval: 1m
     input_series:

@@ -42,7 +42,7 @@ export const infrastructure = (rule: Find): Board => ({
             title: "Usable servers", unit: "short",
             is: "Servers that can receive a new session, and the expected number.",
             absent: "there is no such target, or too little traffic to measure.",
-            runbooks: [rule("BackendDown"), rule("BackendDegraded")],
+            runbooks: [rule("BackendDown"), rule("BackendDegraded"), rule("BackendOnBackup")],
           },
           [least(of("quorumwatch_backend_usable_servers"), "backend"), "{{target}} {{backend}} usable"],
           [worst(of("quorumwatch_backend_expected_servers"), "backend"), "{{target}} {{backend}} expected"],
@@ -82,12 +82,30 @@ export const infrastructure = (rule: Find): Board => ({
         lines(
           {
             title: "TTL", unit: "s",
-            is: "The longest TTL in each name's chain, and the failover budget.",
+            is: "The TTL of the record that a failover changes, and the failover budget.",
             absent: "there is no DNS target, or no reference for the correct address.",
             runbooks: [rule("DnsTtlTooLong")],
           },
           [worst(of("quorumwatch_dns_ttl_seconds"), "name"), "{{target}} {{name}}"],
           [worst(of("quorumwatch_dns_failover_budget_seconds")), "{{target}} budget"],
+        ),
+        lines(
+          {
+            title: "Missing names", unit: "short",
+            is: "1 if no resolver returns an address for the name.",
+            absent: "there is no DNS target, or no resolver responds.",
+            runbooks: [rule("DnsNameMissing")],
+          },
+          [worst(of("quorumwatch_dns_name_missing"), "name"), "{{target}} {{name}}"],
+        ),
+        lines(
+          {
+            title: "Conflicting authoritative servers", unit: "short",
+            is: "1 if two authoritative servers return answers that have nothing in common.",
+            absent: "no DNS target has two authoritative servers that respond.",
+            runbooks: [rule("DnsServersDisagree")],
+          },
+          [worst(of("quorumwatch_dns_authoritative_conflict"), "name"), "{{target}} {{name}}"],
         ),
       ],
     },
@@ -102,6 +120,15 @@ export const infrastructure = (rule: Find): Board => ({
             runbooks: [rule("CertificateExpires"), rule("CertificateOverdue"), rule("CertificateNotLoaded")],
           },
           [least(of("quorumwatch_certificate_expiry_seconds"), "member", "part"), "{{target}} {{member}} {{part}}"],
+        ),
+        lines(
+          {
+            title: "Rejected by clients", unit: "short",
+            is: "1 if a client would reject the member's certificate for its chain, name or dates.",
+            absent: "there is no certificates target that verifies its members.",
+            runbooks: [rule("CertificateInvalid")],
+          },
+          [worst(of("quorumwatch_certificate_invalid"), "member"), "{{target}} {{member}}"],
         ),
         lines(
           {
