@@ -32,10 +32,8 @@ void find_replication(const Picked& samples, Findings& out);
 void find_consumers(const Round& round, const Picked& samples, Memory& memory, Findings& out);
 void find_wires(const Picked& samples, Findings& out);
 void find_clocks(const Picked& samples, Memory& memory, Findings& out);
-/// What single systems say of themselves and no signal judges (an alarm raised, a slot lost).
+/// The faults that metric families describe themselves (MetricFamily::fault).
 void find_states(const Round& round, const Picked& samples, Memory& memory, Findings& out);
-/// Whether find_states() reads this family.
-bool is_state_family(std::string_view family);
 
 /// "leads", "lead": of a count.
 inline std::string_view plural(double count, std::string_view one, std::string_view many) {

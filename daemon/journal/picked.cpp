@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "daemon/journal/finders.hpp"
 #include "daemon/model/metric_names.hpp"
 
 namespace qw::journal {
@@ -18,7 +17,6 @@ constexpr std::uint64_t kForgetAfter = 256;
 }  // namespace
 
 Picker::Topic Picker::topic_of(std::string_view family) {
-  if (is_state_family(family)) return Topic::state;
   if (family.starts_with(metric::kLeaderPrefix) || family.starts_with(metric::kQuorumPrefix) ||
       family.starts_with(metric::kSplitBrainPrefix) || family.starts_with(metric::kLockPrefix))
     return Topic::leadership;
@@ -42,7 +40,8 @@ Picked Picker::pick(const Round& round) {
     if (sample.series->family != family) {
       family = sample.series->family;
       const auto [known, is_new] = topics_.try_emplace(family, Topic::none);
-      if (is_new) known->second = topic_of(family->name);
+      if (is_new)
+        known->second = family->fault.when == FaultWhen::never ? topic_of(family->name) : Topic::state;
       topic = known->second;
     }
     switch (topic) {

@@ -29,14 +29,29 @@ constexpr MetricFamily kCertificateRenewal{
     "the lifetime and at 30 days, minus a margin.",
     "member part"};
 constexpr MetricFamily kCertificateRefused{
-    metric::kCertificateRefusedSeconds, MetricType::gauge,
+    metric::kCertificateRefusedSeconds,
+    MetricType::gauge,
     "Lower bound on how far the member's clock is outside the validity period of a certificate that is valid "
     "by the local clock; reason is expired or not_yet_valid. Absent if no target reads the member's clock.",
-    "member reason"};
+    "member reason",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::clock,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchCertificateRefused",
+     .what = "refuses_certificate",
+     .label = "reason",
+     .text = "member will reject a certificate at the next TLS handshake"}};
 constexpr MetricFamily kCertificateStale{
-    metric::kCertificateFileNewer, MetricType::gauge,
+    metric::kCertificateFileNewer,
+    MetricType::gauge,
     "1 if a file in `files` has a newer certificate for the same subject than the one the member serves.",
-    "member"};
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::target,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchCertificateNotLoaded",
+     .what = "certificate_not_loaded",
+     .text = "server needs a reload or restart to serve the newer certificate"}};
 constexpr MetricFamily kCertificateInvalid{
     "quorumwatch_certificate_invalid",
     MetricType::gauge,

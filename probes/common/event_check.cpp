@@ -11,20 +11,52 @@ namespace {
 
 constexpr MetricFamily kEventsRead{"quorumwatch_events_read_total", MetricType::counter,
                                    "Events read by the event check.", "topic"};
-constexpr MetricFamily kEventsOutOfOrder{metric::kEventsOutOfOrderTotal, MetricType::counter,
+constexpr MetricFamily kEventsOutOfOrder{metric::kEventsOutOfOrderTotal,
+                                         MetricType::counter,
                                          "Events with a lower sequence number than an earlier event in the "
                                          "same stream. A swapped pair counts once.",
-                                         "topic"};
+                                         "topic",
+                                         {.when = journal::FaultWhen::rises,
+                                          .kind = journal::Kind::consumer,
+                                          .severity = journal::Severity::warning,
+                                          .alert = "QuorumwatchEventsOutOfOrder",
+                                          .what = "events_out_of_order",
+                                          .label = "topic",
+                                          .text = "events arrived out of order"}};
 constexpr MetricFamily kEventsMissing{
-    metric::kEventsMissingTotal, MetricType::counter,
-    "Events that had not arrived within missing_after of a later event in the same stream.", "topic"};
-constexpr MetricFamily kEventsDuplicated{metric::kEventsDuplicatedTotal, MetricType::counter,
+    metric::kEventsMissingTotal,
+    MetricType::counter,
+    "Events that had not arrived within missing_after of a later event in the same stream.",
+    "topic",
+    {.when = journal::FaultWhen::rises,
+     .kind = journal::Kind::consumer,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchEventsMissing",
+     .what = "events_missing",
+     .label = "topic",
+     .text = "events are missing"}};
+constexpr MetricFamily kEventsDuplicated{metric::kEventsDuplicatedTotal,
+                                         MetricType::counter,
                                          "Events repeated within the window with the same ID and content.",
-                                         "topic"};
+                                         "topic",
+                                         {.when = journal::FaultWhen::rises,
+                                          .kind = journal::Kind::consumer,
+                                          .severity = journal::Severity::info,
+                                          .what = "events_duplicated",
+                                          .label = "topic",
+                                          .text = "duplicate events arrived"}};
 constexpr MetricFamily kEventsCollisions{
-    metric::kEventsIdCollisionsTotal, MetricType::counter,
+    metric::kEventsIdCollisionsTotal,
+    MetricType::counter,
     "Events with the ID of an earlier event but different content. A deduplicating consumer drops them.",
-    "topic"};
+    "topic",
+    {.when = journal::FaultWhen::rises,
+     .kind = journal::Kind::consumer,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchEventIdCollisions",
+     .what = "event_ids_collide",
+     .label = "topic",
+     .text = "different events have the same ID"}};
 constexpr MetricFamily kEventsUnreadable{"quorumwatch_events_unreadable_total", MetricType::counter,
                                          "Events that are not valid JSON or lack a configured field.",
                                          "topic"};

@@ -24,8 +24,15 @@ const MetricFamily kLockCanaryFailures{
     ""};
 const MetricFamily kLockCanarySeconds{"quorumwatch_lock_canary_seconds", MetricType::gauge,
                                       "Duration of the last lock canary attempt. Absent if it failed.", ""};
-const MetricFamily kLockCanaryUp{metric::kLockCanaryUp, MetricType::gauge,
-                                 "1 if the last lock canary attempt succeeded.", ""};
+const MetricFamily kLockCanaryUp{metric::kLockCanaryUp,
+                                 MetricType::gauge,
+                                 "1 if the last lock canary attempt succeeded.",
+                                 "",
+                                 {.when = journal::FaultWhen::zero,
+                                  .kind = journal::Kind::target,
+                                  .severity = journal::Severity::warning,
+                                  .what = "lock_canary_fails",
+                                  .text = "canary could not acquire and release its lock in time"}};
 const MetricFamily kLockUnreadable{
     "quorumwatch_lock_unreadable", MetricType::gauge,
     "1 while a configured lock cannot be read, absent otherwise; reason is permission, missing, unreadable, "

@@ -7,29 +7,84 @@
 namespace qw::signals {
 
 inline constexpr MetricFamily kMemberServing{
-    metric::kMemberServing, MetricType::gauge,
-    "1 if the member is serving clients, 0 if it responds to probes but refuses clients.", "member"};
+    metric::kMemberServing,
+    MetricType::gauge,
+    "1 if the member is serving clients, 0 if it responds to probes but refuses clients.",
+    "member",
+    {.when = journal::FaultWhen::zero,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchMemberNotServing",
+     .what = "not_serving",
+     .text = "member responds but is not serving clients"}};
 inline constexpr MetricFamily kMembersDown{
-    metric::kMembersDown, MetricType::gauge,
-    "Cluster nodes that this member considers down and that are not known to be running.", "member"};
+    metric::kMembersDown,
+    MetricType::gauge,
+    "Cluster nodes that this member considers down and that are not known to be running.",
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchMemberDown",
+     .what = "sees_dead",
+     .text = "node reports other nodes as down"}};
 inline constexpr MetricFamily kMembersUnseen{
-    metric::kMembersUnseen, MetricType::gauge,
-    "Running nodes that this member considers down, which indicates a network partition.", "member"};
+    metric::kMembersUnseen,
+    MetricType::gauge,
+    "Running nodes that this member considers down, which indicates a network partition.",
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchViewsDiffer",
+     .what = "cut_off",
+     .text = "node cannot reach other running nodes (possible network partition)"}};
 
 inline constexpr MetricFamily kGossipDisputed{
-    metric::kGossipDisputedMembers, MetricType::gauge,
+    metric::kGossipDisputedMembers,
+    MetricType::gauge,
     "Nodes that another server reported as alive and this server did not, in both of the last two gossip "
     "polls. At most 1,000.",
-    "member"};
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchGossipViewsDiffer",
+     .what = "gossip_differs",
+     .text = "server's gossip pool has lost nodes that another server reports as alive"}};
 inline constexpr MetricFamily kMetadataSplit{
-    metric::kRabbitmqMetadataSplit, MetricType::gauge,
-    "1 if the node stores its metadata in Mnesia and is partitioned from another running node.", "member"};
+    metric::kRabbitmqMetadataSplit,
+    MetricType::gauge,
+    "1 if the node stores its metadata in Mnesia and is partitioned from another running node.",
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::split_brain,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchMetadataSplit",
+     .what = "metadata",
+     .text = "node is partitioned from other nodes, and each side has its own queues and bindings"}};
 inline constexpr MetricFamily kFailedReplacements{
-    metric::kCassandraFailedReplacements, MetricType::gauge,
+    metric::kCassandraFailedReplacements,
+    MetricType::gauge,
     "Nodes that started to replace another node and then stopped responding, as seen by this member.",
-    "member"};
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::replication,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchReplacementFailed",
+     .what = "replacement_failed",
+     .text = "node reports a replacement node that went down before it finished joining"}};
 inline constexpr MetricFamily kPrimaryComponents{
-    metric::kMysqlPrimaryComponents, MetricType::gauge,
-    "Partitions of a Galera or multi-primary cluster that claim a majority. Should be 1.", ""};
+    metric::kMysqlPrimaryComponents,
+    MetricType::gauge,
+    "Partitions of a Galera or multi-primary cluster that claim a majority. Should be 1.",
+    "",
+    {.when = journal::FaultWhen::not_one,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchNoMajority",
+     .what = "components",
+     .text = "the cluster has no primary component, or more than one",
+     .flickers = true}};
 
 }  // namespace qw::signals

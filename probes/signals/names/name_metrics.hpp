@@ -5,11 +5,18 @@
 namespace qw::signals {
 
 inline constexpr MetricFamily kDnsBehind{
-    metric::kDnsBehindSeconds, MetricType::gauge,
+    metric::kDnsBehindSeconds,
+    MetricType::gauge,
     "How long the server is known to have returned a stale answer; 0 if the answer is correct. An answer is "
     "stale if it is not the leader's address, or shares no address with the authoritative servers that have "
     "the highest SOA serial (or, without authoritative servers, most resolvers).",
-    "member name"};
+    "member name",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::replication,
+     .severity = journal::Severity::warning,
+     .what = "name_behind",
+     .label = "name",
+     .text = "DNS record is out of date"}};
 inline constexpr MetricFamily kDnsTtl{
     "quorumwatch_dns_ttl_seconds", MetricType::gauge,
     "Highest TTL that any server recently returned for the address record, or for any record of the CNAME "
@@ -21,8 +28,16 @@ inline constexpr MetricFamily kDnsAnswers{"quorumwatch_dns_different_answers", M
                                           "Number of distinct address sets that the resolvers return.",
                                           "name"};
 inline constexpr MetricFamily kDnsStale{
-    metric::kDnsStaleAnswersTotal, MetricType::counter,
-    "Stale answers with a TTL of 0, which a cache returns after the record has expired.", "member name"};
+    metric::kDnsStaleAnswersTotal,
+    MetricType::counter,
+    "Stale answers with a TTL of 0, which a cache returns after the record has expired.",
+    "member name",
+    {.when = journal::FaultWhen::rises,
+     .kind = journal::Kind::replication,
+     .severity = journal::Severity::warning,
+     .what = "stale_answer",
+     .label = "name",
+     .text = "DNS server returned a stale answer after its TTL expired"}};
 inline constexpr MetricFamily kDnsMissing{
     "quorumwatch_dns_name_missing",
     MetricType::gauge,

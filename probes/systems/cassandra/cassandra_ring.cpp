@@ -14,9 +14,16 @@ const MetricFamily kCassandraSchemas{"quorumwatch_cassandra_schema_versions", Me
                                      "report. With several releases, the highest such number.",
                                      ""};
 const MetricFamily kCassandraOddSchema{
-    metric::kCassandraSchemaOdd, MetricType::gauge,
+    metric::kCassandraSchemaOdd,
+    MetricType::gauge,
     "1 if another schema version is at least as common as the member's, among members of the same release.",
-    "member"};
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::replication,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchSchemaDisagreement",
+     .what = "odd_schema",
+     .text = "node's schema version differs from the majority"}};
 const MetricFamily kCassandraReleases{"quorumwatch_cassandra_releases", MetricType::gauge,
                                       "Number of distinct releases among the members, such as 4.1 and 5.0. "
                                       "Schemas are not compared across releases.",

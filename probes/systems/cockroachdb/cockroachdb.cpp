@@ -24,10 +24,17 @@ constexpr MetricFamily kCockroachOffset{"quorumwatch_cockroachdb_clock_offset_ra
                                         "divided by `max_offset`. The node shuts down at 0.8.",
                                         "member"};
 constexpr MetricFamily kCockroachUnavailable{
-    metric::kCockroachdbUnavailableRanges, MetricType::gauge,
+    metric::kCockroachdbUnavailableRanges,
+    MetricType::gauge,
     "Lower bound on the number of ranges that have no quorum or cannot acquire a lease: the highest of three "
     "counts that the node reports.",
-    "member"};
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchRangesUnavailable",
+     .what = "ranges_unavailable",
+     .text = "node has ranges without a quorum or a leaseholder"}};
 constexpr MetricFamily kCockroachUnder{
     "quorumwatch_cockroachdb_under_replicated_ranges", MetricType::gauge,
     "Ranges that the node is responsible for and that have too few live replicas.", "member"};

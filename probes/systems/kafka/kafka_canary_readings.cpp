@@ -18,8 +18,16 @@ const MetricFamily kFailed{"quorumwatch_kafka_canary_failed_total", MetricType::
                            "Canary messages that were rejected or not acknowledged in time.", ""};
 const MetricFamily kReceived{"quorumwatch_kafka_canary_received_total", MetricType::counter,
                              "Canary messages consumed, excluding duplicates.", ""};
-const MetricFamily kLost{metric::kKafkaCanaryLostTotal, MetricType::counter,
-                         "Canary messages that were acknowledged but not consumed in time.", ""};
+const MetricFamily kLost{metric::kKafkaCanaryLostTotal,
+                         MetricType::counter,
+                         "Canary messages that were acknowledged but not consumed in time.",
+                         "",
+                         {.when = journal::FaultWhen::rises,
+                          .kind = journal::Kind::consumer,
+                          .severity = journal::Severity::critical,
+                          .alert = "QuorumwatchCanaryLost",
+                          .what = "canary_lost",
+                          .text = "canary messages were acknowledged but never consumed"}};
 const MetricFamily kLate{"quorumwatch_kafka_canary_late_total", MetricType::counter,
                          "Canary messages that were counted as lost but consumed later.", ""};
 const MetricFamily kDuplicated{"quorumwatch_kafka_canary_duplicated_total", MetricType::counter,

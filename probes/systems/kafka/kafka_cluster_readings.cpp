@@ -30,21 +30,39 @@ constexpr MetricFamily kKafkaLeaderless{
     .name = metric::kKafkaPartitionsLeaderless,
     .type = MetricType::gauge,
     .help = "Partitions without a live leader. They cannot be read or written.",
-    .labels = ""};
+    .labels = "",
+    .fault = {.when = journal::FaultWhen::not_zero,
+              .kind = journal::Kind::election,
+              .severity = journal::Severity::critical,
+              .alert = "QuorumwatchPartitionsLeaderless",
+              .what = "partitions_leaderless",
+              .text = "partitions are offline because they have no live leader"}};
 constexpr MetricFamily kKafkaUnderReplicated{
     .name = metric::kKafkaPartitionsUnderReplicated,
     .type = MetricType::gauge,
     .help =
         "Partitions with fewer in-sync replicas (ISR) than expected. Replicas that are being reassigned to "
         "another broker do not count as missing.",
-    .labels = ""};
+    .labels = "",
+    .fault = {.when = journal::FaultWhen::not_zero,
+              .kind = journal::Kind::replication,
+              .severity = journal::Severity::warning,
+              .alert = "QuorumwatchPartitionsUnderReplicated",
+              .what = "under_replicated",
+              .text = "partitions are under-replicated"}};
 constexpr MetricFamily kKafkaUnderMinIsr{
     .name = metric::kKafkaPartitionsUnderMinIsr,
     .type = MetricType::gauge,
     .help =
         "Partitions with fewer in-sync replicas than min.insync.replicas, so writes with acks=all fail. "
         "Absent if unknown.",
-    .labels = ""};
+    .labels = "",
+    .fault = {.when = journal::FaultWhen::not_zero,
+              .kind = journal::Kind::replication,
+              .severity = journal::Severity::critical,
+              .alert = "QuorumwatchPartitionsUnderMinIsr",
+              .what = "under_min_isr",
+              .text = "partitions reject acks=all writes because the ISR is below min.insync.replicas"}};
 constexpr MetricFamily kKafkaNotPreferred{
     .name = "quorumwatch_kafka_partitions_not_preferred",
     .type = MetricType::gauge,

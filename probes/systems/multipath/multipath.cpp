@@ -27,13 +27,27 @@ constexpr MetricFamily kPathsExpected{
 constexpr MetricFamily kPathFaults{"quorumwatch_multipath_path_faults_total", MetricType::counter,
                                    "Path failures of the device.", "map"};
 constexpr MetricFamily kPathsQueueing{
-    metric::kMultipathIoWaits, MetricType::gauge,
+    metric::kMultipathIoWaits,
+    MetricType::gauge,
     "Whether the device has no usable path and is queueing I/O, which makes programs hang without an error.",
-    "map"};
+    "map",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::target,
+     .severity = journal::Severity::critical,
+     .what = "io_waits",
+     .label = "map",
+     .text = "multipath device has no paths left, and I/O is blocked"}};
 constexpr MetricFamily kPathsLeftover{
-    metric::kMultipathLeftover, MetricType::gauge,
+    metric::kMultipathLeftover,
+    MetricType::gauge,
     "Whether the device has no usable path and is not in use, which indicates that its volume was removed.",
-    "map"};
+    "map",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::target,
+     .severity = journal::Severity::info,
+     .what = "leftover",
+     .label = "map",
+     .text = "unused multipath map has no paths and may capture a new volume; remove it with multipath -f"}};
 constexpr const MetricFamily* kMultipathFamilies[] = {&kMultipathMaps, &kPathsUsable, &kPathsStandby,
                                                       &kPathsExpected, &kPathFaults,  &kPathsQueueing,
                                                       &kPathsLeftover};

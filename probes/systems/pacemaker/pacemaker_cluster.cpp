@@ -8,29 +8,78 @@ namespace qw::probes {
 namespace {
 
 constexpr MetricFamily kPacemakerQuorate{
-    metric::kPacemakerQuorate, MetricType::gauge,
-    "1 if the node's partition has quorum. In a two-node cluster, both partitions keep quorum.", "member"};
+    metric::kPacemakerQuorate,
+    MetricType::gauge,
+    "1 if the node's partition has quorum. In a two-node cluster, both partitions keep quorum.",
+    "member",
+    {.when = journal::FaultWhen::zero,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::warning,
+     .alert = "QuorumwatchPartitionWithoutQuorum",
+     .what = "inquorate",
+     .text = "node is in a partition without quorum"}};
 constexpr MetricFamily kPacemakerUnclean{
-    metric::kPacemakerUncleanNodes, MetricType::gauge,
+    metric::kPacemakerUncleanNodes,
+    MetricType::gauge,
     "Nodes that are lost and not yet fenced. Their resources are not recovered until they are fenced.",
-    "member"};
-constexpr MetricFamily kPacemakerStandby{metric::kPacemakerStandbyNodes, MetricType::gauge,
-                                         "Nodes in standby mode.", "member"};
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::warning,
+     .what = "unclean",
+     .text = "node is waiting for unclean nodes to be fenced"}};
+constexpr MetricFamily kPacemakerStandby{metric::kPacemakerStandbyNodes,
+                                         MetricType::gauge,
+                                         "Nodes in standby mode.",
+                                         "member",
+                                         {.when = journal::FaultWhen::not_zero,
+                                          .kind = journal::Kind::quorum,
+                                          .severity = journal::Severity::info,
+                                          .what = "standby",
+                                          .text = "nodes are in standby"}};
 constexpr MetricFamily kPacemakerMaintenance{
-    metric::kPacemakerMaintenanceNodes, MetricType::gauge,
+    metric::kPacemakerMaintenanceNodes,
+    MetricType::gauge,
     "Nodes in maintenance mode (all nodes if the cluster is). Pacemaker does not monitor their resources.",
-    "member"};
-constexpr MetricFamily kPacemakerFencing{metric::kPacemakerFencingReady, MetricType::gauge,
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::target,
+     .severity = journal::Severity::info,
+     .what = "maintenance",
+     .text = "resources on nodes in maintenance mode are not monitored"}};
+constexpr MetricFamily kPacemakerFencing{metric::kPacemakerFencingReady,
+                                         MetricType::gauge,
                                          "0 if fencing is disabled, no fencing device is running, or fencing "
                                          "failed for a node that is still unclean. Absent for a single node.",
-                                         "member"};
-constexpr MetricFamily kPacemakerFenced{metric::kPacemakerFencedTotal, MetricType::counter,
+                                         "member",
+                                         {.when = journal::FaultWhen::zero,
+                                          .kind = journal::Kind::quorum,
+                                          .severity = journal::Severity::warning,
+                                          .alert = "QuorumwatchFencingUnavailable",
+                                          .what = "no_fencing",
+                                          .text = "fencing cannot stop a lost node"}};
+constexpr MetricFamily kPacemakerFenced{metric::kPacemakerFencedTotal,
+                                        MetricType::counter,
                                         "Nodes fenced, according to the cluster's fencing history.",
-                                        "member"};
-constexpr MetricFamily kPacemakerTakeover{metric::kPacemakerUnfencedTakeover, MetricType::gauge,
-                                          "1 if this node started a resource that a lost node ran and may "
-                                          "still be running. Present only if fencing is disabled.",
-                                          "member scope"};
+                                        "member",
+                                        {.when = journal::FaultWhen::rises,
+                                         .kind = journal::Kind::quorum,
+                                         .severity = journal::Severity::warning,
+                                         .what = "fenced_node",
+                                         .text = "a node was fenced"}};
+constexpr MetricFamily kPacemakerTakeover{
+    metric::kPacemakerUnfencedTakeover,
+    MetricType::gauge,
+    "1 if this node started a resource that a lost node ran and may "
+    "still be running. Present only if fencing is disabled.",
+    "member scope",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::split_brain,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchUnfencedTakeover",
+     .what = "takeover",
+     .label = "scope",
+     .text = "node started a resource that may still be running on an unfenced node"}};
 constexpr const MetricFamily* kPacemakerFamilies[] = {
     &kPacemakerQuorate, &kPacemakerUnclean,  &kPacemakerStandby, &kPacemakerMaintenance, &kPacemakerFencing,
     &kPacemakerFenced,  &kPacemakerTakeover, &kMembersDown,      &kMembersUnseen};

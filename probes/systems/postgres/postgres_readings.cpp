@@ -10,16 +10,30 @@ namespace qw::probes {
 const MetricFamily kPostgresReadOnly{
     "quorumwatch_postgres_read_only", MetricType::gauge,
     "1 if default_transaction_read_only is on in the primary's server configuration.", "member"};
-const MetricFamily kPostgresReplayPaused{metric::kPostgresReplayPaused, MetricType::gauge,
-                                         "1 if WAL replay is paused on the standby.", "member"};
+const MetricFamily kPostgresReplayPaused{metric::kPostgresReplayPaused,
+                                         MetricType::gauge,
+                                         "1 if WAL replay is paused on the standby.",
+                                         "member",
+                                         {.when = journal::FaultWhen::not_zero,
+                                          .kind = journal::Kind::replication,
+                                          .severity = journal::Severity::info,
+                                          .what = "replay_paused",
+                                          .text = "WAL replay is paused"}};
 const MetricFamily kPostgresSynchronous{
     "quorumwatch_postgres_synchronous_standbys", MetricType::gauge,
     "Number of streaming synchronous standbys. Absent if synchronous_standby_names is empty.", "member"};
 const MetricFamily kPostgresCommitsHanging{
-    metric::kPostgresCommitsHanging, MetricType::gauge,
+    metric::kPostgresCommitsHanging,
+    MetricType::gauge,
     "Commits blocked on synchronous standbys: too few standbys are connected, or the commit was already "
     "waiting at the previous probe. Absent if synchronous_standby_names is empty.",
-    "member"};
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::replication,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchCommitsHang",
+     .what = "commits_hang",
+     .text = "commits are blocked waiting for synchronous standbys"}};
 const MetricFamily kPostgresSlotActive{
     "quorumwatch_postgres_slot_active", MetricType::gauge,
     "1 if the replication slot is in use. Absent for a standby's synchronized copy of a slot on the primary.",
@@ -28,8 +42,17 @@ const MetricFamily kPostgresSlotRetained{metric::kPostgresSlotRetainedBytes, Met
                                          "WAL that the server retains for the replication slot.",
                                          "member slot"};
 const MetricFamily kPostgresSlotLost{
-    metric::kPostgresSlotLost, MetricType::gauge,
-    "1 if WAL required by the replication slot has been removed (max_slot_wal_keep_size).", "member slot"};
+    metric::kPostgresSlotLost,
+    MetricType::gauge,
+    "1 if WAL required by the replication slot has been removed (max_slot_wal_keep_size).",
+    "member slot",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::replication,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchSlotLost",
+     .what = "slot_lost",
+     .label = "slot",
+     .text = "WAL required by the replication slot has been removed"}};
 const MetricFamily kPostgresHidden{"quorumwatch_postgres_hidden", MetricType::gauge,
                                    "1 for each part that the role lacks permission to read: identity, "
                                    "receiver, senders, slots, commits or history (timeline history).",

@@ -10,10 +10,17 @@
 
 namespace qw::probes {
 
-const MetricFamily kSlotsUnserved{metric::kSlotsUnserved, MetricType::gauge,
+const MetricFamily kSlotsUnserved{metric::kSlotsUnserved,
+                                  MetricType::gauge,
                                   "Redis Cluster hash slots whose master is missing or unreachable, "
                                   "according to at least half of the responding nodes.",
-                                  ""};
+                                  "",
+                                  {.when = journal::FaultWhen::not_zero,
+                                   .kind = journal::Kind::election,
+                                   .severity = journal::Severity::critical,
+                                   .alert = "QuorumwatchSlotsUnserved",
+                                   .what = "slots_unserved",
+                                   .text = "hash slots are unavailable because no live master serves them"}};
 const MetricFamily kRedisFailedNodes{"quorumwatch_redis_failed_nodes", MetricType::gauge,
                                      "Number of Redis Cluster nodes that CLUSTER NODES flags as failed.", ""};
 const MetricFamily kRedisShardReplicas{"quorumwatch_redis_shard_replicas", MetricType::gauge,

@@ -11,16 +11,33 @@ namespace qw::probes {
 
 using wire::RedisRole;
 
-const MetricFamily kSentinelTilt{metric::kSentinelTilt, MetricType::gauge,
+const MetricFamily kSentinelTilt{metric::kSentinelTilt,
+                                 MetricType::gauge,
                                  "1 if the Sentinel is in TILT mode, in which it monitors but does not act.",
-                                 "member"};
+                                 "member",
+                                 {.when = journal::FaultWhen::not_zero,
+                                  .kind = journal::Kind::quorum,
+                                  .severity = journal::Severity::critical,
+                                  .alert = "QuorumwatchNoFailOver",
+                                  .what = "tilt",
+                                  .text = "Sentinel is in TILT mode and will not start a failover",
+                                  .needs_all = true}};
 const MetricFamily kSentinelQuorum{
     "quorumwatch_sentinel_quorum", MetricType::gauge,
     "Number of Sentinels that must agree that the master is down, as configured on this Sentinel.", "member"};
-const MetricFamily kSentinelQuorumReachable{metric::kSentinelQuorumReachable, MetricType::gauge,
-                                            "1 if this Sentinel can reach enough of the master's Sentinels "
-                                            "to agree on a failure and authorize a failover.",
-                                            "member"};
+const MetricFamily kSentinelQuorumReachable{
+    metric::kSentinelQuorumReachable,
+    MetricType::gauge,
+    "1 if this Sentinel can reach enough of the master's Sentinels "
+    "to agree on a failure and authorize a failover.",
+    "member",
+    {.when = journal::FaultWhen::zero,
+     .kind = journal::Kind::quorum,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchNoFailOver",
+     .what = "sentinels_unreachable",
+     .text = "Sentinel reaches too few other Sentinels to authorize a failover",
+     .needs_all = true}};
 const MetricFamily kSentinelMasterDown{"quorumwatch_sentinel_master_down", MetricType::gauge,
                                        "1 if this Sentinel considers the master down; kind is subjective "
                                        "(SDOWN, its own view) or objective (ODOWN, a quorum agrees).",

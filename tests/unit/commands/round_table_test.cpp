@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "daemon/commands/columns.hpp"
+#include "probes/common/member_metrics.hpp"
 #include "probes/signals/judgement.hpp"
 
 namespace qw {
@@ -201,9 +202,9 @@ TEST_F(TableTest, TwoLeadersWithinTheTimeOfAFailOverAreSaidToBeSo) {
 }
 
 TEST_F(TableTest, WhatTheSystemItselfComplainsOfIsThere) {
-  static constexpr MetricFamily kAlarm{"quorumwatch_alarm_active", MetricType::gauge, "x", "member alarm"};
   claim("a:1", Claim::leader);
-  readings.push_back({.family = &kAlarm, .labels = {{"member", "a:1"}, {"alarm", "NOSPACE"}}, .value = 1});
+  readings.push_back(
+      {.family = &probes::kAlarmActive, .labels = {{"member", "a:1"}, {"alarm", "NOSPACE"}}, .value = 1});
   EXPECT_THAT(print(), HasSubstr("a:1 NOSPACE: the cluster has raised this alarm"));
 }
 

@@ -31,6 +31,10 @@ class Rounds {
     samples_.add(family("quorumwatch_" + std::string(metric)), value, labels);
     return *this;
   }
+  Rounds& say(const MetricFamily& metric, double value, std::initializer_list<Samples::Label> labels = {}) {
+    samples_.add(metric, value, labels);
+    return *this;
+  }
   Rounds& silent(std::string member, std::string why = "connection refused") {
     unanswered_.push_back(
         {.member = std::move(member), .asked = {}, .error = Error(ErrorKind::refused, std::move(why))});

@@ -434,16 +434,45 @@ TEST(Watch, ClocksAreProvedSkewedAndSet) {
   EXPECT_THAT(words(watch.on_round(other.good(3))), ElementsAre("happened own_step forward"));
 }
 
-TEST(Watch, WhatSystemsSayOfThemselvesIsToldToo) {
+TEST(Watch, AFamilyDescribesItsOwnEvents) {
+  static constexpr MetricFamily kAlarm{"alarm",
+                                       MetricType::gauge,
+                                       "x",
+                                       "member alarm",
+                                       {.when = FaultWhen::not_zero, .what = "alarm", .label = "alarm"}};
+  static constexpr MetricFamily kServing{
+      "serving", MetricType::gauge, "x", "member", {.when = FaultWhen::zero, .what = "not_serving"}};
+  static constexpr MetricFamily kLost{
+      "lost", MetricType::counter, "x", "", {.when = FaultWhen::rises, .what = "lost"}};
   Watch watch;
-  Rounds rounds("postgres", "orders");
-  rounds.say("postgres_commits_hanging", 3, {{"member", "a:5432"}});
-  rounds.say("alarm_active", 1, {{"member", "a:1"}, {"alarm", "NOSPACE"}});
-  EXPECT_THAT(words(watch.on_round(rounds.good(0))),
-              ElementsAre("began alarm a:1 NOSPACE", "began commits_hang a:5432"));
-  rounds.say("postgres_commits_hanging", 0, {{"member", "a:5432"}});
-  rounds.say("alarm_active", 0, {{"member", "a:1"}, {"alarm", "NOSPACE"}});
-  EXPECT_EQ(watch.on_round(rounds.good(1)).size(), 2U);
+  Rounds rounds;
+  const auto round = [&](int second, double alarm, double serving, double lost) {
+    rounds.say(kAlarm, alarm, {{"member", "a:1"}, {"alarm", "NOSPACE"}});
+    rounds.say(kServing, serving, {{"member", "b:1"}}).say(kLost, lost);
+    return words(watch.on_round(rounds.good(second)));
+  };
+  EXPECT_THAT(round(0, 1, 0, 5),
+              testing::UnorderedElementsAre("began alarm a:1 NOSPACE", "began not_serving b:1"));
+  EXPECT_THAT(round(1, 0, 1, 6), testing::UnorderedElementsAre("ended alarm a:1 NOSPACE",
+                                                               "ended not_serving b:1", "happened lost"));
+}
+
+TEST(Watch, AFaultThatNeedsAllMembersIsAWarningUntilThen) {
+  static constexpr MetricFamily kTilt{
+      "tilt",
+      MetricType::gauge,
+      "x",
+      "member",
+      {.when = FaultWhen::not_zero, .severity = Severity::critical, .what = "tilt", .needs_all = true}};
+  Watch watch;
+  Rounds rounds;
+  for (const int second : {0, 1}) {
+    watch.on_round(
+        rounds.say(kTilt, 1, {{"member", "a:1"}}).say(kTilt, second, {{"member", "b:1"}}).good(second));
+    ASSERT_EQ(std::ssize(watch.conditions()), 1 + second);
+    for (const auto& condition : watch.conditions())
+      EXPECT_EQ(condition.severity, second == 0 ? Severity::warning : Severity::critical);
+  }
 }
 
 TEST(Watch, WarningsStandAsLongAsTheyAreTold) {

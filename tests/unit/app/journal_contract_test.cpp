@@ -1,0 +1,73 @@
+// The journal and the built-in alerts must agree on what is a fault, and on its severity.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "daemon/app/builtin_rules.hpp"
+#include "daemon/base/text.hpp"
+#include "daemon/commands/reference.hpp"
+#include "daemon/journal/event.hpp"
+#include "daemon/rules/rule_file.hpp"
+#include "daemon/rules/selectors.hpp"
+
+namespace qw {
+namespace {
+
+/// The severity label of each built-in alert, by the metrics that it reads.
+std::map<std::string, std::map<std::string, std::string>> alerts_by_metric() {
+  std::map<std::string, std::map<std::string, std::string>> out;
+  for (const auto& file : builtin_rule_files()) {
+    const auto read = rules::read_rule_file(file.text, std::string(file.name));
+    for (const auto& group : read.groups) {
+      for (const auto& rule : group.rules) {
+        const auto severity = std::ranges::find(rule->labels, "severity", &rules::NamedTemplate::name);
+        if (severity == rule->labels.end()) continue;
+        for (const auto& selector : rules::selectors_of(*rule->expr))
+          out[std::string(selector.name())][rule->name] = severity->text.text();
+      }
+    }
+  }
+  return out;
+}
+
+TEST(JournalContract, AFaultHasTheSeverityOfItsAlert) {
+  const std::map<std::string_view, std::string_view> routine{
+      {"quorumwatch_dns_behind_seconds",
+       "every failover leaves stale answers; the alert waits for the budget"},
+      {"quorumwatch_pacemaker_maintenance_nodes", "maintenance is planned; the alert is for a forgotten one"},
+      {"quorumwatch_pacemaker_unclean_nodes",
+       "every lost node is unclean until it is fenced; the alert is for failed fencing"}};
+  auto alerts = alerts_by_metric();
+  int compared = 0;
+  for (const auto& family : all_families()) {
+    const auto& fault = family.fault;
+    if (fault.when == journal::FaultWhen::never) continue;
+    const auto& readers = alerts[std::string(family.name)];
+    if (fault.alert.empty()) {
+      EXPECT_EQ(readers.empty(), !routine.contains(family.name))
+          << family.name << ": name the alert that reads it in its `fault`";
+      continue;
+    }
+    EXPECT_THAT(readers, testing::Contains(testing::Pair(std::string(fault.alert),
+                                                         std::string(journal::name(fault.severity)))))
+        << family.name;
+    ++compared;
+  }
+  EXPECT_GT(compared, 30);
+}
+
+TEST(JournalContract, AFaultNamesEachSeriesOfItsFamily) {
+  for (const auto& family : all_families()) {
+    const auto& fault = family.fault;
+    if (fault.when == journal::FaultWhen::never) continue;
+    EXPECT_FALSE(fault.what.empty() || fault.text.empty()) << family.name;
+    for (const auto label : split(family.labels, ' '))
+      EXPECT_TRUE(label.empty() || label == "member" || label == fault.label) << family.name << ": " << label;
+  }
+}
+
+}  // namespace
+}  // namespace qw
