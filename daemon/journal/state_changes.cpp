@@ -65,7 +65,8 @@ void find_states(const Round& round, const Picked& samples, Memory& memory, Find
                                           ? std::string(fault.text)
                                           : fmt::format("{}: {}", fault.text, detail->second),
                               .evidence = {{std::string(family.name), print_number(sample.value)}},
-                              .flickers = fault.flickers};
+                              .flickers = fault.flickers,
+                              .size = sample.value};
     if (fault.when != FaultWhen::rises) {
       out.judge(is_faulty(sample) ? 1.0 : 0.0, std::move(finding));
     } else if (memory.counters.rise(sample) > 0) {
