@@ -27,6 +27,8 @@ constexpr Nanoseconds kElection = std::chrono::milliseconds(200);
 constexpr Nanoseconds kSettling = std::chrono::seconds(12);
 /// A word that is not allowed leaves a line in the server's log each time.
 constexpr Nanoseconds kAskRefusedAgain = std::chrono::minutes(10);
+/// A Keeper observer's zxid is within this many transactions, plus 1%, of the ensemble's.
+constexpr std::uint64_t kObserverLag = 100;
 
 struct Said {
   wire::ZookeeperState state;
@@ -78,7 +80,23 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     co_return ZookeeperAnswer{member.name(), told->asked, Said{.state = *state}};
   }
 
-  Facts read(std::span<const ZookeeperAnswer> answers) override {
+  /// A ClickHouse Keeper observer reports `standalone`, because it is not a follower and has no followers.
+  /// Unlike a separate server, it shares the ensemble's zxid.
+  bool is_keeper_observer(const ZookeeperAnswer& answer, std::span<const ZookeeperAnswer> answers) const {
+    if (!answer.said.state.keeper || !answer.said.alone()) return false;
+    if (observers_.contains(answer.member)) return true;
+    return std::ranges::any_of(answers, [own = answer.said.state.zxid](const ZookeeperAnswer& other) {
+      const auto& state = other.said.state;
+      const auto [low, high] = std::minmax(own, state.zxid);
+      return state.keeper && state.mode && !other.said.alone() && high - low <= kObserverLag + high / 100;
+    });
+  }
+
+  Facts read(std::span<const ZookeeperAnswer> replies) override {
+    std::vector<ZookeeperAnswer> answers(replies.begin(), replies.end());
+    for (auto& answer : answers) {
+      if (is_keeper_observer(answer, replies)) answer.said.state.mode = ZookeeperMode::observer;
+    }
     Facts facts;
     facts.traits = {.fencing = Fencing::fenced,
                     .failure_detection = kElection,
@@ -192,7 +210,8 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
          .lineage = "ensemble",
          .voters = *followers.voters,
          .learners = 0,
-         .heard_from = followers.synced ? std::optional(*followers.synced + 1) : std::nullopt});
+         .heard_from = followers.synced ? std::optional(std::min(*followers.synced + 1, *followers.voters))
+                                        : std::nullopt});
   }
 
   std::string leader_;                  ///< who led last

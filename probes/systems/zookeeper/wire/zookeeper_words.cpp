@@ -1,5 +1,6 @@
 #include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "daemon/base/text.hpp"
@@ -57,13 +58,18 @@ Result<ZookeeperState> parse_zookeeper_srvr(std::string_view text) {
 
 ZookeeperFollowers parse_zookeeper_mntr(std::string_view text) {
   ZookeeperFollowers out;
+  unsigned non_voting = 0;
   for (const auto line : split(text, '\n')) {
     const auto tab = line.find('\t');
     if (tab == std::string_view::npos) continue;
     const auto name = line.substr(0, tab);
     if (name == "zk_quorum_size") out.voters = count_of(trim(line.substr(tab + 1)));
     if (name == "zk_synced_followers") out.synced = count_of(trim(line.substr(tab + 1)));
+    if (name == "zk_synced_non_voting_followers")
+      non_voting = count_of(trim(line.substr(tab + 1))).value_or(0);
   }
+  // A server that was removed with `reconfig` and still runs is counted among the synced followers.
+  if (out.synced) *out.synced -= std::min(*out.synced, non_voting);
   return out;
 }
 

@@ -49,6 +49,24 @@ TEST(Zookeeper, TheLeaderTellsWhoIsInSyncWhereItMay) {
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 0);
 }
 
+TEST(Zookeeper, AFollowerWithoutAVoteDoesNotRaiseTheFailureTolerance) {
+  const auto leader = [](int synced, int non_voting) {
+    auto words = srvr("leader");
+    words["mntr"] =
+        fmt::format("zk_synced_followers\t{}\nzk_synced_non_voting_followers\t{}\nzk_quorum_size\t3\n",
+                    synced, non_voting);
+    return words;
+  };
+  EXPECT_EQ(Ensemble({leader(3, 1), srvr("follower"), srvr("follower")})
+                .value("quorumwatch_quorum_failures_tolerated"),
+            1);
+  EXPECT_EQ(Ensemble({leader(2, 1), srvr("follower"), {}}).value("quorumwatch_quorum_failures_tolerated"), 0);
+  EXPECT_EQ(Ensemble({leader(3, 0), srvr("follower"), srvr("follower")})
+                .value("quorumwatch_quorum_failures_tolerated"),
+            1)
+      << "more members are in sync than can vote";
+}
+
 TEST(Zookeeper, NobodyLeadsWhereAMajorityServesNobody) {
   Ensemble three({says(kElecting), says(kElecting), {}});
   EXPECT_EQ(three.value("quorumwatch_leaders"), 0);
@@ -133,6 +151,26 @@ TEST(Zookeeper, KeeperHasNoEpochAndItsElectionsCountByTheLeader) {
   three.look_again();
   EXPECT_EQ(three.value("quorumwatch_leader_elections_total"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_epoch_regressions_total"), 0);
+}
+
+TEST(Zookeeper, AStandaloneKeeperIsAnObserverOnlyIfItSharesTheZxid) {
+  const auto keeper = [](std::string_view mode, std::string_view zxid) {
+    return srvr(mode, zxid, "ClickHouse Keeper");
+  };
+  const auto follower = keeper("follower", "90000");
+  Ensemble four({keeper("leader", "90000"), follower, follower, keeper("standalone", "89950")});
+  four.member(0) = keeper("leader", "99000");
+  four.member(1) = four.member(2) = keeper("follower", "99000");
+  four.look_again();
+  EXPECT_EQ(four.value("quorumwatch_leaders"), 1);
+  EXPECT_EQ(four.value("quorumwatch_split_brain"), 0);
+  EXPECT_EQ(four.value("quorumwatch_quorum_members"), 3);
+  EXPECT_EQ(four.value("quorumwatch_quorum_failures_tolerated"), 1);
+  EXPECT_EQ(four.value("quorumwatch_replication_lag_entries", "member", four.name(3)), 9050);
+
+  Ensemble apart({keeper("leader", "90000"), follower, follower, keeper("standalone", "12")});
+  apart.look_again();
+  EXPECT_EQ(apart.value("quorumwatch_split_brain", "kind", "identity"), 1);
 }
 
 TEST(Zookeeper, SaysWhyItGetsNoAnswer) {
