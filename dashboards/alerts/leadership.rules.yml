@@ -169,9 +169,11 @@ groups:
             {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
-      # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one.
+      # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one,
+      # including a Consul datacenter whose dead server was removed by autopilot.
       - alert: QuorumwatchQuorumAtRisk
-        expr: quorumwatch_quorum_failures_tolerated == 0 and quorumwatch_quorum_members > 2
+        expr: >-
+          quorumwatch_quorum_failures_tolerated == 0 and (quorumwatch_quorum_members > 2 or quorumwatch_quorum_expected_members > 2)
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -52,6 +52,7 @@ class MemberProbe : public Probe {
     }
     facts.unanswered = std::move(unanswered);
     if (more && !answers.empty()) co_await ask_cluster(answers, facts, deadline);
+    if (!second_look) co_await add_history(facts);
     finish(facts, second_look);
     co_return facts;
   }
@@ -67,6 +68,8 @@ class MemberProbe : public Probe {
                                  SteadyTime /*deadline*/) {
     co_return;
   }
+  /// Once per round, for facts that are kept in Bookmarks. Takes no time from the members.
+  virtual Task<void> add_history(Facts& /*facts*/) { co_return; }
   /// The last word on the facts of a look, among which are those who did not answer.
   virtual void finish(Facts& /*facts*/, bool /*second_look*/) {}
 

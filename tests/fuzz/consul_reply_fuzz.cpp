@@ -14,6 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (servers && servers->size() > size) std::abort();
   static_cast<void>(qw::wire::parse_consul_gossip(text));
   static_cast<void>(qw::wire::parse_consul_key(text));
+  static_cast<void>(qw::wire::parse_consul_semaphore(text));
   static_cast<void>(qw::wire::parse_consul_session(text));
   static_cast<void>(qw::wire::parse_consul_new_session(text));
   return 0;

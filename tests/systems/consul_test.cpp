@@ -74,6 +74,10 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
     });
     if (how != "leave" && !at_risk) expect_alert(target, "QuorumwatchQuorumAtRisk");
     if (how == "leave") {
+      // The Raft configuration no longer has the server, as after autopilot's cleanup.
+      target.until([](const Round& now) { return value(now, "quorumwatch_quorum_members") == 2; });
+      EXPECT_EQ(value(expect_alert(target, "QuorumwatchQuorumAtRisk"), "quorumwatch_quorum_expected_members"),
+                3);
       EXPECT_EQ(count(round, "quorumwatch_leader_elections_total", "cause", "planned"), planned + 1);
     }
     if (how == "leave") target.until([&](const Round&) { return lab.node(leader.name).state == "dead"; });

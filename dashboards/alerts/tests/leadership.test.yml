@@ -153,6 +153,24 @@ tests:
               description: "etcd broken: for more than 5 minutes, the cluster has been unable to tolerate another voter failure."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk"
               summary: "Cluster will lose quorum if one more voter fails."
+  - name: QuorumwatchQuorumAtRisk after a dead server was removed
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="consul",target="shrunk"}', values: "0x10"}
+      - {series: 'quorumwatch_quorum_members{system="consul",target="shrunk"}', values: "2x10"}
+      - {series: 'quorumwatch_quorum_expected_members{system="consul",target="shrunk"}', values: "3x10"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="consul",target="pair"}', values: "0x10"}
+      - {series: 'quorumwatch_quorum_members{system="consul",target="pair"}', values: "2x10"}
+      - {series: 'quorumwatch_quorum_expected_members{system="consul",target="pair"}', values: "2x10"}
+    alert_rule_test:
+      - alertname: QuorumwatchQuorumAtRisk
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "consul", target: "shrunk"}
+            exp_annotations:
+              description: "consul shrunk: for more than 5 minutes, the cluster has been unable to tolerate another voter failure."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk"
+              summary: "Cluster will lose quorum if one more voter fails."
   - name: QuorumwatchLeaderViewsDisagree
     interval: 1m
     input_series:

@@ -16,6 +16,7 @@
 #include "probes/common/same_server.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
 #include "probes/systems/consul/consul_locks.hpp"
+#include "probes/systems/consul/consul_voters.hpp"
 
 namespace qw::probes {
 namespace {
@@ -47,7 +48,8 @@ class Consul final : public MemberProbe<HttpMember, Said> {
       : MemberProbe(context.clock, std::move(members)),
         clock_profile_(options.clock_profile),
         same_(options.access),
-        locks_(context, options.locks) {}
+        locks_(context, options.locks),
+        voters_(std::make_shared<ConsulVoters>(context)) {}
 
   void inherit(Probe& before) override {
     auto* const other = dynamic_cast<Consul*>(&before);
@@ -59,6 +61,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     gossip_ = other->gossip_;
     locks_ = other->locks_;
     holders_ = other->holders_;
+    voters_ = other->voters_;
   }
 
  private:
@@ -95,6 +98,10 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     co_await locks_.ask(store, clock(), into, deadline);
   }
 
+  Task<void> add_history(Facts& facts) override {
+    if (!facts.claims.empty() && !several_datacenters()) co_await voters_->report(facts);
+  }
+
   void finish(Facts& facts, bool /*second_look*/) override {
     same_.join(facts);
     if (!several_datacenters()) return;
@@ -129,7 +136,10 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     }
     for (const auto& answer : answers) {
       const auto& self = answer.said.self;
-      if (self.state == ConsulState::leader) leaders_[self.datacenter] = {answer.member, self.name_hash};
+      if (self.state != ConsulState::leader) continue;
+      leaders_[self.datacenter] = {answer.member, self.name_hash};
+      const auto voters = std::ranges::count_if(answer.said.servers, &wire::ConsulServer::votes);
+      voters_->observe(self.bootstrap_expect, static_cast<std::uint64_t>(voters));
     }
     add_gaps(answers, facts);
     return facts;
@@ -242,6 +252,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
   std::map<std::string, Error> gossip_errors_;  ///< of the last request, by member
   Locks locks_;
   ConsulLocks::Holders holders_;
+  std::shared_ptr<ConsulVoters> voters_;  ///< shared with the probe that replaces this one
 };
 
 ProbeMaker read(config::Fields& fields) {
@@ -253,7 +264,7 @@ ProbeMaker read(config::Fields& fields) {
                   "An ACL token with agent:read, operator:read and node:read, if ACLs are enabled.");
   options.locks = read_lock_options(
       fields,
-      "Keys that sessions acquire (for `consul lock NAME`, the key is NAME/.lock). Each key is a scope.");
+      "Keys of locks and semaphores (for `consul lock NAME`, the key is NAME/.lock). Each key is a scope.");
   clock_profile_field(fields, options.clock_profile);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, {"X-Consul-Token", options.token.value});
@@ -264,8 +275,9 @@ ProbeMaker read(config::Fields& fields) {
 }
 
 constexpr const MetricFamily* kFamilies[]{
-    &kGossipMembers,      &signals::kGossipDisputed, &kMembersUnseen, &kLockCanaryAttempts,
-    &kLockCanaryFailures, &kLockCanarySeconds,       &kLockCanaryUp,  &kLockUnreadable};
+    &kGossipMembers,      &signals::kGossipDisputed, &kMembersUnseen,
+    &kLockCanaryAttempts, &kLockCanaryFailures,      &kLockCanarySeconds,
+    &kLockCanaryUp,       &kLockUnreadable,          &kQuorumExpectedMembers};
 
 constexpr KnownProgram kConsulPrograms[] = {
     {.program = "consul",

@@ -27,26 +27,51 @@ void name_holder(const ConsulLocks::Holder& holder, Grant& grant) {
 
 }  // namespace
 
-Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
+Task<Result<ConsulLocks::KeyReply>> ConsulLocks::read_key(std::string name, SteadyTime deadline) {
   const auto reply = co_await keeper_.exchange(net::HttpRequest("GET", path_of_key(name)), deadline);
   if (!reply) co_return std::unexpected(reply.error());
   if (reply->status == 403) co_return fail(ErrorKind::rejected, "the token lacks key:read");
   if (reply->status != 200 && reply->status != 404) co_return std::unexpected(keeper_.refusal_in(*reply));
-  const auto key = reply->status == 200 ? wire::parse_consul_key(reply->body) : wire::ConsulKey();
+  auto key = reply->status == 200 ? wire::parse_consul_key(reply->body) : wire::ConsulKey();
   if (!key) co_return std::unexpected(key.error());
-  if (key->semaphore)
-    co_return fail(
-        ErrorKind::protocol,
-        "the key is a semaphore (`consul lock -n`), which is not supported: remove it from 'locks'");
-  Grant grant{
-      .scope = {}, .member = keeper_.name(), .asked = {reply->sent, reply->received}, .token_counts = true};
-  if (reply->status == 200) {
-    grant.token = key->lock_index;
-    grant.lineage = std::to_string(key->create_index);
+  co_return KeyReply{
+      .key = std::move(*key), .exists = reply->status == 200, .asked = {reply->sent, reply->received}};
+}
+
+/// The list of holders keeps ended sessions until another contender removes them. As in Consul's own client,
+/// a holder is alive while its session holds its contender key.
+Task<Result<Grant>> ConsulLocks::read_semaphore(std::string name, KeyReply semaphore, SteadyTime deadline) {
+  constexpr std::size_t kMostHolders = 64;
+  const auto holders = wire::parse_consul_semaphore(net::from_base64(semaphore.key.value).value_or(""));
+  if (!holders) co_return std::unexpected(holders.error().within("semaphore"));
+  const auto prefix = name.substr(0, name.rfind('/') + 1);
+  Grant grant{.scope = {}, .member = keeper_.name(), .asked = semaphore.asked};
+  for (std::size_t i = 0; i < holders->size() && grant.holder.empty(); ++i) {
+    if (i == kMostHolders)
+      co_return fail(ErrorKind::too_large,
+                     "the semaphore lists more than 64 holders whose sessions have ended");
+    const auto& session = (*holders)[i];
+    const auto contender = co_await read_key(prefix + session, deadline);
+    if (!contender) co_return std::unexpected(contender.error().within("the semaphore's contender keys"));
+    // Holders come and go by design, so they share one name and one tenure.
+    if (contender->key.session == session) grant.holder = grant.tenure = "semaphore";
+  }
+  co_return grant;
+}
+
+Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
+  const auto reply = co_await read_key(name, deadline);
+  if (!reply) co_return std::unexpected(reply.error());
+  const auto& key = reply->key;
+  if (key.semaphore) co_return co_await read_semaphore(std::move(name), *reply, deadline);
+  Grant grant{.scope = {}, .member = keeper_.name(), .asked = reply->asked, .token_counts = true};
+  if (reply->exists) {
+    grant.token = key.lock_index;
+    grant.lineage = std::to_string(key.create_index);
   }
   auto& holder = holders_[name];
-  const bool same = holder.id == key->session;
-  const auto before = same ? Holder() : std::exchange(holder, {.id = key->session, .session = {}});
+  const bool same = holder.id == key.session;
+  const auto before = same ? Holder() : std::exchange(holder, {.id = key.session, .session = {}});
   if (!holder.id.empty() && !holder.session) {
     const auto session = co_await read_session(holder.id, deadline);
     holder.session = session.value_or(std::nullopt);
@@ -57,8 +82,8 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
   }
   if (!holder.id.empty()) name_holder(holder, grant);
   // Patroni writes the holder's name as the value. Other clients may write anything, so it is never shown.
-  if (!holder.id.empty() && key->value.size() <= 2 * kLongestHolder) {
-    if (const auto value = net::from_base64(key->value); value && !value->empty())
+  if (!holder.id.empty() && key.value.size() <= 2 * kLongestHolder) {
+    if (const auto value = net::from_base64(key.value); value && !value->empty())
       grant.value_hash = std::to_string(stable_hash(*value));
   }
   if (before.session) {

@@ -5,7 +5,7 @@
 
 namespace qw::probes {
 
-/// Locks of Consul: keys that a session has acquired.
+/// Locks of Consul: keys that a session has acquired, and semaphores.
 class ConsulLocks final : public LockStore {
  public:
   /// The session that held a key in the last look. Its delay can be read only while it lives.
@@ -21,6 +21,13 @@ class ConsulLocks final : public LockStore {
   Task<Result<void>> take_and_release(std::string name, SteadyTime deadline) override;
 
  private:
+  struct KeyReply {
+    wire::ConsulKey key;
+    bool exists = false;
+    Asked asked;
+  };
+  Task<Result<KeyReply>> read_key(std::string name, SteadyTime deadline);
+  Task<Result<Grant>> read_semaphore(std::string name, KeyReply semaphore, SteadyTime deadline);
   Task<Result<std::optional<wire::ConsulSession>>> read_session(std::string id, SteadyTime deadline);
   Task<Result<std::string>> put(std::string path, std::string body, SteadyTime deadline);
 

@@ -40,6 +40,7 @@ Result<ConsulSelf> parse_consul_self(std::string_view body) {
   out.term = raft.decimal("term");
   out.commit = raft.decimal("commit_index");
   out.leader = stats.inner("consul").name("leader_addr");
+  out.bootstrap_expect = parse_uint64(member.inner("Tags").text("expect")).value_or(0);
   out.name_hash = stable_hash(member.text("Name"));
   const auto configuration = raft.text("latest_configuration");
   const auto status = member.if_count("Status");
@@ -87,6 +88,14 @@ Result<ConsulKey> parse_consul_key(std::string_view body) {
   out.value = key.text("Value");
   out.semaphore = out.session.empty() && key.maybe_plain("Flags") == kSemaphoreFlags;
   return root.finish(std::move(out));
+}
+
+Result<std::vector<std::string>> parse_consul_semaphore(std::string_view value) {
+  auto root = JsonReader::of(value);
+  root.plain("Limit");
+  auto holders = root.if_inner("Holders").keys();
+  std::ranges::sort(holders);
+  return root.finish(std::move(holders));
 }
 
 Result<std::optional<ConsulSession>> parse_consul_session(std::string_view body) {

@@ -24,9 +24,10 @@ struct ConsulSelf {
   std::string leader;  ///< an address; empty: it knows none
   /// After which a follower stands for election; nothing: not told.
   std::optional<Nanoseconds> heartbeat_timeout;
-  std::uint64_t name_hash = 0;  ///< as in GossipNode
-  bool joined = true;           ///< false: it has no Raft configuration yet
-  bool leaving = false;         ///< it has left the Raft configuration, or is leaving the gossip pool
+  std::uint64_t name_hash = 0;         ///< as in GossipNode
+  bool joined = true;                  ///< false: it has no Raft configuration yet
+  bool leaving = false;                ///< it has left the Raft configuration, or is leaving the gossip pool
+  std::uint64_t bootstrap_expect = 0;  ///< 0: not set
 };
 /// Errors: rejected, for an agent that is no server; protocol.
 Result<ConsulSelf> parse_consul_self(std::string_view body);
@@ -57,6 +58,9 @@ struct ConsulKey {
   bool semaphore = false;  ///< the key coordinates a semaphore, and no session ever holds it
 };
 Result<ConsulKey> parse_consul_key(std::string_view body);
+
+/// The sessions that a semaphore's key lists as holders, from its decoded value. Some may have ended.
+Result<std::vector<std::string>> parse_consul_semaphore(std::string_view value);
 
 /// GET /v1/session/info/ID.
 struct ConsulSession {

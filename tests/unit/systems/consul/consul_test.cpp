@@ -212,16 +212,50 @@ TEST(Consul, SaysWhatItsTokenHides) {
   EXPECT_EQ(one.value("quorumwatch_lock_canary_failures_total"), 0);
 }
 
-TEST(Consul, RejectsASemaphoreAndHashesTheValueOfALock) {
+TEST(Consul, HashesTheValueOfALock) {
   auto words = says(http(self({.state = "Leader"})));
-  words["GET /v1/kv/pool HTTP/1.1"] =
-      http(R"([{"Flags":16210313421097356768,"LockIndex":0,"CreateIndex":9}])");
   words["GET /v1/kv/leader HTTP/1.1"] =
       http(R"([{"Session":"0f","Value":"cGcw","LockIndex":4,"CreateIndex":9}])");
-  const TextCluster one(kConsul, {words}, "locks: [pool, leader]");
-  EXPECT_THAT(one.warnings(), HasSubstr("pool: the key is a semaphore"));
+  const TextCluster one(kConsul, {words}, "locks: leader");
   ASSERT_EQ(one.round().facts.grants.size(), 1U);
   EXPECT_EQ(one.round().facts.grants[0].value_hash, std::to_string(stable_hash("pg0")));
+}
+
+TEST(Consul, ASemaphoreIsHeldWhileTheSessionOfAHolderLives) {
+  auto words = says(http(self({.state = "Leader"})));
+  // {"Limit":2,"Holders":{"a":true,"b":true}}
+  words["GET /v1/kv/pool/.lock HTTP/1.1"] =
+      http(R"([{"Flags":16210313421097356768,"LockIndex":0,"CreateIndex":9,)"
+           R"("Value":"eyJMaW1pdCI6MiwiSG9sZGVycyI6eyJhIjp0cnVlLCJiIjp0cnVlfX0="}])");
+  words["GET /v1/kv/pool/a HTTP/1.1"] = http("", "404 Not Found");
+  words["GET /v1/kv/pool/b HTTP/1.1"] = http(R"([{"Session":"b","LockIndex":1,"CreateIndex":8}])");
+  TextCluster one(kConsul, {words}, "locks: pool/.lock");
+  EXPECT_EQ(one.value("quorumwatch_lock_held"), 1);
+  one.member(0)["GET /v1/kv/pool/b HTTP/1.1"] = http(R"([{"LockIndex":1,"CreateIndex":8}])");
+  one.look_again();
+  EXPECT_EQ(one.value("quorumwatch_lock_held"), 0);
+  EXPECT_GT(one.value("quorumwatch_leader_absent_seconds", "scope", "pool/.lock"), 0);
+  one.member(0)["GET /v1/kv/pool/a HTTP/1.1"] = http("", "403 Forbidden");
+  one.look_again();
+  EXPECT_EQ(one.value("quorumwatch_lock_unreadable", "reason", "permission"), 1);
+}
+
+TEST(Consul, ExpectsTheVotersOfBootstrapExpectOrTheMostThatWereSeen) {
+  const auto leader = [](int voters, int expect) {
+    const auto tags = fmt::format(R"("Tags":{{"expect":"{}",)", expect);
+    return says(http(with(self({.state = "Leader"}), R"("Tags":{)", tags)), http(servers(voters)));
+  };
+  Datacenter one({leader(2, 3)});
+  EXPECT_EQ(one.value("quorumwatch_quorum_expected_members"), 3) << "removed before the first probe";
+  const auto expected_after = [&](int voters, int expect) {
+    one.member(0) = leader(voters, expect);
+    one.look_again();
+    return one.value("quorumwatch_quorum_expected_members");
+  };
+  EXPECT_EQ(expected_after(2, 2), 2) << "scaled down on purpose";
+  EXPECT_EQ(expected_after(3, 0), 3);
+  EXPECT_EQ(expected_after(2, 0), 3);
+  EXPECT_EQ(expected_after(1, 0), 1);
 }
 
 TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {

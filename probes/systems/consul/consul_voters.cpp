@@ -1,0 +1,34 @@
+#include "probes/systems/consul/consul_voters.hpp"
+
+#include <algorithm>
+
+#include "daemon/base/text.hpp"
+#include "probes/common/readings.hpp"
+
+namespace qw::probes {
+
+const MetricFamily kQuorumExpectedMembers{
+    "quorumwatch_quorum_expected_members", MetricType::gauge,
+    "Number of voters that a cluster should have, if it removes dead voters by itself. For Consul, this is "
+    "the higher of bootstrap_expect and the most voters seen since bootstrap_expect last changed.",
+    ""};
+
+Task<void> ConsulVoters::report(Facts& facts) {
+  co_await bookmarks_.load();
+  auto& stored = bookmarks_.values();
+  const auto number = [&stored](const std::string& key) {
+    return stored.contains(key) ? parse_uint64(stored.at(key)).value_or(0) : 0;
+  };
+  auto expected = number("expected");
+  if (last_) {
+    // Both are deliberate: autopilot never removes half of the voters, so it cannot leave only one.
+    if (last_->bootstrap_expect != number("bootstrap_expect") || last_->voters == 1) expected = 0;
+    expected = std::max({expected, last_->bootstrap_expect, last_->voters});
+    stored = {{"bootstrap_expect", std::to_string(last_->bootstrap_expect)},
+              {"expected", std::to_string(expected)}};
+  }
+  if (expected > 0) Readings(facts).add(kQuorumExpectedMembers, expected);
+  co_await bookmarks_.save(facts);
+}
+
+}  // namespace qw::probes
