@@ -86,13 +86,14 @@ class Recipes(Pasting):
         self.assertEqual(probe("sealed", "sealed"), ([0], [0, 0]))
 
     def test_kubernetes_and_client_go(self):
-        nodes = self.up("kubernetes", "--schedulers", "1", skip="Kubernetes cannot be had here")
+        nodes = self.up("kubernetes", "--schedulers", "1", "--kubeadm", skip="Kubernetes cannot be had here")
         api = nodes["apiserver-1"]
         shutil.copy(self.path("lab/certs/ca.crt"), self.folder)
+        self.variables = {"KUBECONFIG": api["kubeconfig"], "HOME": self.folder, "PATH": os.path.dirname(api["kubectl"]) + ":" + os.environ["PATH"]}
+        self.paste("client-go")
         self.configure("client-go", {"10.0.8.1:10259": nodes["scheduler-1"]["address"] + ":10259"})
         self.until(lambda one: one.values("leaders") == [1], "the scheduler to lead")
 
-        self.variables = {"KUBECONFIG": api["kubeconfig"], "HOME": self.folder, "PATH": os.path.dirname(api["kubectl"]) + ":" + os.environ["PATH"]}
         self.paste("kubernetes")
         self.configure("kubernetes", {"10.0.7.1:6443": api["address"]}, lambda text: text.replace("leases: [", "leases: [kube-system/other, "))
         one = self.until(lambda one: one.values("lock_held") == [1], "the Lease")

@@ -11,6 +11,7 @@ _VERSION = "1.34.3"
 
 def add_arguments(parser):
     parser.add_argument("--schedulers", type=int, default=0, help="each has its name as its host's, as a Pod does")
+    parser.add_argument("--kubeadm", action="store_true", help="as with kubeadm, schedulers sign their own certificates and /metrics needs a token")
     parser.add_argument("--lease", type=int, default=15, help="the duration of their Lease in seconds")
 
 
@@ -42,11 +43,14 @@ def up(keeper, options):
 
     keeper.wait(lambda: get("/apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/rolebindings")["items"], f"{name} to have its roles", 120)
     schedulers = keeper.fresh_names("scheduler", options.schedulers)
+    access = [*tls, "--authorization-always-allow-paths=/metrics"]
+    if options.kubeadm:
+        access = [f"--authentication-kubeconfig={config}", f"--authorization-kubeconfig={config}"]
     for one in schedulers:
         keeper.network.add_host(one)
         _start(keeper, one, "scheduler", one, [
-            "unshare", "--uts", "sh", "-c", 'hostname "$0" && exec "$@"', one, os.path.join(options.programs, "kube-scheduler"), *tls,
-            f"--kubeconfig={config}", "--authorization-always-allow-paths=/metrics", f"--leader-elect-lease-duration={options.lease}s",
+            "unshare", "--uts", "sh", "-c", 'hostname "$0" && exec "$@"', one, os.path.join(options.programs, "kube-scheduler"), *access,
+            f"--kubeconfig={config}", f"--leader-elect-lease-duration={options.lease}s",
             f"--leader-elect-renew-deadline={options.lease * 667}ms", f"--leader-elect-retry-period={options.lease * 133}ms"], {"port": SCHEDULER_PORT})
     if schedulers:
         keeper.wait(lambda: get("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"), "a scheduler to lead", 120)
