@@ -95,6 +95,8 @@ Task<void> EventCheck::begin() {
 }
 
 void EventCheck::skip(std::string why) {
+  // One probe round may skip several times.
+  if (skips_ > 0 && skipped_at_ != now_) skipped_before_ = skipped_at_;
   ++skips_;
   forgets_ = true;
   skipped_at_ = now_;
@@ -162,13 +164,14 @@ void EventCheck::add_warnings(const Result<bool>& outcome, Facts& into) const {
                      may_read() ? "timeout" : "max_bytes_per_second"));
   }
   if (skips_ > 0 && lately(skipped_at_))
-    warn(GapReason::limit, "some events were not checked: " + skipped_why_, is_ongoing(skipped_at_));
+    warn(GapReason::limit, "some events were not checked: " + skipped_why_,
+         skipped_before_ && is_ongoing(*skipped_before_));
   const auto& unreadable = counts_.unreadable;
   const bool none_readable = unreadable.total == counts_.read;
   if (unreadable.total > 0 && (none_readable || lately(unreadable.last)))
     warn(GapReason::unreadable,
          fmt::format("some events are not valid JSON or lack a configured field, first at {}: check "
-                     "'stream', 'sequence' and 'id'",
+                     "'stream', 'sequence', 'id' and 'content'",
                      print_(unreadable.first)),
          none_readable || is_ongoing(unreadable.last));
   if (counts_.overflowed && lately(*counts_.overflowed))

@@ -54,6 +54,7 @@ class EventCheck {
   EventCounts counts_;
   double allowed_ = 0;  ///< bytes; below 0 after a large reply
   SteadyTime now_, caught_up_, skipped_at_;
+  std::optional<SteadyTime> skipped_before_;  ///< in the last probe round with a skip before `skipped_at_`
   std::uint64_t skips_ = 0;
   bool forgets_ = false;  ///< the ledger has not heard of the last skip yet
   std::string skipped_why_;

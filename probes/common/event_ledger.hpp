@@ -27,6 +27,7 @@ class EventLedger {
   /// So many ids and so many streams are remembered at least, and twice as many at most.
   static constexpr std::size_t kRemembered = 200'000;
   static constexpr std::size_t kMostGaps = 50'000;
+  static constexpr std::size_t kMostOldRuns = 20'000;
 
   explicit EventLedger(Nanoseconds window) : window_(window) {}
 
@@ -54,18 +55,31 @@ class EventLedger {
     SteadyTime since;
   };
 
+  /// Consecutive events that are older than their stream's newest and fill no gap. They are the start of a
+  /// redelivery if a known event follows them, and out of order otherwise.
+  struct OldRun {
+    std::uint64_t first, last;
+    EventPlace place;
+    SteadyTime since;
+  };
+  enum class Novelty : std::uint8_t { fresh, duplicate, collision };
+
   std::optional<std::uint64_t> recall(const Table& table, std::uint64_t key) const;
   void remember(Table& table, std::uint64_t key, std::uint64_t value);
-  bool is_duplicate(const wire::Event& event, EventPlace place);
-  void follow(std::uint64_t stream, std::uint64_t sequence, EventPlace place);
+  Novelty recognise(const wire::Event& event, EventPlace place);
+  void follow(std::uint64_t stream, std::uint64_t sequence, EventPlace place, Novelty novelty);
+  /// Whether the event extends the stream's OldRun. Any other event ends the run. `fits`: the event is
+  /// old and fills no gap.
+  bool continues_old_run(std::uint64_t stream, std::uint64_t sequence, Novelty novelty, bool fits);
   void open_gap(std::uint64_t stream, std::uint64_t last, const Gap& gap);
-  void fill_gap(std::uint64_t stream, std::uint64_t sequence);
+  bool fill_gap(std::uint64_t stream, std::uint64_t sequence);
   void count(EventCounts::Count& what, EventPlace place, std::uint64_t events = 1) const;
 
   Nanoseconds window_;
   SteadyTime now_;
   Table contents_, highest_;                                     ///< by id, and by stream
   std::map<std::pair<std::uint64_t, std::uint64_t>, Gap> gaps_;  ///< by stream and last number
+  std::map<std::uint64_t, OldRun> old_runs_;                     ///< by stream
   EventCounts counts_;
 };
 

@@ -30,7 +30,9 @@ class Events(Watching):
             producer.init_transactions(60)
             producer.begin_transaction()
         for stream, number, name in events:
-            producer.produce("video.events", json.dumps({"videoId": stream, "seq": number, "eventId": name}), stream)
+            value = json.dumps({"videoId": stream, "seq": number, "eventId": name}).encode()
+            schema_id = b"\0\0\0\0\7" if number % 2 else b""
+            producer.produce("video.events", schema_id + value, stream, headers={"trace": None, "ce_id": name})
         self.assertEqual(producer.flush(60), 0)
         if end:
             getattr(producer, end)(60)
@@ -71,13 +73,13 @@ class Events(Watching):
         self.assertNotIn("secret-", "".join(map(daemon.get, ("/", "/api/v1/journal", "/api/v1/targets"))))
         self.assert_metrics_are_sound(daemon)
 
-        # It goes on where it was, and reads nothing that was aborted.
+        # It goes on where it was, reads nothing that was aborted, and can use the key and a header.
         self.lab("kill", "daemon")
         later = [("later", number, f"later-{number}") for number in (1, 3, 2)]
         for end in ("abort_transaction", "commit_transaction"):
             self.to_kafka(later, {"transactional.id": "uploads"}, end)
         self.to_redis(later)
-        daemon = self.watch(targets)
+        daemon = self.watch(targets.replace("stream: /videoId", "stream: key").replace("id: /eventId", "id: 'header:ce_id'"))
         daemon.shows("q_events_read_total", 3, 3)
         daemon.shows("q_events_out_of_order_total", 1, 1)
 

@@ -71,9 +71,13 @@ TEST_F(ClusterOfSix, OnlyTheShardOfAKilledMasterHasAnAbsenceAndAnElection) {
   EXPECT_THAT(cluster.on_call().fired(), IsEmpty());
   EXPECT_TRUE(cluster.on_call().raised("QuorumwatchReplicationLinkDown"));
 
+  WatchedTarget given(kRedis, "shards: given, members: " + lab_->node("redis-2").endpoint(), kPace);
+  EXPECT_EQ(value(given.round(), "quorumwatch_slots_unserved"), 0);
+
   ASSERT_TRUE(lab_->kill(replica_.name));
   cluster.until([](const Round& now) { return value(now, "quorumwatch_slots_unserved") == 5461; });
   expect_alert(cluster, "QuorumwatchSlotsUnserved");
+  EXPECT_EQ(expect_alert(given, "QuorumwatchSlotsUnserved").facts.claims.size(), 1U);
 }
 
 TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
@@ -108,6 +112,16 @@ TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
 }
 
 TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
+  // Nodes whose announced names do not resolve are reached at their IP addresses. The resolver rejects .onion
+  // names without a query.
+  for (const auto& node : lab_->nodes())
+    cli(node, "config set cluster-announce-hostname " + node.name + ".onion");
+  WatchedTarget named(kRedis, "members: " + replica_.endpoint(), kPace);
+  named.until(
+      [this](const Round&) { return split(cli(replica_, "cluster nodes | grep onion"), '\n').size() > 6; });
+  WatchedTarget by_name(kRedis, "members: " + replica_.endpoint(), kPace);
+  EXPECT_EQ(value(by_name.until(&is_well), "quorumwatch_leader_claim", "member", "redis-1.onion:6379"), 1);
+
   cli(master_, "-c set a job-1 px 600000");
   cli(master_, "-c hset b job-2:17 1");
   WatchedTarget cluster(kRedis, "members: " + replica_.endpoint() + ", locks: [a, b, c], lock_canary: {}",
@@ -127,7 +141,8 @@ TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
   // Nodes that were never joined, as after a restart without volumes.
   for (const auto& node : lab_->nodes()) cli(node, "flushall");
   for (const auto& node : lab_->nodes()) cli(node, "cluster reset hard");
-  for (const auto& members : {"members: " + master_.endpoint(), members_of(*lab_, "redis")}) {
+  for (const auto& members : {"members: " + master_.endpoint(), members_of(*lab_, "redis"),
+                              members_of(*lab_, "redis") + ", shards: given"}) {
     WatchedTarget empty(kRedis, members, kPace);
     round = expect_alert(empty, "QuorumwatchSlotsUnserved");
     EXPECT_EQ(value(round, "quorumwatch_slots_unserved"), 16384);

@@ -125,8 +125,10 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
       fetched->body.size(),
       [fetched, unread](EventLedger& ledger, const wire::EventPointers& pointers, SteadyTime now) {
         fetched->read = wire::kafka::read_messages(
-            fetched->reply, unread.from, [&](std::int64_t offset, std::string_view value) {
-              ledger.add(wire::read_event(value, pointers), EventPlace(unread.partition, offset), now);
+            fetched->reply, unread.from, [&](std::int64_t offset, const wire::EventRecord& record) {
+              const auto event = wire::read_event(record, pointers);
+              // A tombstone is an event only if its key and headers identify it.
+              if (event || record.value) ledger.add(event, EventPlace(unread.partition, offset), now);
             });
       });
   unread.from = fetched->read.until;

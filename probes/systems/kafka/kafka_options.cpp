@@ -79,8 +79,8 @@ void declare(Fields& fields, KafkaOptions& options) {
   sasl_fields(fields, options.sasl);
   canary_fields(fields, options);
   options.events =
-      read_event_options(fields,
-                         "Topics whose JSON messages are checked for arriving once and in order. They are "
+      read_event_options(fields, EventSource::kafka,
+                         "Topics whose messages are checked for arriving once and in order. They are "
                          "read without a consumer group. The user needs Read on them.");
   for (const auto& one : options.events)
     fields.check("events", options.topics.wants(one.topic), "contains a topic that 'topics' excludes");

@@ -6,6 +6,8 @@
 // nothing, not even on its own connection, which a proxy may share with others.
 // Of a Redis Cluster it asks every node that the members know. Only the lock canary writes.
 // Cannot see what clients were told, and writes that were lost before we looked.
+#include <fmt/format.h>
+
 #include <list>
 #include <set>
 
@@ -17,6 +19,7 @@
 #include "probes/systems/redis/redis_events.hpp"
 #include "probes/systems/redis/redis_facts.hpp"
 #include "probes/systems/redis/redis_group.hpp"
+#include "probes/systems/redis/redis_list.hpp"
 #include "probes/systems/redis/redis_locks.hpp"
 #include "probes/systems/redis/redis_options.hpp"
 #include "probes/systems/redis/redis_stream.hpp"
@@ -44,6 +47,10 @@ class RedisProbe final : public Probe {
   void add_node(const net::HostPort& address);
   std::vector<std::string> follow_cluster();
   RedisLocks::Master master_of(std::string_view key, const Facts& facts);
+  RedisLocks::Master master_of_queue(std::string_view type, const RedisKey& key, Facts& facts);
+  bool reads_messages() const {
+    return !options_.streams.empty() || !options_.lists.empty() || !options_.events.empty();
+  }
   Task<RedisSaid> ask_node(Server& node, SteadyTime deadline);
   Task<RedisSaid> ask_sentinel(Server& sentinel, SteadyTime deadline);
   Task<RedisSaid> ask_for_master(Server& sentinel, SteadyTime deadline);
@@ -62,6 +69,7 @@ class RedisProbe final : public Probe {
   std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
   Locks locks_;
   std::vector<RedisStream> streams_;
+  std::list<RedisList> lists_;
   std::list<RedisEvents> events_;
 };
 
@@ -96,6 +104,7 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
       locks_(context, options.locks) {
   for (const auto& address : options.nodes) add_node(address);
   for (const auto& key : options.streams) streams_.emplace_back(key, options.queues);
+  for (const auto& key : options.lists) lists_.emplace_back(context, key, options.queues);
   for (const auto& one : options.events) events_.emplace_back(context, one);
   for (const auto& address : options.sentinel_nodes) {
     sentinels_.push_back({address.print(),
@@ -108,7 +117,7 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
 Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   const bool second_look = !question.only.empty();
   // A node that hangs must leave time for the keys.
-  const bool with_keys = !second_look && (locks_.any() || !streams_.empty() || !events_.empty());
+  const bool with_keys = !second_look && (locks_.any() || reads_messages());
   const auto soon = with_keys ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
   auto said = co_await ask_servers(std::move(question), soon);
   bool complete = true;
@@ -137,20 +146,18 @@ Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
   RedisLocks store([&](std::string_view key) { return master_of(key, facts); }, options_.locks.database);
   if (locks_.any()) co_await locks_.ask(store, clock_, facts, deadline);
   for (auto& stream : streams_) {
-    const auto master = master_of(stream.key(), facts);
-    if (master.connection != nullptr) {
-      co_await stream.ask(master.name, *master.connection, facts, deadline);
-    } else {
-      facts.warnings.push_back(
-          gap(GapPart::queues, GapReason::unavailable,
-              "the stream " + stream.key() +
-                  " is not monitored: its key has no reachable master, or more than one"));
-    }
+    const auto master = master_of_queue("stream", stream.key(), facts);
+    if (master.connection != nullptr) co_await stream.ask(master.name, *master.connection, facts, deadline);
+  }
+  for (auto& list : lists_) {
+    const auto master = master_of_queue("list", list.key(), facts);
+    if (master.connection != nullptr) co_await list.ask(master.name, *master.connection, facts, deadline);
   }
   auto left = std::ssize(events_);
   for (auto& stream : events_) {
     const auto now = clock_.steady();
-    co_await stream.read(master_of(stream.key(), facts).connection, facts, now + (deadline - now) / left--);
+    co_await stream.read(master_of(stream.key().key, facts).connection, facts,
+                         now + (deadline - now) / left--);
   }
 }
 
@@ -186,7 +193,7 @@ Facts RedisProbe::read(std::vector<RedisSaid> said) {
 void RedisProbe::add_node(const net::HostPort& address) {
   nodes_.push_back({address.print(), RedisConnection(net_, clock_, address, tls_,
                                                      {options_.username, options_.password.value})});
-  if (!options_.streams.empty() || !options_.events.empty()) nodes_.back().connection.allow_large_replies();
+  if (reads_messages()) nodes_.back().connection.allow_large_replies();
 }
 
 /// Makes the nodes that the cluster has now the ones that are asked, and returns those that are new.
@@ -222,6 +229,17 @@ RedisLocks::Master RedisProbe::master_of(std::string_view key, const Facts& fact
   return {name, &std::ranges::find(nodes_, name, &Server::name)->connection};
 }
 
+/// As master_of(), with a warning if there is none.
+RedisLocks::Master RedisProbe::master_of_queue(std::string_view type, const RedisKey& key, Facts& facts) {
+  auto master = master_of(key.key, facts);
+  if (master.connection == nullptr)
+    facts.warnings.push_back(
+        gap(GapPart::queues, GapReason::unavailable,
+            fmt::format("the {} {} is not monitored: its key has no reachable master, or more than one", type,
+                        key.name())));
+  return master;
+}
+
 void RedisProbe::inherit(Probe& before) {
   auto* const other = dynamic_cast<RedisProbe*>(&before);
   if (!other) return;
@@ -230,11 +248,14 @@ void RedisProbe::inherit(Probe& before) {
   group_.inherit(other->group_);
   locks_ = other->locks_;
   streams_.swap(other->streams_);
+  lists_.swap(other->lists_);
   events_.swap(other->events_);
 }
 
 Task<RedisSaid> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   const SteadyTime since = clock_.steady();
+  if (const auto ip = cluster_.announced_ips().find(node.name); ip != cluster_.announced_ips().end())
+    node.connection.fall_back_to(ip->second, options_.tls);
   const RedisPipeline pipeline = node_pipeline();
   const auto exchange = co_await node.connection.exchange(pipeline, deadline);
   if (!exchange) co_return no_answer(node, since, exchange.error());
@@ -321,14 +342,15 @@ extern const ProbeKind kRedis;
 const ProbeKind kRedis{
     .system = "redis",
     .summary =
-        "Redis 6 and 7, Valkey and compatible servers: replication with or without Sentinels, and Redis "
+        "Redis 6 to 8, Valkey and compatible servers: replication with or without Sentinels, and Redis "
         "Cluster.",
     .asks =
         "PING, TIME, ROLE and INFO on each data node (ACL: +ping +time +role +info). PING, INFO, SENTINEL "
         "MASTERS and CKQUORUM on each Sentinel (ACL: +ping +info +sentinel|masters +sentinel|ckquorum); "
         "MASTER replaces MASTERS if sentinel_master is set (+sentinel|master). CLUSTER INFO and NODES in a "
         "Redis Cluster (+cluster|info +cluster|nodes). TYPE, PTTL and GET or HKEYS for each lock. XINFO, "
-        "XPENDING and XRANGE for each stream.",
+        "XPENDING and XRANGE for each stream. LLEN and LINDEX for each list. SELECT for keys outside "
+        "database 0.",
     .metrics = redis_families(),
     .read = &read,
     .runbook_variables = add_redis_variables,

@@ -53,7 +53,7 @@ Task<Result<std::string>> ask_cluster_for(std::string_view what, RedisConnection
 
 Task<void> RedisCluster::ask(RedisConnection& connection, RedisNodeSaid& said, SteadyTime deadline) {
   if (const auto known = words_.find(said.member); known != words_.end()) known->second.current = false;
-  if (!said.info.clustered || said.loading || shards_ == Shards::given) co_return;
+  if (!said.info.clustered || said.loading) co_return;
   if (!whole_ && said.informed.sent < next_try_) co_return;
   const auto told = co_await ask_node(connection, said, deadline);
   if (told) words_.at(said.member).current = true;
@@ -121,16 +121,16 @@ void RedisCluster::learn(std::span<const RedisSaid> said, SteadyTime now) {
     const auto node = nodes.find(word.self.id);
     if (node == nodes.end() || (silent.contains(member) && node->second.epoch > word.self.epoch)) continue;
     auto own = word.self;
-    std::tie(own.host, own.port) = std::tie(node->second.host, node->second.port);
+    std::tie(own.host, own.ip, own.port) = std::tie(node->second.host, node->second.ip, node->second.port);
     node->second = std::move(own);
   }
   slots_.learn(nodes, now);
   find_members(nodes);
   count_replicas(nodes);
-  stays_whole_ = stays_whole_ || shards_ == Shards::all || !is_one_shard();
+  stays_whole_ = stays_whole_ || shards_ == Shards::all || (shards_ == Shards::automatic && !is_one_shard());
   // Without slots there are no shards, so the members are not one shard and none of them is a leader.
   whole_ = stays_whole_ || !slots_.any_assigned();
-  if (!whole_) found_.clear();
+  if (!whole_ || shards_ == Shards::given) found_.clear();
   std::erase_if(words_, [this](const auto& word) {
     return !ids_.contains(word.first) && !given_.contains(word.first);
   });
@@ -139,6 +139,7 @@ void RedisCluster::learn(std::span<const RedisSaid> said, SteadyTime now) {
 void RedisCluster::find_members(const RedisSlots::Nodes& nodes) {
   ids_.clear();
   found_.clear();
+  announced_ips_.clear();
   std::set<std::string> named;
   for (const auto& [member, word] : words_) {
     if (!given_.contains(member) || is_entrance(member)) continue;
@@ -153,6 +154,7 @@ void RedisCluster::find_members(const RedisSlots::Nodes& nodes) {
       entrances_.erase(address.print());  // it is the address of a node after all
     } else {
       found_.insert(address);
+      if (node.ip != node.host && !node.ip.empty()) announced_ips_.emplace(address.print(), node.ip);
     }
     ids_.emplace(address.print(), id);
   }

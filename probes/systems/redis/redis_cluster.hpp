@@ -30,6 +30,8 @@ class RedisCluster {
   bool is_whole() const { return whole_; }
   /// The nodes to ask beside the members given.
   const std::set<net::HostPort>& found() const { return found_; }
+  /// The IP address of each node in found() that announces a host name, by member.
+  const std::map<std::string, std::string>& announced_ips() const { return announced_ips_; }
   /// A member that leads to another node from time to time, as a Service does. It only shows the way.
   bool is_entrance(const std::string& member) const { return whole_ && entrances_.contains(member); }
   /// The scope that has the slot of `key`; empty: none has.
@@ -70,6 +72,7 @@ class RedisCluster {
   std::map<std::string, std::string> ids_;    ///< by member, of the silent ones too
   std::map<std::string, unsigned> replicas_;  ///< live replicas, by shard with a live master
   std::set<net::HostPort> found_;
+  std::map<std::string, std::string> announced_ips_;
   std::set<std::string> entrances_;
   std::string refusal_;  ///< why the nodes do not tell, with its cure
   SteadyTime next_try_;

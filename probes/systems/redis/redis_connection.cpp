@@ -8,6 +8,7 @@
 
 #include "daemon/base/masking.hpp"
 #include "daemon/net/resolver.hpp"
+#include "probes/probe.hpp"
 
 namespace qw::probes {
 namespace {
@@ -46,11 +47,18 @@ void RedisPipeline::add(std::initializer_list<std::string_view> words) {
   rights_.push_back("+" + lower(*command) + (container ? "|" + lower(*std::next(command)) : ""));
 }
 
+void RedisPipeline::append(const RedisPipeline& other) {
+  bytes_ += other.bytes_;
+  rights_.insert(rights_.end(), other.rights_.begin(), other.rights_.end());
+}
+
 RedisConnection::RedisConnection(net::Net& net, const Clock& clock, net::HostPort to,
                                  std::shared_ptr<net::TlsContext> tls, RedisLogin login)
     : net_(net),
       clock_(clock),
-      connector_(net, clock, std::move(to), std::move(tls)),
+      address_(to),
+      tls_(tls),
+      connector_(std::make_unique<Connector>(net, clock, std::move(to), std::move(tls))),
       login_(std::move(login)) {}
 
 Task<Result<RedisExchange>> RedisConnection::exchange(const RedisPipeline& pipeline, SteadyTime deadline) {
@@ -64,17 +72,35 @@ Task<Result<RedisExchange>> RedisConnection::exchange(const RedisPipeline& pipel
 /// While nobody tells where the name leads, the connection stays: servers outlive their name servers.
 Task<void> RedisConnection::look_up_again(SteadyTime deadline) {
   const SteadyTime now = clock_.steady();
-  if (!stream_ || now - opened_ <= kLongestKept || !is_host_name(connector_.address().host)) co_return;
+  if (!stream_ || now - opened_ <= kLongestKept || !is_host_name(connector_->address().host)) co_return;
   const auto addresses =
-      co_await net_.resolver().resolve(connector_.address().host, now + (deadline - now) / 4);
+      co_await net_.resolver().resolve(connector_->address().host, now + (deadline - now) / 4);
   if (addresses) close();
+}
+
+void RedisConnection::fall_back_to(const std::string& ip, const config::TlsOptions& tls) {
+  if (ip == fallback_ip_ || !is_host_name(address_.host)) return;
+  fallback_ip_ = ip;
+  fallback_tls_ = tls;
+  if (fallback_tls_.server_name.empty()) fallback_tls_.server_name = address_.host;
+}
+
+Task<void> RedisConnection::choose_address(SteadyTime deadline) {
+  if (fallback_ip_.empty()) co_return;
+  const SteadyTime now = clock_.steady();
+  const auto resolved = co_await net_.resolver().resolve(address_.host, now + (deadline - now) / 4);
+  const net::HostPort to{resolved ? address_.host : fallback_ip_, address_.port};
+  if (to == connector_->address()) co_return;
+  const auto tls = resolved ? tls_ : ProbeContext::tls(fallback_tls_).value_or(tls_);
+  connector_ = std::make_unique<Connector>(net_, clock_, to, tls);
 }
 
 Task<Result<RedisExchange>> RedisConnection::exchange_once(const RedisPipeline& pipeline,
                                                            SteadyTime deadline) {
   const bool log_in = !stream_ && !login_.password.empty();
   if (!stream_) {
-    auto connected = co_await connector_.connect(deadline);
+    co_await choose_address(deadline);
+    auto connected = co_await connector_->connect(deadline);
     if (!connected) co_return std::unexpected(connected.error());
     stream_ = std::move(*connected);
     opened_ = clock_.steady();
@@ -85,11 +111,11 @@ Task<Result<RedisExchange>> RedisConnection::exchange_once(const RedisPipeline& 
   if (done && log_in) {
     const auto accepted = check_login(*done);
     if (!accepted) {
-      connector_.login_rejected(accepted.error());
+      connector_->login_rejected(accepted.error());
       done = std::unexpected(accepted.error());
     }
   }
-  done ? connector_.succeeded() : connector_.failed(done.error());
+  done ? connector_->succeeded() : connector_->failed(done.error());
   if (!done) close();
   co_return done;
 }

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "config/tls.hpp"
 #include "daemon/base/secret.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/net/stream.hpp"
@@ -18,6 +19,7 @@ namespace qw::probes {
 class RedisPipeline {
  public:
   void add(std::initializer_list<std::string_view> words);
+  void append(const RedisPipeline& other);
   const std::string& bytes() const { return bytes_; }
   std::size_t size() const { return rights_.size(); }
   /// What the ACL must allow for each command: "+ping", "+sentinel|masters".
@@ -66,6 +68,9 @@ class RedisConnection {
   Task<Result<RedisExchange>> exchange(const RedisPipeline& pipeline, SteadyTime deadline);
   /// For a connection that reads entries, which are as large as their producer likes.
   void allow_large_replies() { most_bytes_ = 16U << 20U; }
+  /// For a host name that may not resolve: connects to `ip` instead, and still verifies the certificate
+  /// against the name.
+  void fall_back_to(const std::string& ip, const config::TlsOptions& tls);
   /// Forgets the connection: the next exchange opens a new one and logs in again.
   void close() { stream_.reset(); }
   /// The address of the last connection ("10.0.0.1:6379"); empty before the first.
@@ -74,6 +79,7 @@ class RedisConnection {
 
  private:
   Task<void> look_up_again(SteadyTime deadline);
+  Task<void> choose_address(SteadyTime deadline);
   Task<Result<RedisExchange>> exchange_once(const RedisPipeline& pipeline, SteadyTime deadline);
   Task<Result<RedisExchange>> talk(Secret request, std::size_t replies, SteadyTime deadline);
   Task<Result<void>> read_answers(std::size_t replies, RedisExchange& into, SteadyTime deadline);
@@ -83,7 +89,11 @@ class RedisConnection {
 
   net::Net& net_;
   const Clock& clock_;
-  Connector connector_;
+  net::HostPort address_;
+  std::shared_ptr<net::TlsContext> tls_;
+  std::string fallback_ip_;
+  config::TlsOptions fallback_tls_;
+  std::unique_ptr<Connector> connector_;  ///< to `address_`, or to `fallback_ip_`
   RedisLogin login_;
   std::unique_ptr<net::Stream> stream_;
   SteadyTime opened_;

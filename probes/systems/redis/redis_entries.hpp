@@ -1,5 +1,5 @@
 #pragma once
-#include "probes/systems/redis/redis_connection.hpp"
+#include "probes/systems/redis/redis_database.hpp"
 #include "probes/systems/redis/wire/redis_stream.hpp"
 
 namespace qw::probes {
@@ -8,7 +8,7 @@ namespace qw::probes {
 class RedisEntries {
  public:
   /// Those beyond `after`, as far as `last`.
-  RedisEntries(RedisConnection& master, std::string key, wire::EntryId after, wire::EntryId last)
+  RedisEntries(RedisDatabase master, std::string key, wire::EntryId after, wire::EntryId last)
       : master_(master), key_(std::move(key)), after_(after), last_(last) {}
 
   bool at_end() const { return after_ >= last_; }
@@ -17,7 +17,7 @@ class RedisEntries {
   Task<Result<wire::StreamPage>> next(SteadyTime deadline);
 
  private:
-  RedisConnection& master_;
+  RedisDatabase master_;
   std::string key_;
   wire::EntryId after_, last_;
   std::size_t count_ = 1;

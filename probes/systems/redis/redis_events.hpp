@@ -1,6 +1,6 @@
 #pragma once
 #include "probes/common/event_check.hpp"
-#include "probes/systems/redis/redis_connection.hpp"
+#include "probes/systems/redis/redis_entries.hpp"
 
 namespace qw::probes {
 
@@ -9,14 +9,17 @@ class RedisEvents {
  public:
   RedisEvents(const ProbeContext& context, const EventOptions& options);
 
-  const std::string& key() const { return check_.options().topic; }
+  const RedisKey& key() const { return key_; }
   /// `master` null: no single one answers for the key.
   Task<void> read(RedisConnection* master, Facts& into, SteadyTime deadline);
 
  private:
-  Task<Result<bool>> read_on(RedisConnection& master, SteadyTime deadline);
+  Task<Result<bool>> read_on(RedisDatabase master, SteadyTime deadline);
+  Task<Result<wire::StreamInfo>> ask_info(RedisDatabase master, SteadyTime deadline);
+  Task<Result<bool>> read_entries(RedisEntries entries, SteadyTime deadline);
 
   const Clock& clock_;
+  RedisKey key_;
   EventCheck check_;
 };
 

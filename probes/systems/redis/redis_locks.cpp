@@ -4,28 +4,21 @@
 
 #include "daemon/base/shown_name.hpp"
 #include "daemon/base/text.hpp"
+#include "probes/systems/redis/redis_database.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 #include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {
 namespace {
 
-/// Starts a pipeline that reads from `database`. ask_in_database() completes it.
-RedisPipeline pipeline_for(std::uint64_t database) {
-  RedisPipeline pipeline;
-  if (database != 0) pipeline.add({"SELECT", std::to_string(database)});
-  return pipeline;
-}
-
 /// An error in any reply is the error of all.
-Task<Result<RedisExchange>> ask_master(RedisLocks::Master master, RedisPipeline pipeline,
-                                       SteadyTime deadline) {
+Task<Result<RedisExchange>> ask_master(RedisLocks::Master master, std::uint64_t number,
+                                       RedisPipeline pipeline, SteadyTime deadline) {
   if (!master.connection)
     co_return fail(ErrorKind::unreachable, "the key has no reachable master, or more than one");
-  auto exchange = co_await master.connection->exchange(pipeline, deadline);
+  const RedisDatabase database(*master.connection, number);
+  auto exchange = co_await database.exchange(pipeline, deadline);
   if (!exchange) co_return exchange;
-  if (pipeline.rights().front() == "+select" && wire::error_code(exchange->value(0)) == "NOPERM")
-    co_return fail(ErrorKind::rejected, "the user lacks +select, which 'locks_database' needs");
   for (const auto& answer : exchange->answers) {
     if (wire::error_code(answer.value) == "NOPERM")
       co_return fail(ErrorKind::rejected,
@@ -36,29 +29,20 @@ Task<Result<RedisExchange>> ask_master(RedisLocks::Master master, RedisPipeline 
   co_return exchange;
 }
 
-/// Streams and events share the connection, so the same pipeline switches back to database 0.
-Task<Result<RedisExchange>> ask_in_database(RedisLocks::Master master, std::uint64_t database,
-                                            RedisPipeline pipeline, SteadyTime deadline) {
-  if (database != 0) pipeline.add({"SELECT", "0"});
-  auto exchange = co_await ask_master(std::move(master), std::move(pipeline), deadline);
-  if (exchange && database != 0) exchange->answers.erase(exchange->answers.begin());
-  co_return exchange;
-}
-
 }  // namespace
 
 Task<Result<Grant>> RedisLocks::read(std::string name, SteadyTime deadline) {
   const auto master = master_of_(name);
-  auto kind = pipeline_for(database_);
+  RedisPipeline kind;
   kind.add({"TYPE", name});
-  const auto type = co_await ask_in_database(master, database_, std::move(kind), deadline);
+  const auto type = co_await ask_master(master, database_, std::move(kind), deadline);
   if (!type) co_return std::unexpected(type.error());
   Grant grant{.scope = {}, .member = master.name, .asked = type->asked(0)};
   if (type->value(0).text == "none") co_return grant;
-  auto pipeline = pipeline_for(database_);
+  RedisPipeline pipeline;
   pipeline.add({type->value(0).text == "hash" ? "HKEYS" : "GET", name});
   pipeline.add({"PTTL", name});
-  const auto told = co_await ask_in_database(master, database_, std::move(pipeline), deadline);
+  const auto told = co_await ask_master(master, database_, std::move(pipeline), deadline);
   if (!told) co_return std::unexpected(told.error());
   grant.asked = told->asked(1);
   const auto& holder = told->value(0).items.empty() ? told->value(0) : told->value(0).items.back();
@@ -73,7 +57,7 @@ Task<Result<void>> RedisLocks::take_and_release(std::string name, SteadyTime dea
   RedisPipeline pipeline;
   pipeline.add({"SET", name, "quorumwatch", "NX", "PX", "10000"});
   pipeline.add({"DEL", name});
-  const auto told = co_await ask_master(master_of_(name), std::move(pipeline), deadline);
+  const auto told = co_await ask_master(master_of_(name), 0, std::move(pipeline), deadline);
   if (!told) co_return std::unexpected(told.error());
   if (told->value(1).integer != 1)
     co_return fail(ErrorKind::protocol, "the lock disappeared before it was released");

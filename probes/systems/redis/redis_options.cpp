@@ -1,5 +1,7 @@
 #include "probes/systems/redis/redis_options.hpp"
 
+#include <algorithm>
+
 #include "probes/common/clock_profile.hpp"
 #include "probes/common/members.hpp"
 
@@ -8,6 +10,20 @@ namespace {
 
 constexpr std::uint16_t kRedisPort = 6379;
 constexpr std::uint16_t kSentinelPort = 26379;
+
+std::vector<RedisKey> read_redis_keys(config::Fields& fields, std::string_view name, std::string doc) {
+  std::vector<RedisKey> keys;
+  doc += " Each item is a key in database 0, or a mapping.";
+  fields.short_list(name, "key", doc, [&keys](config::Fields& inner) {
+    RedisKey one;
+    inner.required("key", &one.key, "The key.");
+    inner.optional("database", &one.database,
+                   "Number of the key's database. Any other than 0 needs +select, and the queue is then "
+                   "named dbNUMBER/KEY.");
+    if (std::ranges::find(keys, one) == keys.end()) keys.push_back(std::move(one));
+  });
+  return keys;
+}
 
 void declare(config::Fields& fields, RedisOptions& options) {
   options.finds_members =
@@ -37,11 +53,12 @@ void declare(config::Fields& fields, RedisOptions& options) {
                                     "its value is shown as the holder.");
   fields.optional("locks_database", &options.locks.database,
                   "Number of the database that holds `locks`. Any other than 0 needs +select.");
-  fields.optional("streams", &options.streams,
-                  "Stream keys in database 0 whose consumer groups are monitored.");
+  options.streams = read_redis_keys(fields, "streams", "Streams whose consumer groups are monitored.");
+  options.lists =
+      read_redis_keys(fields, "lists", "Lists that are used as job queues, as by Celery and Sidekiq.");
   options.queues = read_queue_options(fields);
   options.events = read_event_options(
-      fields,
+      fields, EventSource::redis,
       "Streams to check for missing, duplicate and out-of-order entries. The first segment of a pointer "
       "names a field of the entry; further segments point into that field's JSON.");
   clock_profile_field(fields, options.clock_profile);
@@ -54,6 +71,9 @@ void check(config::Fields& fields, RedisOptions& options) {
   options.nodes = read_members(fields, {.default_port = kRedisPort}, options.members, seen);
   options.sentinel_nodes =
       read_members(fields, {.key = "sentinels", .default_port = kSentinelPort}, options.sentinels, seen);
+  constexpr std::size_t kMostLists = 1000;
+  fields.check("lists", options.lists.size() <= kMostLists,
+               "has more than 1000 keys: split them across several targets");
   fields.check("sentinel_master", !options.sentinel_master || options.has_sentinels, "needs 'sentinels'");
   fields.check("username", options.username.empty() || !options.password.source.empty(),
                "needs 'password_file'");

@@ -2,6 +2,7 @@
 #include "probes/common/consumer_options.hpp"
 #include "probes/common/event_options.hpp"
 #include "probes/common/locks.hpp"
+#include "probes/systems/redis/redis_database.hpp"
 
 namespace qw::probes {
 
@@ -18,7 +19,7 @@ struct RedisOptions {
   std::string clock_profile = "default";
   std::string shards = "automatic";
   LockOptions locks;
-  std::vector<std::string> streams;
+  std::vector<RedisKey> streams, lists;
   QueueOptions queues;
   std::vector<EventOptions> events;
   std::vector<net::HostPort> nodes, sentinel_nodes;  ///< `members` and `sentinels`, read

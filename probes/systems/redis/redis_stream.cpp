@@ -5,7 +5,6 @@
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "probes/systems/redis/redis_entries.hpp"
-#include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {
 namespace {
@@ -16,16 +15,6 @@ constexpr std::uint64_t kMostCounted = 10'000;
 constexpr std::size_t kMostCountedBytes = 4U << 20U;
 constexpr std::uint64_t kAlwaysCounted = 100;
 
-/// Nothing where ids are a producer's own numbers: they lie before there were streams, or days ahead.
-std::optional<Nanoseconds> age_of_entry(wire::EntryId id, const wire::RespValue& time) {
-  constexpr std::uint64_t kYear2017 = 1'483'228'800'000, kDay = 86'400'000;
-  if (time.items.size() != 2) return std::nullopt;
-  const auto now = parse_uint64(time.items[0].text).value_or(0) * 1000 +
-                   parse_uint64(time.items[1].text).value_or(0) / 1000;
-  if (id.first < kYear2017 || id.first > now + kDay) return std::nullopt;
-  return wire::bounded_time<std::chrono::milliseconds>(now - std::min(now, id.first));
-}
-
 bool is_before_all(wire::EntryId id, const wire::StreamInfo& stream) {
   return !stream.first || id < *stream.first;
 }
@@ -34,18 +23,19 @@ bool is_before_all(wire::EntryId id, const wire::StreamInfo& stream) {
 
 Task<void> RedisStream::ask(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline) {
   into.traits.consumers = options_.detail;
-  const auto asked = co_await ask_groups(std::move(member), master, into, deadline);
+  const auto asked =
+      co_await ask_groups(std::move(member), RedisDatabase(master, key_.database), into, deadline);
   if (!asked)
     into.warnings.push_back(
         gap(GapPart::queues, gap_reason(asked.error()),
-            fmt::format("the stream {} is not fully monitored: {}", key_, asked.error().message())));
+            fmt::format("the stream {} is not fully monitored: {}", key_.name(), asked.error().message())));
 }
 
-Task<Result<void>> RedisStream::ask_groups(std::string member, RedisConnection& master, Facts& into,
+Task<Result<void>> RedisStream::ask_groups(std::string member, RedisDatabase master, Facts& into,
                                            SteadyTime deadline) {
   RedisPipeline pipeline;
-  pipeline.add({"XINFO", "GROUPS", key_});
-  pipeline.add({"XINFO", "STREAM", key_});
+  pipeline.add({"XINFO", "GROUPS", key_.key});
+  pipeline.add({"XINFO", "STREAM", key_.key});
   pipeline.add({"TIME"});
   const auto told = co_await master.exchange(pipeline, deadline);
   if (!told) co_return std::unexpected(told.error());
@@ -62,7 +52,7 @@ Task<Result<void>> RedisStream::ask_groups(std::string member, RedisConnection& 
   for (const auto& group : *groups) {
     Seen now{*stream,
              group,
-             {.topic = key_,
+             {.topic = key_.name(),
               .group = shown_name(group.name, 256),
               .member = member,
               .asked = told->asked(2),
@@ -75,11 +65,15 @@ Task<Result<void>> RedisStream::ask_groups(std::string member, RedisConnection& 
     const auto known = before_.find(group.name);
     const bool worked = known != before_.end() && known->second.backlog.use == QueueUse::work;
     if (!worked && group.consumers == 0 && group.read.value_or(0) == 0) backlog.use = QueueUse::unread;
-    if (!options_.worked.wants(key_) || !options_.worked.wants(group.name)) backlog.use = QueueUse::parking;
+    if (!options_.worked.wants(key_.name()) || !options_.worked.wants(group.name)) {
+      backlog.use = QueueUse::parking;
+      backlog.basis = UseBasis::listed;
+    }
     const auto counted = co_await count_waiting(now, master, deadline);
     const auto pending = co_await ask_pending(now, master, deadline);
     if (!counted || !pending) outcome = counted ? pending : counted;
-    backlog.oldest = now.oldest ? age_of_entry(*now.oldest, told->value(2)) : Nanoseconds{};
+    backlog.oldest = now.oldest ? wire::age_at(now.oldest->first, told->value(2)) : Nanoseconds{};
+    backlog.evicts = is_before_all(group.delivered, *stream);
     count_lost(now);
     into.backlogs.push_back(backlog);
     all.emplace(group.name, std::move(now));
@@ -88,7 +82,7 @@ Task<Result<void>> RedisStream::ask_groups(std::string member, RedisConnection& 
   co_return outcome;
 }
 
-Task<Result<void>> RedisStream::count_waiting(Seen& now, RedisConnection& master, SteadyTime deadline) {
+Task<Result<void>> RedisStream::count_waiting(Seen& now, RedisDatabase master, SteadyTime deadline) {
   auto& backlog = now.backlog;
   if (now.group.delivered >= now.stream.last) co_return Result<void>();
   if (is_before_all(now.group.delivered, now.stream)) {
@@ -97,7 +91,7 @@ Task<Result<void>> RedisStream::count_waiting(Seen& now, RedisConnection& master
     co_return Result<void>();
   }
   const auto expected = expect_waiting(now);
-  RedisEntries entries(master, key_, now.group.delivered, now.stream.last);
+  RedisEntries entries(master, key_.key, now.group.delivered, now.stream.last);
   const auto most = expected > kAlwaysCounted ? 1 : kMostCounted;
   Result<void> outcome;
   for (std::size_t bytes = 0; !entries.at_end() && backlog.waiting < most && bytes < kMostCountedBytes;) {
@@ -112,7 +106,8 @@ Task<Result<void>> RedisStream::count_waiting(Seen& now, RedisConnection& master
   }
   if (entries.at_end()) co_return outcome;
   backlog.counted = expected.has_value();
-  backlog.waiting = expected.value_or(std::max<std::uint64_t>(backlog.waiting, 1));
+  backlog.waiting =
+      std::min(now.stream.length, expected.value_or(std::max<std::uint64_t>(backlog.waiting, 1)));
   backlog.oldest_exact = now.oldest.has_value();
   if (!now.oldest) now.oldest = *ends_.upper_bound(now.group.delivered);
   co_return outcome;
@@ -134,28 +129,41 @@ std::optional<std::uint64_t> RedisStream::expect_waiting(const Seen& now) const 
   return had - (*now.group.read - *before.group.read);
 }
 
+/// A lower bound. Redis 8 and Valkey add trimmed entries to `entries-read` when the group reads past them, so
+/// only those trimmed since the group's last read are visible there.
 void RedisStream::count_lost(Seen& now) const {
-  const auto& [stream, group, backlog, oldest] = now;
+  const auto& stream = now.stream;
+  const auto& group = now.group;
   if (!stream.added) return;
-  const auto before = before_.find(group.name);
+  const auto found = before_.find(group.name);
+  const Seen* const before = found == before_.end() ? nullptr : &found->second;
   auto unread = expect_waiting(now);
-  if (before == before_.end() && group.read && group.read <= stream.added &&
-      stream.deleted == wire::EntryId())
+  if (before == nullptr && group.read && group.read <= stream.added && stream.deleted == wire::EntryId())
     unread = *stream.added - *group.read;
-  const bool overtaken =
-      group.delivered < stream.last && is_before_all(group.delivered, stream) && unread > stream.length;
-  now.backlog.lost = (before == before_.end() ? 0 : before->second.backlog.lost.value_or(0)) +
-                     (overtaken ? *unread - stream.length : 0);
+  // The group may have read on since the trimming overtook it.
+  const bool was_reached = before != nullptr && stream.deleted == before->stream.deleted &&
+                           is_before_all(before->group.delivered, stream);
+  now.overtaken = group.delivered < stream.last && unread > stream.length &&
+                  (was_reached || is_before_all(group.delivered, stream));
+  now.backlog.lost = (before == nullptr ? 0 : before->backlog.lost.value_or(0)) +
+                     (now.overtaken ? *unread - stream.length : 0);
+  if (now.overtaken || (before != nullptr && before->overtaken)) now.backlog.done.reset();
 }
 
-Task<Result<void>> RedisStream::ask_pending(Seen& now, RedisConnection& master, SteadyTime deadline) const {
+Task<Result<void>> RedisStream::ask_pending(Seen& now, RedisDatabase master, SteadyTime deadline) const {
   RedisPipeline pipeline;
-  pipeline.add({"XINFO", "CONSUMERS", key_, now.group.name});
-  pipeline.add({"XPENDING", key_, now.group.name, "-", "+", "100"});
+  pipeline.add({"XINFO", "CONSUMERS", key_.key, now.group.name});
+  pipeline.add({"XPENDING", key_.key, now.group.name, "-", "+", "100"});
+  // The IDs of trimmed entries stay pending, although the entries can no longer be processed.
+  pipeline.add({"XPENDING", key_.key, now.group.name,
+                wire::print_entry_id(now.stream.first.value_or(now.stream.last)), "+", "1"});
   const auto told = co_await master.exchange(pipeline, deadline);
   if (!told) co_return std::unexpected(told.error());
   auto& backlog = now.backlog;
-  backlog.consumers = wire::count_stream_consumers(told->value(0), options_.detail.window);
+  if (const auto consumers = wire::count_stream_consumers(told->value(0), options_.detail.window)) {
+    backlog.consumers = consumers->active;
+    backlog.asks_for_more = backlog.waiting == 0 && consumers->free > 0;
+  }
   // Before Redis 7.2 a read that finds nothing leaves no trace.
   if (backlog.consumers == 0U && backlog.waiting + now.group.pending == 0) backlog.consumers.reset();
   const auto pending = wire::read_pending_entries(told->value(1));
@@ -163,8 +171,12 @@ Task<Result<void>> RedisStream::ask_pending(Seen& now, RedisConnection& master, 
     backlog.oldest_exact = backlog.oldest_exact && now.group.pending == 0;
     co_return std::unexpected(pending.error());
   }
+  const auto kept = wire::read_pending_entries(told->value(2));
+  if (now.stream.first && kept && !kept->empty()) now.oldest = kept->front().id;
+  if (backlog.waiting + now.group.pending > 0)
+    backlog.floor =
+        stable_hash(wire::print_entry_id(pending->empty() ? now.group.delivered : pending->front().id));
   if (pending->empty()) co_return Result<void>();
-  now.oldest = pending->front().id;
   const auto& hardest = *std::ranges::max_element(*pending, {}, &wire::PendingEntry::deliveries);
   backlog.deliveries = hardest.deliveries;
   backlog.message = wire::print_entry_id(hardest.id);

@@ -2,7 +2,7 @@
 #include <map>
 #include <set>
 #include "probes/common/consumer_options.hpp"
-#include "probes/systems/redis/redis_connection.hpp"
+#include "probes/systems/redis/redis_database.hpp"
 #include "probes/systems/redis/wire/redis_stream.hpp"
 
 namespace qw::probes {
@@ -11,9 +11,9 @@ namespace qw::probes {
 /// and wrong after a fail-over.
 class RedisStream {
  public:
-  RedisStream(std::string key, QueueOptions options) : key_(std::move(key)), options_(std::move(options)) {}
+  RedisStream(RedisKey key, QueueOptions options) : key_(std::move(key)), options_(std::move(options)) {}
 
-  const std::string& key() const { return key_; }
+  const RedisKey& key() const { return key_; }
   /// What cannot be read is a warning.
   Task<void> ask(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline);
 
@@ -24,16 +24,16 @@ class RedisStream {
     wire::StreamGroup group;
     Backlog backlog;
     std::optional<wire::EntryId> oldest = std::nullopt;
+    bool overtaken = false;  ///< unread entries were trimmed since the last probe
   };
-  Task<Result<void>> ask_groups(std::string member, RedisConnection& master, Facts& into,
-                                SteadyTime deadline);
-  Task<Result<void>> count_waiting(Seen& now, RedisConnection& master, SteadyTime deadline);
-  Task<Result<void>> ask_pending(Seen& now, RedisConnection& master, SteadyTime deadline) const;
+  Task<Result<void>> ask_groups(std::string member, RedisDatabase master, Facts& into, SteadyTime deadline);
+  Task<Result<void>> count_waiting(Seen& now, RedisDatabase master, SteadyTime deadline);
+  Task<Result<void>> ask_pending(Seen& now, RedisDatabase master, SteadyTime deadline) const;
   std::optional<std::uint64_t> expect_waiting(const Seen& now) const;
   void count_lost(Seen& now) const;
   void note_end(wire::EntryId last);
 
-  std::string key_;
+  RedisKey key_;
   QueueOptions options_;
   std::map<std::string, Seen> before_;  ///< by group
   std::set<wire::EntryId> ends_;        ///< of earlier looks: entries that are known without XRANGE

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include "probes/systems/kafka/wire/kafka_offsets.hpp"
+#include "probes/wire/event.hpp"
 
 namespace qw::wire::kafka {
 
@@ -51,8 +52,8 @@ struct MessagesRead {
   std::int64_t until = 0;  ///< where to go on
   bool damaged = false;    ///< the last batch before that could not be read, or is of Kafka 0.10
 };
-using TakeMessage = std::function<void(std::int64_t offset, std::string_view value)>;
-/// Gives on each committed message at or after `from` that has a value. It ends early after 8 MiB of them.
+using TakeMessage = std::function<void(std::int64_t offset, const EventRecord& record)>;
+/// Passes each committed message at or after `from` to `take`. Stops early after 8 MiB of messages.
 MessagesRead read_messages(const FetchReply& reply, std::int64_t from, const TakeMessage& take);
 
 }  // namespace qw::wire::kafka

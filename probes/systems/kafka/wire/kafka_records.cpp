@@ -101,7 +101,19 @@ std::optional<std::string_view> take_sized(std::string_view& rest) {
   return taken;
 }
 
+/// Omits headers with a null value, and all headers after the first 256.
+void read_headers(std::string_view rest, EventRecord& into) {
+  constexpr std::int64_t kMostHeaders = 256;
+  into.headers.clear();
+  for (auto left = std::min(take_zigzag(rest), kMostHeaders); left > 0; --left) {
+    const auto name = take_sized(rest);
+    const auto value = take_sized(rest);
+    if (name && value) into.headers.emplace_back(*name, *value);
+  }
+}
+
 bool read_records(std::string_view records, const Batch& batch, std::int64_t from, const TakeMessage& take) {
+  EventRecord message;
   while (!records.empty()) {
     auto record = take_sized(records).value_or("");
     if (record.empty()) return false;
@@ -109,9 +121,11 @@ bool read_records(std::string_view records, const Batch& batch, std::int64_t fro
     take_zigzag(record);      // time stamp
     const auto further = take_zigzag(record);
     if (further < 0 || further > batch.last - batch.first) return false;
-    take_sized(record);  // key
-    const auto value = take_sized(record);
-    if (value && batch.first + further >= from) take(batch.first + further, *value);
+    if (batch.first + further < from) continue;
+    message.key = take_sized(record);
+    message.value = take_sized(record);
+    read_headers(record, message);
+    take(batch.first + further, message);
   }
   return true;
 }

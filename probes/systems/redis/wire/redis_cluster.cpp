@@ -30,7 +30,8 @@ void read_node_address(std::string_view text, RedisClusterNode& node) {
   const auto port = parse_uint64(address.substr(colon + 1)).value_or(0);
   if (colon == std::string_view::npos || port == 0 || port > UINT16_MAX) return;
   const auto parts = split(text, ',');
-  node.host = sanitize(parts.size() > 1 && !parts[1].empty() ? parts[1] : address.substr(0, colon), 255);
+  node.ip = sanitize(address.substr(0, colon), 255);
+  node.host = parts.size() > 1 && !parts[1].empty() ? sanitize(parts[1], 255) : node.ip;
   node.port = static_cast<std::uint16_t>(port);
 }
 

@@ -32,6 +32,7 @@ struct SlotRange {
 struct RedisClusterNode {
   std::string id;
   std::string host;  ///< its announced name, else its address; empty: not known
+  std::string ip;
   std::uint16_t port = 0;
   bool myself = false;
   bool failed = false;  ///< a majority of the masters has given it up

@@ -55,6 +55,15 @@ std::string entry_id_after(EntryId id) {
   return print_entry_id(id);
 }
 
+std::optional<Nanoseconds> age_at(std::uint64_t milliseconds, const RespValue& time) {
+  constexpr std::uint64_t kYear2017 = 1'483'228'800'000, kDay = 86'400'000;
+  if (time.items.size() != 2) return std::nullopt;
+  const auto now = parse_uint64(time.items[0].text).value_or(0) * 1000 +
+                   parse_uint64(time.items[1].text).value_or(0) / 1000;
+  if (milliseconds < kYear2017 || milliseconds > now + kDay) return std::nullopt;
+  return bounded_time<std::chrono::milliseconds>(now - std::min(now, milliseconds));
+}
+
 Result<StreamInfo> read_stream_info(const RespValue& reply) {
   const auto length = as_count(named_in(reply, "length"));
   const auto last = parse_entry_id(named_in(reply, "last-generated-id").text);
@@ -78,11 +87,16 @@ Result<std::vector<StreamGroup>> read_stream_groups(const RespValue& reply) {
   return out;
 }
 
-std::optional<std::uint64_t> count_stream_consumers(const RespValue& reply, Nanoseconds within) {
+std::optional<StreamConsumers> count_stream_consumers(const RespValue& reply, Nanoseconds within) {
   if (!reply.is(RespValue::Kind::array)) return std::nullopt;
-  return std::ranges::count_if(reply.items, [within](const RespValue& consumer) {
-    return bounded_time<std::chrono::milliseconds>(as_count(named_in(consumer, "idle")).value_or(0)) < within;
-  });
+  StreamConsumers out;
+  for (const auto& consumer : reply.items) {
+    if (bounded_time<std::chrono::milliseconds>(as_count(named_in(consumer, "idle")).value_or(0)) >= within)
+      continue;
+    ++out.active;
+    if (as_count(named_in(consumer, "pending")) == 0U) ++out.free;
+  }
+  return out;
 }
 
 Result<std::vector<PendingEntry>> read_pending_entries(const RespValue& reply) {

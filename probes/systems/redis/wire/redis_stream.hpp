@@ -16,6 +16,10 @@ std::string print_entry_id(EntryId id);
 /// The least id beyond this one: Redis 6.0 has no open ranges.
 std::string entry_id_after(EntryId id);
 
+/// The age of a timestamp in milliseconds, given the reply to TIME. Nothing for a number that is no timestamp
+/// because it lies before 2017 or days ahead, such as an ID that a producer chose.
+std::optional<Nanoseconds> age_at(std::uint64_t milliseconds, const RespValue& time);
+
 struct StreamInfo {
   std::uint64_t length = 0;
   std::optional<EntryId> first;  ///< nothing: it is empty
@@ -34,8 +38,12 @@ struct StreamGroup {
 };
 Result<std::vector<StreamGroup>> read_stream_groups(const RespValue& reply);
 
+struct StreamConsumers {
+  std::uint64_t active = 0;
+  std::uint64_t free = 0;  ///< active, and without pending entries
+};
 /// Of XINFO CONSUMERS: those that were heard from within this time.
-std::optional<std::uint64_t> count_stream_consumers(const RespValue& reply, Nanoseconds within);
+std::optional<StreamConsumers> count_stream_consumers(const RespValue& reply, Nanoseconds within);
 
 struct PendingEntry {
   EntryId id;

@@ -1,0 +1,37 @@
+#include "probes/systems/redis/redis_database.hpp"
+
+#include <fmt/format.h>
+
+#include "daemon/base/shown_name.hpp"
+#include "daemon/base/text.hpp"
+#include "probes/systems/redis/wire/redis_reply.hpp"
+
+namespace qw::probes {
+
+std::string RedisKey::name() const {
+  constexpr std::size_t kLongestKey = 1024;
+  const auto shown = shown_name(key, kLongestKey);
+  return database == 0 ? shown : fmt::format("db{}/{}", database, shown);
+}
+
+Task<Result<RedisExchange>> RedisDatabase::exchange(const RedisPipeline& pipeline,
+                                                    SteadyTime deadline) const {
+  if (number_ == 0) co_return co_await connection_->exchange(pipeline, deadline);
+  RedisPipeline selecting;
+  selecting.add({"SELECT", std::to_string(number_)});
+  selecting.append(pipeline);
+  selecting.add({"SELECT", "0"});
+  auto told = co_await connection_->exchange(selecting, deadline);
+  if (!told) co_return told;
+  // After a failed SELECT, the other replies are about database 0.
+  if (wire::error_code(told->value(0)) == "NOPERM")
+    co_return fail(ErrorKind::rejected,
+                   fmt::format("the user lacks +select, which database {} needs", number_));
+  if (told->value(0).is(wire::RespValue::Kind::error))
+    co_return fail(ErrorKind::protocol, fmt::format("SELECT {}: {}", number_, sanitize(told->value(0).text)));
+  told->answers.pop_back();
+  told->answers.erase(told->answers.begin());
+  co_return told;
+}
+
+}  // namespace qw::probes
