@@ -45,6 +45,7 @@ std::vector<KafkaEvents::Unread> KafkaEvents::find_unread(const KafkaTopic& topi
   const auto identity = "id-" + wire::kafka::print(topic.id);
   if (const auto known = places["topic"]; known != identity) {
     if (!known.empty()) check_.skip("the topic was recreated");
+    entered_ = std::make_shared<Entered>();
     places = {{"topic", identity}, {"partitions", std::to_string(topic.partitions.size())}};
   }
   const auto at_first = parse_uint64(places["partitions"]).value_or(topic.partitions.size());
@@ -116,20 +117,25 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
   if (error == ErrorCode::offset_out_of_range) {
     check_.skip("the check's offset is no longer in the log");
     unread.from = unread.end;
+    entered_ = std::make_shared<Entered>();
     co_return done;
   }
   if (error == ErrorCode::topic_authorization_failed)
     co_return fail(ErrorKind::rejected, "the user lacks Read on the topic");
   if (error != ErrorCode::none) co_return fail(ErrorKind::rejected, wire::kafka::describe(error));
   co_await check_.enter(
-      fetched->body.size(),
-      [fetched, unread](EventLedger& ledger, const wire::EventPointers& pointers, SteadyTime now) {
-        fetched->read = wire::kafka::read_messages(
-            fetched->reply, unread.from, [&](std::int64_t offset, const wire::EventRecord& record) {
-              const auto event = wire::read_event(record, pointers);
-              // A tombstone is an event only if its key and headers identify it.
-              if (event || record.value) ledger.add(event, EventPlace(unread.partition, offset), now);
-            });
+      fetched->body.size(), [fetched, unread, entered = entered_](
+                                EventLedger& ledger, const wire::EventPointers& pointers, SteadyTime now) {
+        auto& next = (*entered)[unread.partition];
+        fetched->read =
+            wire::kafka::read_messages(fetched->reply, std::max(unread.from, next),
+                                       [&](std::int64_t offset, const wire::EventRecord& record) {
+                                         const auto event = wire::read_event(record, pointers);
+                                         // A tombstone is an event only if its key and headers identify it.
+                                         if (event || record.value)
+                                           ledger.add(event, EventPlace(unread.partition, offset), now);
+                                       });
+        next = fetched->read.until;
       });
   unread.from = fetched->read.until;
   if (fetched->read.damaged)

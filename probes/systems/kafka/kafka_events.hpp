@@ -28,6 +28,10 @@ class KafkaEvents {
 
   const Clock& clock_;
   EventCheck check_;
+  /// The next offset for the ledger, by partition; used only within EventCheck::enter(). The job of an
+  /// abandoned round still counts its events, and the next round fetches them again.
+  using Entered = std::map<std::int32_t, std::int64_t>;
+  std::shared_ptr<Entered> entered_ = std::make_shared<Entered>();
   std::size_t turn_ = 0;  ///< so that a limit does not always leave out the same partitions
 };
 

@@ -44,6 +44,7 @@ Task<Result<bool>> RedisEvents::read_on(RedisDatabase master, SteadyTime deadlin
   if (!stream) co_return std::unexpected(stream.error());
 
   auto& place = check_.places()["after"];
+  if (wire::parse_entry_id(place) > stream->last) entered_ = std::make_shared<wire::EntryId>();  // recreated
   auto after = std::min(stream->last, wire::parse_entry_id(place).value_or(stream->last));
   if (after < stream->last && check_.is_left_behind()) {
     check_.skip("all entries up to " + wire::print_entry_id(stream->last) +
@@ -68,11 +69,15 @@ Task<Result<bool>> RedisEvents::read_entries(RedisEntries entries, SteadyTime de
   while (!entries.at_end() && check_.may_read() && clock_.steady() < enough) {
     auto page = co_await entries.next(deadline);
     if (!page) co_return std::unexpected(page.error());
-    co_await check_.enter(
-        page->bytes, [all = std::move(page->entries)](EventLedger& ledger,
-                                                      const wire::EventPointers& pointers, SteadyTime now) {
-          for (const auto& entry : all) ledger.add(wire::read_event(entry.fields, pointers), entry.id, now);
-        });
+    co_await check_.enter(page->bytes,
+                          [all = std::move(page->entries), entered = entered_](
+                              EventLedger& ledger, const wire::EventPointers& pointers, SteadyTime now) {
+                            for (const auto& entry : all) {
+                              if (entry.id <= *entered) continue;
+                              ledger.add(wire::read_event(entry.fields, pointers), entry.id, now);
+                              *entered = entry.id;
+                            }
+                          });
     check_.places()["after"] = wire::print_entry_id(entries.place());
   }
   co_return entries.at_end();

@@ -21,6 +21,9 @@ class RedisEvents {
   const Clock& clock_;
   RedisKey key_;
   EventCheck check_;
+  /// The last entry in the ledger; used only within EventCheck::enter(). The job of an abandoned round still
+  /// counts its entries, and the next round reads them again.
+  std::shared_ptr<wire::EntryId> entered_ = std::make_shared<wire::EntryId>();
 };
 
 }  // namespace qw::probes
