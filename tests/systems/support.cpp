@@ -99,7 +99,9 @@ void record(const Round& round) {
   const auto* test = ::testing::UnitTest::GetInstance()->current_test_info();
   std::string name = std::string(test->test_suite_name()) + "_" + test->name();
   std::ranges::replace(name, '/', '_');
-  static const recording::Run kRun{.began = std::chrono::system_clock::now(), .line = {}, .version = "test"};
+  static const recording::Run kRun{.began = round.at,
+                                   .line = round.at.time_since_epoch() - round.started.time_since_epoch(),
+                                   .version = "test"};
   std::string text;
   recording::write(text, kRun, std::vector{std::make_shared<const Round>(round)});
   std::ofstream(std::filesystem::path(folder) / (name + ".rec"), std::ios::app) << text;
