@@ -73,6 +73,9 @@ class Nodes final : public Probe {
     choose(peers, question, facts);
     co_await send_round(deadline, facts);
     if (question.only.empty()) silent_.leave_out_gone(facts.unanswered, peers, context_.clock.steady());
+    // The readings describe the mesh's plan. On their own they would make the round count as answered.
+    const auto answered = [](const PacketTrain& train) { return train.received > 0; };
+    if (!facts.unanswered.empty() && std::ranges::none_of(facts.trains, answered)) facts.readings.clear();
     // Where clocks are compared, this node's own has a vote.
     if (!facts.clocks.empty() && !own_name_.empty())
       facts.clocks.push_back(read_own_clock(own_name_, context_.clock));

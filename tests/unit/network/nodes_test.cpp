@@ -168,6 +168,7 @@ TEST_F(NodesTest, APeerThatNobodyReachesIsNamedWithAllReasons) {
   EXPECT_EQ(facts.unanswered[0].member, "127.0.0.2");
   EXPECT_EQ(facts.unanswered[0].error.message(), "stamp: connection refused; tcp_info: connection refused");
   EXPECT_TRUE(facts.round_trips.empty());
+  EXPECT_TRUE(facts.readings.empty()) << "readings would count as a response of the target";
 }
 
 TEST_F(NodesTest, AReflectorThatFallsSilentIsLossAtFirst) {
