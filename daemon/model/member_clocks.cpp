@@ -69,6 +69,8 @@ void Reader::take_member(const Series& series, double value) {
   } else if (family == metric::kClockSlewing) {
     row.slewing = value;
   } else if (family == metric::kClockSynchronised) {
+    // STAMP's 0 can also mean unknown, so QuorumwatchClockUnsynchronised ignores it too.
+    if (value == 0 && series.labels.get("source") == "stamp") return;
     row.synchronised = std::max(row.synchronised.value_or(0), value);
   } else if (family == metric::kClockStepsTotal) {
     add(row.steps, value);

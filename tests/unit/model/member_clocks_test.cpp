@@ -64,6 +64,7 @@ TEST(MemberClocks, AreReadFromTheSamplesOfARoundTheWorstFirst) {
   samples.add(kSteps, 3, {{"member", "b"}, {"direction", "backward"}});
   samples.add(kSync, 0, {{"member", "b"}, {"source", "ntp"}});
   samples.add(kSync, 1, {{"member", "b"}, {"source", "chrony"}});
+  samples.add(kSync, 0, {{"member", "a"}, {"source", "stamp"}});
   auto clocks = clocks_of(samples.take());
   ASSERT_TRUE(clocks);
   ASSERT_EQ(clocks->members.size(), 2U);
@@ -74,6 +75,7 @@ TEST(MemberClocks, AreReadFromTheSamplesOfARoundTheWorstFirst) {
   EXPECT_EQ(worst.steps, 4);
   EXPECT_EQ(worst.synchronised, 1) << "one source is enough";
   EXPECT_EQ(clocks->members[1].proof, ClockProof::proved_in_sync);
+  EXPECT_FALSE(clocks->members[1].synchronised) << "STAMP's 0 can also mean unknown";
   EXPECT_EQ(clocks->own_steps, 3);
   EXPECT_EQ(clocks->limit_seconds, 0.05) << "there is no critical one";
 
