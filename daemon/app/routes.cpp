@@ -78,7 +78,7 @@ std::string_view name_in(const ServerRequest& request, std::string_view folder) 
 
 constexpr Route kRoutes[] = {
     {"/", kGet,
-     "Status page: current problems, leaders, lag, round-trip times, clocks, alerts and recent events. "
+     "Status page: causes, current problems, hosts, the last 30 minutes, alerts and recent events. "
      "Updates live.",
      [](Responders& by, ServerRequest request) { return by.site.status_page(std::move(request)); }},
     {"/target/SYSTEM/NAME", kGet, "Status page for one target, with all its probe results and samples.",

@@ -14,6 +14,7 @@
 #include "daemon/export/page_stream.hpp"
 #include "daemon/export/shared_builds.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/status/history.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/store/track.hpp"
@@ -32,6 +33,8 @@ constexpr Nanoseconds kSendAllEvery = std::chrono::seconds(5);
 constexpr Nanoseconds kBeatEvery = std::chrono::seconds(10);
 constexpr Nanoseconds kTrendLength = std::chrono::minutes(10);
 constexpr std::string_view kTrendFamilies[] = {metric::kReplicationLagSeconds, metric::kConsumerLagSeconds};
+/// The history of so few series is sampled in less time than it takes to wake a worker.
+constexpr std::size_t kSampledOnLoop = 2'000;
 
 /// What a worker has built.
 struct Built {
@@ -58,8 +61,8 @@ const Round* find_round(const store::Snapshot& snapshot, const TargetId& id) {
 }  // namespace
 
 struct LivePage::Impl {
-  Impl(store::Store& store_, async::WorkerPool& pool, Source source_)
-      : store(store_), source(std::move(source_)), builds(pool), targets(pool) {
+  Impl(store::Store& store_, async::WorkerPool& pool_, Source source_)
+      : store(store_), pool(pool_), source(std::move(source_)), builds(pool_), targets(pool_) {
     // Beyond whatever an earlier process has given to pages that are still open somewhere.
     number = static_cast<std::uint64_t>(
         std::chrono::floor<std::chrono::milliseconds>(clock.wall().time_since_epoch()).count());
@@ -74,7 +77,9 @@ struct LivePage::Impl {
 
   SystemClock clock;
   store::Store& store;
+  async::WorkerPool& pool;
   Source source;
+  status::HistoryPtr history;
   SharedBuilds builds;
   SharedBuilds targets;
   std::uint64_t number;
@@ -100,6 +105,7 @@ status::View LivePage::Impl::view() {
   auto out = source ? source() : status::View();
   out.snapshot = store.snapshot();
   out.trends = trends();
+  out.history = history;
   out.wall = clock.wall();
   out.now = clock.steady();
   return out;
@@ -193,10 +199,16 @@ Task<void> LivePage::renew() {
 
 Task<void> LivePage::run() {
   auto& impl = *impl_;
+  auto sample_due = next_tick(impl.clock.steady(), status::History::kSampleEvery);
   while (true) {
+    if (impl.clock.steady() >= sample_due) {
+      co_await sample();
+      sample_due = next_tick(impl.clock.steady(), status::History::kSampleEvery);
+    }
     if (impl.hub->streams() == 0) {
-      const bool going_on = co_await impl.opened.wait();
+      const bool going_on = co_await impl.opened.wait_until(sample_due);
       if (!going_on) co_return;
+      continue;
     }
     const auto renewed = impl.clock.steady();
     const auto rest = std::max(kRenewAfter, kRestForEach * static_cast<std::int64_t>(impl.hub->streams()));
@@ -209,6 +221,22 @@ Task<void> LivePage::run() {
     impl.hurry = false;
     if (impl.hub->streams() > 0) co_await renew();
   }
+}
+
+Task<void> LivePage::sample() {
+  auto& impl = *impl_;
+  const auto next = std::make_shared<status::History>();
+  std::function<void()> job = [next, before = impl.history, snapshot = impl.store.snapshot(),
+                               now = impl.clock.steady()] {
+    *next = status::with_sample(before.get(), *snapshot, now);
+  };
+  const auto rows = impl.history ? impl.history->hosts.size() + impl.history->targets.size() : 0;
+  if (impl.store.series() + rows <= kSampledOnLoop) {
+    job();
+  } else {
+    co_await impl.pool.run(std::move(job));
+  }
+  impl.history = next;
 }
 
 void LivePage::hurry() {

@@ -32,6 +32,8 @@ class LivePage {
   void hurry();
   /// As run() does each second.
   Task<void> renew();
+  /// Adds a sample to the history for the plots. run() does so every 5 seconds, even if no page is open.
+  Task<void> sample();
 
   /// The page at "/".
   Task<Body> page(bool compressed);

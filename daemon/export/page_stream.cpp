@@ -11,7 +11,9 @@ namespace qw::exporting {
 namespace {
 
 /// What is wrong is told at once; all else may wait for a few seconds.
-constexpr std::string_view kUrgent = "part-wrong";
+bool is_urgent(const status::Section& section) {
+  return section.id == "part-wrong" || section.id == "part-hosts";
+}
 
 std::string event_of(const status::Section& section) {
   auto out = fmt::format("event: section\ndata: {}\n", section.id);
@@ -29,7 +31,7 @@ bool PageHub::take(std::uint64_t number, const std::vector<status::Section>& sec
   for (std::size_t i = 0; i < sections.size(); ++i) {
     auto& sent = sections_[i];
     const auto& section = sections[i];
-    const bool may_wait = section.id != kUrgent && !all && sent.number > 0;
+    const bool may_wait = !is_urgent(section) && !all && sent.number > 0;
     if (may_wait || sent.html == section.html) continue;
     sent = {.html = section.html, .event = event_of(section), .number = number};
     changed = true;

@@ -7,7 +7,7 @@
 namespace qw::status {
 namespace {
 
-constexpr RowList::Limits kRows{.rows = 30, .bytes = 9'000};
+constexpr RowList::Limits kRows{.rows = 30, .bytes = 8'000};
 
 /// A link is followed by a person who trusts this page: nothing but the web.
 bool is_web_link(std::string_view url) {
@@ -71,10 +71,14 @@ void write_alert(Html& html, const AlertView& alert, WallTime now) {
 
 void write_alert_list(const View& view, Html& html) {
   const auto& alerts = view.alerts;
-  const auto section = begin_section(html, "alerts", "Alerts");
+  if (alerts.shown.empty() && alerts.any_rules)
+    return write_healthy_section(html, "alerts", "Alerts", "No alerts are pending or firing.");
+  const bool only_pending = alerts.firing == 0 && alerts.pending > 0;
+  const auto section =
+      begin_folded(html, "alerts", "Alerts",
+                   only_pending ? fmt::format("None firing, {} pending.", alerts.pending) : "", false);
   if (alerts.shown.empty()) {
-    html.leaf("p", {{"class", "soft"}},
-              alerts.any_rules ? "No alerts are pending or firing." : "No alerting rules are loaded.");
+    html.leaf("p", {{"class", "soft"}}, "No alerting rules are loaded.");
     return;
   }
   html.leaf("p", {{"class", "soft"}},

@@ -17,8 +17,8 @@
 namespace qw::status {
 namespace {
 
-constexpr RowList::Limits kReplicas{.rows = 20, .bytes = 7'000};
-constexpr RowList::Limits kConsumers{.rows = 20, .bytes = 7'000};
+constexpr RowList::Limits kReplicas{.rows = 20, .bytes = 5'000};
+constexpr RowList::Limits kConsumers{.rows = 20, .bytes = 5'000};
 constexpr RowList::Limits kPurposes{.rows = 20, .bytes = 5'000};
 constexpr std::string_view kReplicaLag = metric::kReplicationLagSeconds;
 constexpr std::string_view kConsumerLag = metric::kConsumerLagSeconds;
@@ -222,13 +222,15 @@ void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& s
 void write_replicas(const View& view, Html& html) {
   const auto found = find_replicas(*view.snapshot);
   if (found.all == 0) return;
+  if (found.behind.empty())
+    return write_healthy_section(html, "replicas", "Replication lag",
+                                 count(found.all, "replica") + " keeping up.");
   const auto section = begin_section(html, "replicas", "Replication lag");
   if (found.all > found.behind.size()) {
     html.leaf(
         "p", {{"class", "soft"}},
         fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "replica")));
   }
-  if (found.behind.empty()) return;
   RowList rows(html, kReplicas);
   {
     const auto table = html.in("table");
@@ -246,13 +248,15 @@ namespace {
 
 void write_consumer_lag(const Consumers& found, const View& view, Html& html) {
   if (found.all == 0) return;
+  if (found.behind.empty())
+    return write_healthy_section(html, "consumers", "Consumer lag",
+                                 count(found.all, "consumer") + " keeping up.");
   const auto section = begin_section(html, "consumers", "Consumer lag");
   if (found.all > found.behind.size()) {
     html.leaf(
         "p", {{"class", "soft"}},
         fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "consumer")));
   }
-  if (found.behind.empty()) return;
   RowList rows(html, kConsumers);
   std::map<const Round*, StalledOwners> stalled;
   {

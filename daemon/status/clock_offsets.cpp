@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 
 #include "daemon/status/drawings.hpp"
@@ -11,7 +12,7 @@
 namespace qw::status {
 namespace {
 
-constexpr RowList::Limits kTargets{.rows = 12, .bytes = 8'000};
+constexpr RowList::Limits kTargets{.rows = 12, .bytes = 6'000};
 constexpr std::size_t kMostMembers = 12;
 
 struct Clocks {
@@ -20,13 +21,18 @@ struct Clocks {
   std::size_t wrong = 0;
 };
 
+/// A clock that is unreadable, or readable only to the second, is not known to be wrong.
+bool is_wrong(const ClockRow& row) {
+  return row.proof == ClockProof::proved_skewed || row.outlier == 1.0 || row.slewing == 1.0 ||
+         row.synchronised == 0.0;
+}
+
 std::vector<Clocks> find_clocks(const View& view) {
   std::vector<Clocks> out;
   for (const auto& round : view.snapshot->rounds) {
     auto row = clocks_of(round->samples);
     if (!row) continue;
-    const auto wrong = std::ranges::count_if(
-        row->members, [&](const ClockRow& member) { return !describe(member, *row).empty(); });
+    const auto wrong = std::ranges::count_if(row->members, is_wrong);
     out.push_back({round.get(), std::move(*row), static_cast<std::size_t>(wrong)});
   }
   std::ranges::sort(out, {}, [](const Clocks& clocks) {
@@ -85,23 +91,49 @@ void write_clocks(Html& html, const Clocks& clocks) {
   }
 }
 
+struct Verdicts {
+  std::size_t in_sync = 0, unverified = 0;
+};
+
+Verdicts count_verdicts(std::span<const Clocks> targets) {
+  Verdicts out;
+  for (const auto& clocks : targets) {
+    for (const auto& row : clocks.row.members)
+      ++(row.proof == ClockProof::proved_in_sync ? out.in_sync : out.unverified);
+  }
+  return out;
+}
+
+std::string line_of(const Verdicts& verdicts) {
+  if (verdicts.unverified == 0) return fmt::format("In sync on {}.", count(verdicts.in_sync, "member"));
+  return fmt::format("In sync on {}, not verified on {}.", count(verdicts.in_sync, "member"),
+                     verdicts.unverified);
+}
+
 }  // namespace
 
 void write_clock_offsets(const View& view, Html& html) {
   const auto found = find_clocks(view);
   if (found.empty()) return;
-  const auto section = begin_section(html, "clocks", "Clocks");
+  const std::span all(found);
+  const auto wrong = static_cast<std::size_t>(
+      std::ranges::count_if(found, [](const Clocks& clocks) { return clocks.wrong > 0; }));
+  const auto others = count_verdicts(all.subspan(wrong));
+  const auto section =
+      begin_folded(html, "clocks", "Clocks", wrong == 0 ? line_of(others) : "", others.unverified == 0);
   html.leaf("p", {{"class", "soft"}},
             "Clock offset from this host. The line is the error bound; the band is the allowed range.");
+  const auto shown = wrong == 0 ? all : all.first(wrong);
   RowList targets(html, kTargets);
   {
     const auto grid = html.in("div", {{"class", "clock-grid"}});
-    for (const auto& clocks : found) {
+    for (const auto& clocks : shown) {
       const auto write = [&](Html& row) { write_clocks(row, clocks); };
       if (!targets.add(write)) break;
     }
   }
-  targets.finish(html, found.size(), " targets with clocks (unhealthy ones are listed first)");
+  targets.finish(html, shown.size(), wrong == 0 ? " targets with clocks" : " targets with clock problems");
+  if (shown.size() < all.size()) html.leaf("p", {{"class", "more"}}, "Other targets: " + line_of(others));
 }
 
 }  // namespace qw::status

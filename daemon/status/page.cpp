@@ -15,7 +15,8 @@ struct Writer {
   void (*write)(const View& view, Html& html);
 };
 constexpr Writer kWriters[] = {
-    {"part-wrong", write_wrong_now},         {"part-leaders", write_who_leads},
+    {"part-wrong", write_wrong_now},         {"part-hosts", write_hosts},
+    {"part-history", write_history},         {"part-leaders", write_who_leads},
     {"part-replicas", write_replicas},       {"part-consumers", write_consumers},
     {"part-round-trips", write_round_trips}, {"part-clocks", write_clock_offsets},
     {"part-details", write_details},         {"part-alerts", write_alert_list},

@@ -11,7 +11,7 @@
 namespace qw::status {
 namespace {
 
-constexpr RowList::Limits kRows{.rows = 48, .bytes = 9'000};
+constexpr RowList::Limits kRows{.rows = 48, .bytes = 7'000};
 
 struct Way {
   const Round* round;
@@ -57,9 +57,13 @@ std::string rounded_time(const std::optional<double>& seconds) {
   return *seconds < 0.01 ? fmt::format("{:.1f} ms", *seconds * 1e3)
                          : fmt::format("{:.0f} ms", *seconds * 1e3);
 }
-std::string percent(const std::optional<double>& ratio) {
-  if (!ratio) return "unknown";
-  return *ratio > 0 && *ratio < 0.001 ? "< 0.1 %" : fmt::format("{:.3g} %", *ratio * 100);
+
+/// Packets that are lost in an unknown direction, as all are when the peer is down, may belong to either one.
+void write_direction(Html& html, std::string_view name, const WireRow& row, std::optional<double> ratio) {
+  constexpr double kRounding = 1e-9;
+  const double attributed = row.loss_forward_ratio.value_or(0) + row.loss_backward_ratio.value_or(0);
+  if (ratio == 0.0 && row.loss_ratio.value_or(0) > attributed + kRounding) ratio.reset();
+  html.leaf("td", {{"data-n", name}, {"class", heat_of_loss(ratio)}}, percent(ratio));
 }
 
 void write_way(Html& html, const Way& way) {
@@ -73,10 +77,8 @@ void write_way(Html& html, const Way& way) {
   html.leaf("td", {{"data-n", "RTT"}, {"class", heat_of(row.seconds)}}, rounded_time(row.seconds));
   html.leaf("td", {{"data-n", "loss"}, {"class", heat_of_loss(row.loss_ratio)}},
             row.loss_ratio ? percent(row.loss_ratio) : "unknown");
-  html.leaf("td", {{"data-n", "forward loss"}, {"class", heat_of_loss(row.loss_forward_ratio)}},
-            percent(row.loss_forward_ratio));
-  html.leaf("td", {{"data-n", "return loss"}, {"class", heat_of_loss(row.loss_backward_ratio)}},
-            percent(row.loss_backward_ratio));
+  write_direction(html, "forward loss", row, row.loss_forward_ratio);
+  write_direction(html, "return loss", row, row.loss_backward_ratio);
   const auto cell = html.in("td", {{"data-n", "state"}});
   const auto words = describe(row);
   const bool bad = in_trouble(row);
@@ -101,9 +103,20 @@ void write_legend(Html& html) {
 void write_round_trips(const View& view, Html& html) {
   const auto ways = find_ways(view);
   if (ways.empty()) return;
-  const auto section = begin_section(html, "round-trips", "Network latency and loss");
+  const auto partition = std::ranges::find(view.causes, causes::Kind::host_partitioned, &causes::Cause::kind);
+  const bool partitioned = partition != view.causes.end();
+  std::string verdict;
+  if (!in_trouble(ways.front().row)) {
+    verdict = partitioned ? fmt::format(
+                                "The partition between {} and its peers is not visible here, because only "
+                                "paths from this daemon are measured.",
+                                partition->host)
+                          : fmt::format("Healthy on {} from this daemon.", count(ways.size(), "path"));
+  }
+  const auto section = begin_folded(html, "round-trips", "Network latency and loss", verdict, !partitioned);
   html.leaf("p", {{"class", "soft"}},
-            "Round-trip time (RTT) from this host to each peer, and packet loss in the last minute.");
+            "Round-trip time (RTT) from this host to each peer, and packet loss in the last minute. "
+            "Paths between peers are not measured here.");
   RowList rows(html, kRows);
   {
     const auto table = html.in("table", {{"class", "matrix"}});

@@ -95,6 +95,11 @@ constexpr std::string_view kScript = R"js('use strict';
     }
   };
 
+  // A link to a folded section opens it.
+  const unfold = () => document.getElementById(location.hash.slice(1) + '-details')?.setAttribute('open', '');
+  addEventListener('hashchange', unfold);
+  unfold();
+
   setInterval(watch, 1000);
   if (live && window.EventSource) listen(); else polling = setTimeout(poll, kPoll);
 })();

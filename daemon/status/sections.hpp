@@ -6,8 +6,12 @@
 /// tell. `write_wrong_now` always writes one.
 namespace qw::status {
 
-/// What is wrong, a card for each target, the most severe first.
+/// The causes with their symptoms, and a card for each target with other problems, the most severe first.
 void write_wrong_now(const View& view, Html& html);
+/// The grid of hosts by targets.
+void write_hosts(const View& view, Html& html);
+/// The plots of the last 30 minutes.
+void write_history(const View& view, Html& html);
 void write_who_leads(const View& view, Html& html);
 void write_replicas(const View& view, Html& html);
 void write_consumers(const View& view, Html& html);

@@ -2,6 +2,7 @@
 
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
+#include "daemon/status/troubles.hpp"
 #include "daemon/status/words.hpp"
 
 namespace qw::status {
@@ -21,8 +22,9 @@ std::vector<Advice> find_advice(const View& view, const TargetId* target) {
       out.push_back({&round->target, warning.member, warning.text});
   }
   for (const auto& one : view.conditions) {
-    if (one.kind == journal::Kind::target && one.severity == journal::Severity::info && one.what != "warned")
-      out.push_back({&one.target, one.subject, one.text});
+    const bool is_risk =
+        one.kind == journal::Kind::target && one.severity == journal::Severity::info && one.what != "warned";
+    if (is_risk || is_own_load(one)) out.push_back({&one.target, one.subject, one.text});
   }
   if (target != nullptr) std::erase_if(out, [target](const Advice& one) { return *one.target != *target; });
   return out;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include "daemon/model/leaders.hpp"
@@ -12,14 +13,30 @@
 namespace qw::status {
 namespace {
 
-constexpr RowList::Limits kRows{.rows = 40, .bytes = 11'000};
+constexpr RowList::Limits kRows{.rows = 40, .bytes = 8'000};
 
 struct Cluster {
   const Round* round;
   LeadershipRow row;
   std::string wrong;
   const journal::Event* last_change = nullptr;
+  std::string silent = {};  ///< the members that did not respond, in words
 };
+
+/// A member that does not respond may be a second leader. A lock has one holder, whichever server reports it.
+std::string silent_members(const Round& round, const LeadershipRow& row) {
+  if (row.held) return {};
+  std::set<std::string_view> members;
+  for (const auto& one : round.facts.unanswered) {
+    if (one.scope.empty() || one.scope == row.scope) members.insert(one.member);
+  }
+  if (members.empty()) return {};
+  return members.size() == 1 ? std::string(*members.begin()) : count(members.size(), "member");
+}
+
+bool is_healthy(const Cluster& cluster) {
+  return cluster.wrong.empty() && cluster.silent.empty();
+}
 
 std::vector<Cluster> find_clusters(const View& view) {
   std::map<std::pair<TargetId, std::string_view>, const journal::Event*> last;
@@ -37,12 +54,14 @@ std::vector<Cluster> find_clusters(const View& view) {
       auto wrong = describe(row);
       out.push_back(
           {round.get(), std::move(row), std::move(wrong), change == last.end() ? nullptr : change->second});
+      out.back().silent = silent_members(*round, out.back().row);
     }
   }
   // The scopes of one target must not push the other clusters off the page.
   std::ranges::sort(out, {}, [](const Cluster& cluster) {
-    return std::tuple<bool, bool, const TargetId&, const std::string&>(
-        cluster.wrong.empty(), !cluster.row.scope.empty(), cluster.round->target, cluster.row.scope);
+    return std::tuple<bool, bool, bool, const TargetId&, const std::string&>(
+        cluster.wrong.empty(), cluster.silent.empty(), !cluster.row.scope.empty(), cluster.round->target,
+        cluster.row.scope);
   });
   return out;
 }
@@ -74,10 +93,16 @@ std::string overlap_of(const LeadershipRow& row) {
 
 void write_state(Html& html, const Cluster& cluster) {
   const auto cell = html.in("td", {{"data-n", "state"}});
-  const bool good = cluster.wrong.empty();
-  html.leaf("span", {{"class", good ? "good" : "bad"}},
-            good ? fmt::format("\xE2\x9C\x93 {}", describe_well(cluster.row)) : cluster.wrong);
-  if (cluster.row.leaders != 1.0 && good && !cluster.row.held) html.text(" as far as is known");
+  if (is_healthy(cluster)) {
+    html.leaf("span", {{"class", "good"}}, fmt::format("\xE2\x9C\x93 {}", describe_well(cluster.row)));
+    if (cluster.row.leaders != 1.0 && !cluster.row.held) html.text(" as far as is known");
+  } else if (cluster.wrong.empty()) {
+    html.leaf("span", {{"class", "part"}}, "not verified");
+  } else {
+    html.leaf("span", {{"class", "bad"}}, cluster.wrong);
+  }
+  if (!cluster.silent.empty())
+    html.leaf("p", {{"class", "soft"}}, cluster.silent + " did not respond and may be acting as leader");
   const auto overlap = overlap_of(cluster.row);
   if (!overlap.empty()) html.leaf("p", {{"class", "soft"}}, overlap);
 }
@@ -107,12 +132,21 @@ void write_cluster(Html& html, const Cluster& cluster, WallTime now) {
   html.leaf("td", {{"data-n", "elections"}}, elections_of(row));
 }
 
+/// Empty unless every cluster is healthy. A target that is unreachable has no row, and may be a cluster.
+std::string healthy_line(const View& view, const std::vector<Cluster>& clusters) {
+  if (!std::ranges::all_of(clusters, is_healthy)) return {};
+  if (!std::ranges::all_of(view.snapshot->rounds, &Round::success)) return {};
+  std::set<const Round*> targets;
+  for (const auto& cluster : clusters) targets.insert(cluster.round);
+  return fmt::format("Healthy in {}.", count(targets.size(), "target"));
+}
+
 }  // namespace
 
 void write_who_leads(const View& view, Html& html) {
   const auto clusters = find_clusters(view);
   if (clusters.empty()) return;
-  const auto section = begin_section(html, "leaders", "Leaders");
+  const auto section = begin_folded(html, "leaders", "Leaders", healthy_line(view, clusters));
   RowList rows(html, kRows);
   {
     const auto table = html.in("table");

@@ -25,6 +25,18 @@ std::string percent_encoded(std::string_view text) {
   return out;
 }
 
+Html::Element begin_brief(Html& html, Literal id) {
+  return html.in(
+      "section",
+      {{"id", id.view()}, {"class", "brief"}, {"aria-labelledby", fmt::format("{}-title", id.view())}});
+}
+
+void write_brief(Html& html, Literal id, Literal title, std::string_view line, bool healthy) {
+  html.leaf("h2", {{"id", fmt::format("{}-title", id.view())}}, title.view());
+  html.leaf("span", {{"class", healthy ? "good" : "soft"}},
+            fmt::format(" {}{}", healthy ? "\xE2\x9C\x93 " : "", line));
+}
+
 }  // namespace
 
 std::string age(Nanoseconds duration) {
@@ -98,6 +110,11 @@ std::string duration(const std::optional<double>& seconds) {
   return seconds ? spoken_duration(*seconds) : "unknown";
 }
 
+std::string percent(const std::optional<double>& ratio) {
+  if (!ratio) return "unknown";
+  return *ratio > 0 && *ratio < 0.001 ? "< 0.1 %" : fmt::format("{:.3g} %", *ratio * 100);
+}
+
 std::string count(std::size_t number, std::string_view noun) {
   return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
@@ -112,6 +129,20 @@ Html::Element begin_section(Html& html, Literal id, Literal title) {
   auto section = html.in("section", {{"id", id.view()}, {"aria-labelledby", heading}});
   html.leaf("h2", {{"id", heading}}, title.view());
   return section;
+}
+
+FoldedSection begin_folded(Html& html, Literal id, Literal title, std::string_view line, bool healthy) {
+  if (line.empty()) return {.section = begin_section(html, id, title), .details = std::nullopt};
+  FoldedSection out{.section = begin_brief(html, id),
+                    .details = html.in("details", {{"id", fmt::format("{}-details", id.view())}})};
+  const auto summary = html.in("summary");
+  write_brief(html, id, title, line, healthy);
+  return out;
+}
+
+void write_healthy_section(Html& html, Literal id, Literal title, std::string_view line) {
+  const auto section = begin_brief(html, id);
+  write_brief(html, id, title, line, true);
 }
 
 }  // namespace qw::status

@@ -29,6 +29,8 @@ std::string number(const std::optional<double>& value);
 std::string bytes(double value);
 /// "3.4 ms"; "unknown" where there is none.
 std::string duration(const std::optional<double>& seconds);
+/// "2.5 %"; "unknown" where there is none.
+std::string percent(const std::optional<double>& ratio);
 /// "1 target", "2 targets".
 std::string count(std::size_t number, std::string_view noun);
 /// The first letter as a capital.
@@ -36,5 +38,15 @@ std::string sentence(std::string text);
 
 /// A section with its heading; `id` is what the script finds it by.
 Html::Element begin_section(Html& html, Literal id, Literal title);
+
+/// A section that shows only its heading and one line until the reader opens it.
+struct FoldedSection {
+  Html::Element section;
+  std::optional<Html::Element> details;
+};
+/// An empty `line` begins an ordinary section. `healthy` makes the line green.
+FoldedSection begin_folded(Html& html, Literal id, Literal title, std::string_view line, bool healthy = true);
+/// A section that consists of its heading and one green line.
+void write_healthy_section(Html& html, Literal id, Literal title, std::string_view line);
 
 }  // namespace qw::status

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <map>
-#include <tuple>
+#include <utility>
 
+#include "daemon/base/text.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
+#include "daemon/status/troubles.hpp"
 #include "daemon/status/words.hpp"
 
 namespace qw::status {
@@ -17,54 +20,10 @@ using journal::Severity;
 constexpr RowList::Limits kCards{.rows = 24, .bytes = 10'000};
 /// Of one target; the rest is on its own page.
 constexpr std::size_t kMostLines = 4;
-
-/// All that is wrong with one target.
-struct Trouble {
-  TargetId target;
-  Severity severity = Severity::info;
-  WallTime newest;
-  std::vector<const Condition*> conditions;
-  std::vector<const AlertView*> alerts;
-
-  void take(Severity with, WallTime at) {
-    severity = std::max(severity, with);
-    newest = std::max(newest, at);
-  }
-};
-
-/// What has stood there for days must not hide what has just begun. Of what began together, who does not
-/// answer stands before what that led to: as the kinds of events are ordered.
-auto newest_first(const Condition* condition) {
-  constexpr auto kTogether = std::chrono::seconds(10);
-  const auto since = condition->since.time_since_epoch();
-  return std::tuple(-static_cast<int>(condition->severity), -(since / kTogether), condition->kind, -since);
-}
-
-std::vector<Trouble> find_troubles(const View& view) {
-  std::map<TargetId, Trouble> by_target;
-  for (const auto& condition : view.conditions) {
-    if (condition.severity == Severity::info) continue;
-    auto& trouble = by_target[condition.target];
-    trouble.take(condition.severity, condition.since);
-    trouble.conditions.push_back(&condition);
-  }
-  for (const auto& alert : view.alerts.shown) {
-    if (!alert.firing || alert.severity == Severity::info) continue;
-    auto& trouble = by_target[alert.target];
-    trouble.take(alert.severity, alert.since);
-    trouble.alerts.push_back(&alert);
-  }
-  std::vector<Trouble> out;
-  for (auto& [target, trouble] : by_target) {
-    trouble.target = target;
-    std::ranges::sort(trouble.conditions, {}, newest_first);
-    out.push_back(std::move(trouble));
-  }
-  std::ranges::sort(out, {}, [](const Trouble& trouble) {
-    return std::tuple(-static_cast<int>(trouble.severity), -trouble.newest.time_since_epoch());
-  });
-  return out;
-}
+constexpr RowList::Limits kFaults{.rows = 6, .bytes = 16'000};
+/// Shared by the causes that are shown. The page of each target has all its symptoms.
+constexpr std::size_t kSymptomBytes = 7'000;
+constexpr std::size_t kMostEvidence = 4, kMostTargetsNamed = 6;
 
 void write_unknown(Html& html, const std::optional<WallTime>& since, WallTime now) {
   if (!since) return;
@@ -132,19 +91,25 @@ void write_card(Html& html, const Trouble& trouble, WallTime now) {
     write_severity(html, trouble.severity);
     html.text(" ");
     if (trouble.target.name.empty()) {
-      html.leaf("strong", "quorumwatch itself");
+      html.leaf("strong", trouble.host.empty() ? "quorumwatch itself" : "host " + trouble.host);
     } else {
       write_target(html, trouble.target);
     }
   }
   std::size_t lines = 0;
+  const auto alerts = by_name(trouble.alerts);
+  const auto write_alerts = [&](bool alone) {
+    for (const auto& same : alerts) {
+      if (says_more(*same.newest, trouble) == alone && lines++ < kMostLines)
+        write_alert(html, *same.newest, alone, now, same.count - 1);
+    }
+  };
+  // The alert that gives the card its severity must not be hidden behind lesser conditions.
+  write_alerts(true);
   for (const auto* condition : trouble.conditions) {
     if (lines++ < kMostLines) write_condition(html, *condition, now);
   }
-  for (const auto& same : by_name(trouble.alerts)) {
-    if (lines++ < kMostLines)
-      write_alert(html, *same.newest, says_more(*same.newest, trouble), now, same.count - 1);
-  }
+  write_alerts(false);
   if (lines > kMostLines) html.leaf("p", {{"class", "more"}}, fmt::format("and {} more", lines - kMostLines));
 }
 
@@ -160,6 +125,105 @@ void write_cards(Html& html, const std::vector<Trouble>& troubles, WallTime now)
   cards.finish(html, troubles.size(), " unhealthy targets");
 }
 
+/// A missing or second leader is damage even while it is only a warning.
+bool is_minor(const Trouble& trouble) {
+  return trouble.severity < Severity::critical && std::ranges::none_of(
+                                                      trouble.conditions,
+                                                      [](const Condition* condition) {
+                                                        return condition->kind == journal::Kind::election ||
+                                                               condition->kind == journal::Kind::split_brain;
+                                                      });
+}
+
+/// Below a cause, other warnings take one line, so that the grid stays near the top.
+void write_cards_below_cause(Html& html, const std::vector<Trouble>& troubles, WallTime now) {
+  std::vector<Trouble> damage, minor;
+  for (const auto& trouble : troubles) (is_minor(trouble) ? minor : damage).push_back(trouble);
+  if (!damage.empty()) write_cards(html, damage, now);
+  if (minor.empty()) return;
+  std::string line;
+  const auto named = std::min(minor.size(), kMostTargetsNamed);
+  for (std::size_t i = 0; i < named; ++i) {
+    const auto& target = minor[i].target;
+    line += i == 0 ? "Other warnings: " : ", ";
+    line += target.name.empty() ? "quorumwatch" : target.system + " " + target.name;
+  }
+  if (named < minor.size()) line += fmt::format(" and {} more", minor.size() - named);
+  const auto details = html.in("details", {{"id", "other-warnings"}});
+  html.leaf("summary", {{"class", "behind part"}}, line);
+  write_cards(html, minor, now);
+}
+
+void write_affected(Html& html, const causes::Cause& cause, WallTime now) {
+  const auto line = html.in("p", {{"class", "soft"}});
+  html.text("Since ");
+  write_time(html, cause.since, now);
+  const auto named = std::min(cause.affected.size(), kMostTargetsNamed);
+  for (std::size_t i = 0; i < named; ++i) {
+    html.text(i == 0 ? ". Affects " : ", ");
+    write_target(html, cause.affected[i].target);
+  }
+  if (named < cause.affected.size()) html.text(fmt::format(" and {} more", cause.affected.size() - named));
+  html.text(".");
+}
+
+void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, WallTime now) {
+  const auto& cause = *fault.cause;
+  std::size_t symptoms = 0;
+  for (const auto& trouble : fault.symptoms) symptoms += trouble.conditions.size() + trouble.alerts.size();
+  if (symptoms == 0 && cause.evidence.empty()) return;
+  // The script keeps the element open across updates by its ID.
+  const auto id = fmt::format("{}-{:x}", causes::name(cause.kind), stable_hash(cause.host + cause.member));
+  const auto details = html.in("details", {{"id", id}});
+  html.leaf("summary", symptoms == 0 ? "Evidence" : "Evidence and " + count(symptoms, "symptom"));
+  for (std::size_t i = 0; i < std::min(cause.evidence.size(), kMostEvidence); ++i)
+    html.leaf("p", {{"class", "what"}}, sentence(cause.evidence[i]) + ".");
+  RowList lines(html, {.rows = 40, .bytes = most_bytes});
+  for (const auto& trouble : fault.symptoms) {
+    bool first = true;
+    const auto add = [&](const auto& write) {
+      lines.add([&](Html& row) {
+        if (std::exchange(first, false)) {
+          const auto heading = row.in("h4");
+          write_target(row, trouble.target);
+        }
+        write(row);
+      });
+    };
+    for (const auto* condition : trouble.conditions)
+      add([&](Html& row) { write_condition(row, *condition, now); });
+    for (const auto* alert : trouble.alerts)
+      add([&](Html& row) { write_alert(row, *alert, says_more(*alert, trouble), now); });
+  }
+  lines.finish(html, symptoms);
+}
+
+/// `in_headline`: the summary of the cause is directly above.
+void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t symptom_bytes, WallTime now) {
+  const auto item = html.in(
+      "div", {{"class", in_headline ? "cause" : fmt::format("cause card {}", class_of(fault.severity))}});
+  if (!in_headline) {
+    const auto heading = html.in("h3");
+    write_severity(html, fault.severity);
+    html.text(" " + fault.cause->summary);
+  }
+  write_affected(html, *fault.cause, now);
+  for (const auto& same : by_name(fault.alerts)) write_alert(html, *same.newest, false, now, same.count - 1);
+  write_symptoms(html, fault, symptom_bytes, now);
+}
+
+void write_faults(Html& html, const std::vector<Fault>& faults, bool first_in_headline, WallTime now) {
+  RowList rows(html, kFaults);
+  for (const auto& fault : faults) {
+    const auto write = [&](Html& row) {
+      write_fault(row, fault, first_in_headline && rows.rows() == 0,
+                  kSymptomBytes / std::min(faults.size(), kFaults.rows), now);
+    };
+    if (!rows.add(write)) break;
+  }
+  rows.finish(html, faults.size(), " causes");
+}
+
 /// Where a probe warns, something may be wrong that it cannot see. `target` null: any.
 std::string all_clear(const View& view, const TargetId* target) {
   const bool warned = std::ranges::any_of(view.snapshot->rounds, [target](const auto& round) {
@@ -169,19 +233,34 @@ std::string all_clear(const View& view, const TargetId* target) {
   return target == nullptr ? "All targets are healthy." : "This target is healthy.";
 }
 
-std::string headline(const std::vector<Trouble>& troubles, const View& view) {
-  if (view.snapshot->rounds.empty() && troubles.empty()) return "No target has been probed yet.";
-  if (troubles.empty()) return all_clear(view, nullptr);
-  const auto critical = std::ranges::count(troubles, Severity::critical, &Trouble::severity);
-  const auto targets = count(troubles.size(), "target");
-  return fmt::format("{} {} unhealthy{}.", targets, troubles.size() == 1 ? "is" : "are",
+std::string headline(const Troubles& troubles, const View& view) {
+  std::map<TargetId, Severity> unhealthy;
+  for (const auto& trouble : troubles.unexplained) unhealthy[trouble.target] = trouble.severity;
+  for (const auto& cause : view.causes) {
+    for (const auto& affected : cause.affected) unhealthy.emplace(affected.target, Severity::warning);
+  }
+  if (unhealthy.empty())
+    return view.snapshot->rounds.empty() ? "No target has been probed yet." : all_clear(view, nullptr);
+  const auto critical = std::ranges::count(troubles.unexplained, Severity::critical, &Trouble::severity);
+  return fmt::format("{} {} unhealthy{}.", count(unhealthy.size(), "target"),
+                     unhealthy.size() == 1 ? "is" : "are",
                      critical > 0 ? fmt::format(" ({} critical)", critical) : "");
 }
 
+/// A target is reachable while any member responds, so the count of targets would hide a dead host.
 std::string what_else(const View& view) {
   const auto& rounds = view.snapshot->rounds;
+  std::size_t members = 0, down = 0;
+  for (const auto& round : rounds) {
+    for (const auto& [series, value] : round->samples) {
+      if (series->family->name != metric::kMemberUp) continue;
+      ++members;
+      if (value == 0) ++down;
+    }
+  }
   const auto answering = std::ranges::count_if(rounds, [](const auto& round) { return round->success; });
-  std::string out = fmt::format("{} of {} reachable.", answering, count(rounds.size(), "target"));
+  auto out = down > 0 ? fmt::format("{} of {} unreachable.", down, count(members, "member"))
+                      : fmt::format("{} of {} reachable.", answering, count(rounds.size(), "target"));
   if (view.alerts.pending > 0) {
     out += fmt::format(" {} pending.", count(view.alerts.pending, "alert"));
   }
@@ -192,26 +271,41 @@ std::string what_else(const View& view) {
 
 void write_wrong_now(const View& view, Html& html) {
   const auto troubles = find_troubles(view);
-  const auto worst = troubles.empty() ? "good" : class_of(troubles.front().severity);
-  const auto section =
-      html.in("section", {{"id", "wrong"}, {"class", worst}, {"aria-labelledby", "wrong-title"}});
+  const auto& [faults, unexplained] = troubles;
+  const auto of_faults = faults.empty() ? Severity::info : faults.front().severity;
+  const auto worst = std::max(of_faults, unexplained.empty() ? Severity::info : unexplained.front().severity);
+  // A minor fault must not take the headline from an unrelated outage.
+  const bool cause_first = !faults.empty() && of_faults == worst;
+  const bool fine = worst == Severity::info;
+  const auto section = html.in(
+      "section",
+      {{"id", "wrong"}, {"class", fine ? "good" : class_of(worst)}, {"aria-labelledby", "wrong-title"}});
   {
     // What changes in here is read out; the script leaves it alone while it stays the same.
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
-    html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}},
-              troubles.empty() ? "\xE2\x9C\x93 " : "! ");
-    html.text(headline(troubles, view));
+    html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
+    html.text(cause_first ? faults.front().cause->summary : headline(troubles, view));
   }
-  html.leaf("p", {{"class", "soft"}}, what_else(view));
+  if (cause_first) {
+    write_faults(html, faults, true, view.wall);
+  } else {
+    html.leaf("p", {{"class", "soft"}}, what_else(view));
+  }
   const auto behind = replicas_behind(view);
   if (!behind.empty()) html.leaf("p", {{"class", "behind"}}, behind);
-  if (!troubles.empty()) write_cards(html, troubles, view.wall);
+  if (cause_first) {
+    write_cards_below_cause(html, unexplained, view.wall);
+  } else {
+    if (!unexplained.empty()) write_cards(html, unexplained, view.wall);
+    write_faults(html, faults, false, view.wall);
+  }
   write_warnings(view, nullptr, html);
-  write_just_happened(view, html);
+  // Beside a cause, recent elections are more of its symptoms. The plots and the timeline show them.
+  if (!cause_first) write_just_happened(view, html);
 }
 
 void write_conditions_of(const View& view, const TargetId& target, Html& html) {
-  const auto troubles = find_troubles(view);
+  const auto troubles = troubles_by_target(view);
   const auto found = std::ranges::find(troubles, target, &Trouble::target);
   const auto worst = found == troubles.end() ? "good" : class_of(found->severity);
   const auto section =
@@ -221,6 +315,11 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
     html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
     html.text(fine ? all_clear(view, &target) : "This target is unhealthy.");
+  }
+  RowList summaries(html, kFaults);
+  for (const auto& cause : view.causes) {
+    if (cause.find(target) != nullptr)
+      summaries.add([&](Html& row) { row.leaf("p", {{"class", "behind"}}, cause.summary); });
   }
   write_warnings(view, &target, html);
   if (fine) return;

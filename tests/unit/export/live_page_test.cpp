@@ -92,6 +92,18 @@ TEST_F(LivePageTest, AnOpenStreamReceivesEachChange) {
   EXPECT_EQ(tasks_.size(), 0U);
 }
 
+TEST_F(LivePageTest, TheHistoryIsSampledForSmallAndLargeStores) {
+  static constexpr MetricFamily kLag{"quorumwatch_replication_lag_seconds", MetricType::gauge, "x", "member"};
+  EXPECT_FALSE(wait(live_.page(false))->contains("Last 30 minutes"));
+  for (const int replicas : {7, 3000}) {
+    RoundBuilder round("redis", "sessions");
+    for (int i = 0; i < replicas; ++i) round.add(kLag, replicas, {{"member", std::to_string(i)}});
+    store_.publish(round.build());
+    wait(truly(live_.sample()));
+    EXPECT_TRUE(wait(live_.page(false))->contains(replicas == 7 ? "peak 7 s" : "peak 50 min")) << replicas;
+  }
+}
+
 TEST_F(LivePageTest, ThereAreSoManyStreamsAndNoMore) {
   std::vector<std::shared_ptr<net::ServerStream>> streams;
   for (std::size_t i = 0; i < LivePage::kMostStreams; ++i) streams.push_back(wait(live_.open("")));

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "daemon/status/history.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/sections.hpp"
 #include "tests/unit/export/exposition.hpp"
@@ -19,6 +20,7 @@ using journal::Severity;
 constexpr auto gauge = MetricType::gauge;
 constexpr MetricFamily kLeaders{"quorumwatch_leaders", gauge, "x", ""};
 constexpr MetricFamily kClaim{"quorumwatch_leader_claim", gauge, "x", "member"};
+constexpr MetricFamily kMemberUp{"quorumwatch_member_up", gauge, "x", "member"};
 constexpr MetricFamily kEpoch{"quorumwatch_leader_epoch", gauge, "x", ""};
 constexpr MetricFamily kReplicaLag{"quorumwatch_replication_lag_seconds", gauge, "x", "member"};
 constexpr MetricFamily kLinkUp{"quorumwatch_replication_link_up", gauge, "x", "member"};
@@ -44,6 +46,7 @@ View large_view() {
       const auto member = fmt::format("10.1.{}.{}:5432", i, m);
       const Samples::Label of{"member", member};
       maker.add(kClaim, m == 0 ? 1 : 0, {of});
+      maker.add(kMemberUp, m == 4 ? 0 : 1, {of});
       maker.add(kReplicaLag, i + m, {of});
       maker.add(kLinkUp, m % 2, {of});
       maker.add(kOffset, 0.001 * m, {of, {"source", "all"}});
@@ -63,6 +66,10 @@ View large_view() {
     condition.text = "nobody leads, for 12 s";
     condition.since = kNow - 12min;
     out.conditions.insert(out.conditions.end(), 3, condition);
+    out.causes.push_back({.host = fmt::format("10.1.{}.4", i),
+                          .since = kNow - 12min,
+                          .summary = fmt::format("Host 10.1.{}.4 is down or cut off.", i),
+                          .affected = {{.target = condition.target, .members = {}}}});
     AlertView alert;
     alert.name = "QuorumwatchNoLeader";
     alert.firing = true;
@@ -85,6 +92,7 @@ View large_view() {
   out.snapshot = snapshot;
   out.wall = kNow;
   out.now = SteadyTime(1000s);
+  out.history = std::make_shared<const History>(with_sample(nullptr, *snapshot, out.now));
   for (const auto& series : wanted_trends(*out.snapshot)) {
     for (int i = 0; i < 120; ++i) out.trends[series].push_back({SteadyTime(i * 1s), 1.0 * (i % 7)});
   }

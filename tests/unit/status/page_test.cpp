@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "daemon/model/tuning.hpp"
+#include "daemon/status/history.hpp"
 #include "daemon/status/sections.hpp"
 #include "tests/sanitized.hpp"
 #include "tests/unit/status/markup.hpp"
@@ -534,6 +535,8 @@ View hostile_view(const std::string& bad) {
   const Samples::Label member{"member", bad};
   maker.samples.add(kLeaders, 2);
   maker.samples.add(kClaim, 1, {member});
+  static constexpr MetricFamily kMemberUp{"quorumwatch_member_up", gauge, "x", "member"};
+  maker.samples.add(kMemberUp, 0, {member});
   maker.samples.add(kReplicaLag, 99, {member});
   maker.samples.add(kConsumerLag, 99, {{"consumer_group", bad}, {"topic", bad}});
   maker.samples.add(kConsumerStatus, 1, {{"consumer_group", bad}, {"topic", bad}, {"status", "stalled"}});
@@ -552,6 +555,11 @@ View hostile_view(const std::string& bad) {
   auto events = std::make_shared<std::vector<Event>>();
   events->push_back(event(kNow, Kind::daemon, Change::happened, round->target, bad, bad));
   view.events = events;
+  view.causes = {{.host = bad,
+                  .summary = bad,
+                  .evidence = {bad},
+                  .affected = {{.target = round->target, .members = {bad}}}}};
+  view.history = std::make_shared<const History>(with_sample(nullptr, *view.snapshot, view.now));
   view.placement[{bad, bad}] = {.decided = true, .here = true, .asker = bad, .silent = {bad}};
   return view;
 }

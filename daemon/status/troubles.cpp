@@ -1,0 +1,174 @@
+#include "daemon/status/troubles.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include "daemon/journal/explained.hpp"
+
+namespace qw::status {
+namespace {
+
+using journal::Condition;
+using journal::Kind;
+using journal::Severity;
+
+/// Symptom alerts fire unless `causes.explain` is set. Each is folded like the condition that it reports.
+struct SymptomAlert {
+  std::string_view name;
+  Kind kind;
+  std::string_view what;
+};
+constexpr SymptomAlert kSymptomAlerts[] = {
+    {"QuorumwatchClockOutlier", Kind::clock, "outlier"},
+    {"QuorumwatchClockSkewed", Kind::clock, "skewed"},
+    {"QuorumwatchClockStepped", Kind::clock, "step"},
+    {"QuorumwatchClockUnproved", Kind::target, "member_silent"},
+    {"QuorumwatchClocksApart", Kind::clock, "apart"},
+    {"QuorumwatchHeavyPacketLoss", Kind::round_trip, "loss"},
+    {"QuorumwatchLeaderViewsDisagree", Kind::election, "views_disagree"},
+    {"QuorumwatchMemberUnanswered", Kind::target, "member_silent"},
+    {"QuorumwatchNoLeader", Kind::election, "no_leader"},
+    {"QuorumwatchPacketLoss", Kind::round_trip, "loss"},
+    {"QuorumwatchQuorumAtRisk", Kind::quorum, "at_risk"},
+    {"QuorumwatchQuorumLost", Kind::quorum, "lost"},
+    {"QuorumwatchReplicationLag", Kind::replication, "lag"},
+    {"QuorumwatchReplicationLagLong", Kind::replication, "lag"},
+    {"QuorumwatchReplicationLinkDown", Kind::replication, "link_down"},
+    {"QuorumwatchRoundTripSlow", Kind::round_trip, "slow_wire"},
+    {"QuorumwatchTargetDown", Kind::target, "silent"},
+};
+
+constexpr std::pair<std::string_view, causes::Kind> kCauseAlerts[] = {
+    {"QuorumwatchHostClockSkewed", causes::Kind::clock_skewed},
+    {"QuorumwatchHostPartitioned", causes::Kind::host_partitioned},
+    {"QuorumwatchHostUnreachable", causes::Kind::host_unreachable},
+    {"QuorumwatchMonitorIsolated", causes::Kind::monitor_isolated},
+};
+
+const causes::Cause* cause_of_symptom(const causes::Causes& all, const AlertView& alert) {
+  const auto* symptom = std::ranges::find(kSymptomAlerts, alert.name, &SymptomAlert::name);
+  if (symptom == std::end(kSymptomAlerts)) return nullptr;
+  Condition condition;
+  condition.kind = symptom->kind;
+  condition.what = symptom->what;
+  condition.target = alert.target;
+  condition.subject = alert.labels.get("member");
+  return journal::explained_by(all, condition);
+}
+
+const causes::Cause* cause_reported_by(const causes::Causes& all, const AlertView& alert) {
+  for (const auto& [name, kind] : kCauseAlerts) {
+    if (name != alert.name) continue;
+    for (const auto& cause : all) {
+      if (cause.kind == kind && cause.host == alert.labels.get("host")) return &cause;
+    }
+  }
+  return nullptr;
+}
+
+/// Within a severity, unreachable members come first and CPU load comes last. Otherwise the newest is first,
+/// so that an old condition does not hide a new one. Conditions that began together are ordered by kind.
+auto most_important_first(const Condition* condition) {
+  constexpr auto kTogether = std::chrono::seconds(10);
+  const auto& what = condition->what;
+  const int rank = what == "member_silent" ? 0 : what == "slow_peer" ? 2 : 1;
+  const auto since = condition->since.time_since_epoch();
+  return std::tuple(-static_cast<int>(condition->severity), rank, -(since / kTogether), condition->kind,
+                    -since);
+}
+
+class Grouping {
+ public:
+  void add(const Condition& condition) {
+    take(condition.target, "", condition.severity, condition.since).conditions.push_back(&condition);
+  }
+  void add(const AlertView& alert) {
+    const auto host = alert.target.name.empty() ? alert.labels.get("host") : "";
+    take(alert.target, host, alert.severity, alert.since).alerts.push_back(&alert);
+  }
+
+  std::vector<Trouble> sorted() && {
+    std::vector<Trouble> out;
+    for (auto& [key, trouble] : troubles_) {
+      std::ranges::sort(trouble.conditions, {}, most_important_first);
+      // The link and the lag of a replica are two conditions with the same text.
+      std::set<std::pair<std::string_view, std::string_view>> seen;
+      std::erase_if(trouble.conditions,
+                    [&seen](const Condition* one) { return !seen.emplace(one->subject, one->text).second; });
+      out.push_back(std::move(trouble));
+    }
+    std::ranges::sort(out, {}, [](const Trouble& trouble) {
+      return std::tuple<int, Nanoseconds, const TargetId&>(
+          -static_cast<int>(trouble.severity), -trouble.newest.time_since_epoch(), trouble.target);
+    });
+    return out;
+  }
+
+ private:
+  Trouble& take(const TargetId& target, std::string_view host, Severity severity, WallTime since) {
+    auto& trouble = troubles_[{target, host}];
+    trouble.target = target;
+    trouble.host = host;
+    trouble.severity = std::max(trouble.severity, severity);
+    trouble.newest = std::max(trouble.newest, since);
+    return trouble;
+  }
+
+  std::map<std::pair<TargetId, std::string_view>, Trouble> troubles_;
+};
+
+Troubles group(const View& view, const causes::Causes& all) {
+  // The key is null for what no cause explains.
+  std::map<const causes::Cause*, Grouping> groups;
+  std::map<const causes::Cause*, std::vector<const AlertView*>> own_alerts;
+  for (const auto& condition : view.conditions) {
+    if (condition.severity == Severity::info || condition.kind == Kind::cause || is_own_load(condition))
+      continue;
+    groups[journal::explained_by(all, condition)].add(condition);
+  }
+  for (const auto& alert : view.alerts.shown) {
+    if (!alert.firing || alert.severity == Severity::info) continue;
+    if (const auto* cause = cause_reported_by(all, alert)) {
+      own_alerts[cause].push_back(&alert);
+    } else {
+      groups[cause_of_symptom(all, alert)].add(alert);
+    }
+  }
+  Troubles out{.faults = {}, .unexplained = std::move(groups[nullptr]).sorted()};
+  for (const auto& cause : all) {
+    Fault fault{.cause = &cause,
+                .severity = causes::is_critical(cause.kind) ? Severity::critical : Severity::warning,
+                .alerts = std::move(own_alerts[&cause]),
+                .symptoms = std::move(groups[&cause]).sorted()};
+    for (const auto* alert : fault.alerts) fault.severity = std::max(fault.severity, alert->severity);
+    for (const auto& trouble : fault.symptoms) fault.severity = std::max(fault.severity, trouble.severity);
+    for (const auto& trouble : out.unexplained) {
+      if (cause.find(trouble.target) != nullptr) fault.severity = std::max(fault.severity, trouble.severity);
+    }
+    out.faults.push_back(std::move(fault));
+  }
+  std::ranges::sort(out.faults, {}, [](const Fault& fault) {
+    return std::pair(-static_cast<int>(fault.severity), fault.cause);
+  });
+  return out;
+}
+
+}  // namespace
+
+bool is_own_load(const Condition& condition) {
+  return condition.what == "slow_self";
+}
+
+Troubles find_troubles(const View& view) {
+  return group(view, view.causes);
+}
+
+std::vector<Trouble> troubles_by_target(const View& view) {
+  return group(view, {}).unexplained;
+}
+
+}  // namespace qw::status
