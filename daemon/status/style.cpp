@@ -188,6 +188,7 @@ footer nav { display: flex; flex-wrap: wrap; gap: .2rem 1.2rem; }
   .grid td { padding: .3rem 0; position: relative; }
   .grid td span { position: absolute; clip-path: inset(50%); width: 1px; overflow: hidden; }
   .marks { display: block; margin-top: .3rem; }
+  .brief h2 + span { font-size: .875rem; }
   .plot { grid-template-columns: auto auto; justify-content: stretch; font-size: .82rem; }
   .plot > span + span { grid-area: 1 / 2; text-align: right; font-size: inherit; }
   .plot > svg { grid-area: 2 / 1 / 3 / 3; }
