@@ -129,6 +129,14 @@ export function matrix(about: About, row: string, column: string, expression: st
     });
 }
 
+/** The same with a word and its colour in each cell. */
+export function grid(about: About, words: Word[], row: string, column: string, expression: string): TableBuilder {
+  return matrix(about, row, column, expression)
+    .mappings(mappings(words))
+    .colorScheme(new dashboard.FieldColorBuilder().mode(dashboard.FieldColorModeId.Fixed).fixedColor("transparent"))
+    .noValue("-");
+}
+
 /** A histogram over time. `expression` gives the increase of each bucket. */
 export function heatmap(about: About, expression: string): heat.PanelBuilder {
   return dressed(new heat.PanelBuilder(), about)

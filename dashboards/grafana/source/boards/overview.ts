@@ -1,7 +1,14 @@
 import type { Board } from "../board";
-import { NO_YES, bars, lines, link, matrix, stat, table, verdict } from "../panels";
+import { NO_YES, bars, grid, lines, link, matrix, stat, table, verdict } from "../panels";
 import { ALERT_LABELS, CHOSEN, FIRING, happened, of, worst } from "../query";
 import type { Find } from "./index";
+
+const MEMBERS_UP = `min by (host, system, target) (${of("quorumwatch_member_up", 'host!=""')})`;
+
+/** `value` in each cell of a host that has this cause. */
+function cellsWith(cause: string, value: number): string {
+  return `(${value} * (${MEMBERS_UP} == 1) and on (host) ${of("quorumwatch_cause_info", `cause="${cause}"`)})`;
+}
 
 export const overview = (rule: Find): Board => ({
   name: "overview",
@@ -9,17 +16,45 @@ export const overview = (rule: Find): Board => ({
   question: "Is anything wrong, and which dashboard has the details?",
   rows: [
     {
+      title: "Causes and hosts",
+      panels: [
+        table(
+          {
+            title: "Causes", unit: "none", width: 24, height: 4,
+            is: "The faults that explain the symptoms of several targets, such as an unreachable or partitioned host. Each links to the status page, which shows the evidence.",
+            absent: "the daemon is not scraped.",
+            runbooks: [rule("HostUnreachable"), rule("HostPartitioned"), rule("HostClockSkewed"), rule("MonitorIsolated")],
+          },
+          ["reason"],
+          `max by (reason) (${of("quorumwatch_cause_info")}) or on () label_replace(max(${of("quorumwatch_probe_success")}), "reason", "No cause found.", "", "")`,
+        ).overrideByName("reason", [
+          { id: "links", value: [link("Status page", "${status_url:raw}/", "").targetBlank(true).build()] },
+        ]),
+        grid(
+          {
+            title: "Hosts by target", width: 24,
+            is: "Whether the members of each target (column) on each host (row) respond to every daemon. A red row is a host that is unreachable or partitioned, or whose clock is skewed. A red column is a target that is down.",
+            absent: "the target has no member on this host.",
+            runbooks: [rule("HostUnreachable"), rule("HostPartitioned"), rule("HostClockSkewed")],
+          },
+          [[0, "NO REPLY", "red"], [1, "ok", "green"], [2, "PARTITIONED", "red"], [3, "CLOCK SKEWED", "red"]],
+          "host", "column",
+          `label_join(${cellsWith("host_partitioned", 2)} or ${cellsWith("clock_skewed", 3)} or ${MEMBERS_UP}, "column", " ", "system", "target")`,
+        ),
+      ],
+    },
+    {
       title: "Current state",
       panels: [
         verdict(
           {
             title: "Split brain",
-            is: "Whether any target has two confirmed simultaneous leaders that both accept writes, or members from different clusters. Two leadership claims alone do not count.",
+            is: "Whether any target has two confirmed simultaneous leaders that both accept writes, or members from different clusters. Two leadership claims alone do not count. Unknown while a member that may be a leader does not respond.",
             absent: "no selected target has elections, or none is reachable.",
             width: 3, alerts: [rule("SplitBrain")], runbooks: [rule("ClusterIdentitySplit"), rule("MembersOfAnotherCluster")], more: "split-brain",
           },
-          NO_YES,
-          [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')})`, "split brain"],
+          [...NO_YES, [0.5, "unknown", "orange"]],
+          [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} or 0.5 * ${of("quorumwatch_split_brain_unchecked")})`, "split brain"],
         ),
         stat(
           {
