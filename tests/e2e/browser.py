@@ -1,9 +1,12 @@
 """A headless Chromium, spoken to over pipes (the DevTools protocol), for tests that look at the status page."""
 import base64
+import collections
 import json
+import math
 import os
 import select
 import shutil
+import struct
 import subprocess
 import tempfile
 import time
@@ -19,26 +22,57 @@ def program():
 
 
 def shrink(path):
-    """Packs a PNG as tightly as zlib can; its pixels stay what they are."""
+    """Rewrites a screenshot with a palette of 256 colours, which takes about a third of the space."""
+    width, rows = read_png(path)
+    counts = collections.Counter(pixel for row in rows for pixel in row)
+    palette = choose_palette(counts)
+    index = {colour: min(range(len(palette)), key=lambda i, colour=colour: math.dist(colour, palette[i])) for colour in counts}
+    pixels = b"".join(b"\0" + bytes(index[pixel] for pixel in row) for row in rows)
+    chunks = ((b"IHDR", struct.pack(">IIBBBBB", width, len(rows), 8, 3, 0, 0, 0)), (b"PLTE", b"".join(map(bytes, palette))),
+              (b"IDAT", zlib.compress(pixels, 9)), (b"IEND", b""))
+    with open(path, "wb") as file:
+        file.write(b"\x89PNG\r\n\x1a\n")
+        for kind, body in chunks:
+            file.write(struct.pack(">I", len(body)) + kind + body + struct.pack(">I", zlib.crc32(kind + body)))
+
+
+def choose_palette(counts):
+    """The most common colours. Rare ones, at the edges of letters, are skipped if the palette has a similar one."""
+    palette = []
+    for colour, count in counts.most_common():
+        if len(palette) < 256 and (count > 2000 or all(math.dist(colour, other) > 10 for other in palette)):
+            palette.append(colour)
+    return palette
+
+
+def read_png(path):
+    """The width, and rows of (red, green, blue), of an 8-bit RGB or RGBA image."""
     with open(path, "rb") as file:
         data = file.read()
-    chunks, at = [], 8
+    width, height, _, colour_type = struct.unpack_from(">IIBB", data, 16)
+    packed, at = b"", 8
     while at < len(data):
-        size = int.from_bytes(data[at:at + 4], "big")
-        chunks.append((data[at + 4:at + 8], data[at + 8:at + 8 + size]))
+        size, kind = struct.unpack_from(">I4s", data, at)
+        packed += data[at + 8:at + 8 + size] if kind == b"IDAT" else b""
         at += size + 12
-    pixels = zlib.decompress(b"".join(body for kind, body in chunks if kind == b"IDAT"))
-    best = min((packed(pixels, strategy) for strategy in (zlib.Z_DEFAULT_STRATEGY, zlib.Z_FILTERED)), key=len)
-    kept = [(kind, body) for kind, body in chunks if kind in (b"IHDR", b"PLTE")] + [(b"IDAT", best), (b"IEND", b"")]
-    with open(path, "wb") as file:
-        file.write(data[:8])
-        for kind, body in kept:
-            file.write(len(body).to_bytes(4, "big") + kind + body + zlib.crc32(kind + body).to_bytes(4, "big"))
+    filtered, step = zlib.decompress(packed), {2: 3, 6: 4}[colour_type]
+    length = 1 + width * step
+    rows, above = [], bytes(length - 1)
+    for start in range(0, height * length, length):
+        above = unfilter(filtered[start], bytearray(filtered[start + 1:start + length]), above, step)
+        rows.append(list(zip(above[0::step], above[1::step], above[2::step], strict=True)))
+    return width, rows
 
 
-def packed(pixels, strategy):
-    packer = zlib.compressobj(9, zlib.DEFLATED, 15, 9, strategy)
-    return packer.compress(pixels) + packer.flush()
+def unfilter(method, row, above, step):
+    for i, up in enumerate(above):
+        left, corner = (row[i - step], above[i - step]) if i >= step else (0, 0)
+        if method == 4:
+            predicted = min(left, up, corner, key=lambda value, estimate=left + up - corner: abs(estimate - value))
+        else:
+            predicted = (0, left, up, (left + up) // 2)[method]
+        row[i] = (row[i] + predicted) % 256
+    return row
 
 
 class Browser:
@@ -157,13 +191,13 @@ class Browser:
             time.sleep(0.1)
 
     def screenshot(self, path, whole=False, down_to=None):
-        """What is seen without scrolling, the whole page, or, somewhat smaller, all down to the end of one element."""
+        """What is seen without scrolling, the whole page, or all down to the end of one element."""
         options = {"format": "png"}
         if down_to:
             bottom = self.run(f"document.querySelector({json.dumps(down_to)}).getBoundingClientRect().bottom + scrollY")
             width = self.run("document.documentElement.clientWidth")
             options |= {"captureBeyondViewport": True,
-                        "clip": {"x": 0, "y": 0, "width": width, "height": bottom + 8, "scale": 0.75}}
+                        "clip": {"x": 0, "y": 0, "width": width, "height": bottom + 8, "scale": 1}}
         if whole:
             size = self.call("Page.getLayoutMetrics")["cssContentSize"]
             options |= {"captureBeyondViewport": True,

@@ -56,12 +56,13 @@ def main():
         daemon, url = start_daemon(folder, shown)
         until(lambda: daemon.poll() is not None or answers(url + "/-/ready"), 20, "the daemon to be ready")
         assert daemon.poll() is None, "the daemon has ended"
-        until(lambda: len(get(url + "/api/v1/targets")["targets"]) == 3, 20, "the first rounds")
+        until(lambda: len(get(url + "/api/v1/targets")["targets"]) == 4, 20, "the first rounds")
         until(lambda: get(url + "/api/v1/alerts")["data"]["alerts"], 20, "an alert")
         shows_what_the_api_says(url)
         has_a_page_for_each_target(url)
         works_without_script(url)
         a_fault_is_seen_on_a_phone(url, lab_folder, shown)
+        an_unreachable_host_is_one_red_row(url, lab_folder, shown)
         many_open_pages_are_all_updated(url)
         ends_with_open_pages(url, daemon)
     finally:
@@ -78,6 +79,7 @@ def main():
 
 def start_daemon(folder, shown):
     members = ", ".join(f"{node['address']}:{node['port']}" for node in shown["nodes"].values() if node["system"] == "etcd")
+    hosts = ", ".join(node["address"] for node in shown["nodes"].values() if node["system"] == "etcd")
     with socket.create_server(("127.0.0.1", 0)) as listener:
         dead = listener.getsockname()[1]
     os.mkdir(os.path.join(folder, "state"))
@@ -86,6 +88,7 @@ def start_daemon(folder, shown):
 defaults: {{interval: 1s, timeout: 900ms}}
 targets:
   - {{system: etcd, name: control-plane, members: [{members}]}}
+  - {{system: nodes, name: mesh, members: [{hosts}], methods: [tcp], tcp_port: 2380}}
   - {{system: redis, name: sessions, members: ["127.0.0.1:{dead}"]}}
   - {{system: redis, name: hostile, members: ["127.0.0.1:{hostile_server()}"]}}
 rules: {{files: [test.rules.yml], interval: 1s}}
@@ -153,7 +156,7 @@ def no_complaints(page):
 
 def shows_what_the_api_says(url):
     with browser.Browser() as page:
-        page.open(url + "/")
+        page.open(url + "/#leaders")
         targets = get(url + "/api/v1/targets")["targets"]
         listed = page.run("[...document.querySelectorAll('#targets .links a')].map((a) => a.innerText.trim())")
         assert sorted(name.split(" ", 1)[1] for name in listed) == sorted(target["target"] for target in targets), listed
@@ -176,7 +179,7 @@ def shows_what_the_api_says(url):
         structure = page.run("""({main: document.querySelectorAll('main').length, lang: document.documentElement.lang,
             titled: [...document.querySelectorAll('section')].every((s) => document.getElementById(s.getAttribute('aria-labelledby'))),
             headers: [...document.querySelectorAll('thead th')].every((th) => th.scope === 'col'),
-            unnamed: [...document.querySelectorAll('svg')].filter((svg) => !svg.getAttribute('aria-label')).length})""")
+            unnamed: [...document.querySelectorAll('svg:not(svg svg)')].filter((svg) => !svg.getAttribute('aria-label')).length})""")
         assert structure == {"main": 1, "lang": "en", "titled": True, "headers": True, "unnamed": 0}, structure
         page.wait_for("document.getElementById('connection').textContent === 'live'")
         assert page.text("#connection") == "live"
@@ -245,6 +248,30 @@ def a_fault_is_seen_on_a_phone(url, lab_folder, shown):
         assert page.wait_for(gone, 30), "the healed fault is still shown:\n" + page.text("#wrong")
         assert page.wait_for("document.querySelector('#timeline').innerText.includes('ended')", 20), page.text("#timeline")
         no_complaints(page)
+
+
+def an_unreachable_host_is_one_red_row(url, lab_folder, shown):
+    victim = [name for name, node in shown["nodes"].items() if node["system"] == "etcd"][-1]
+    host = shown["nodes"][victim]["address"]
+    row = f"[...document.querySelectorAll('#hosts tbody tr')].find((row) => row.cells[0].firstChild.textContent === '{host}')"
+    with browser.Browser(width=390, height=844) as phone, browser.Browser() as desktop:
+        for page in (phone, desktop):
+            page.open(url + "/")
+        lab(lab_folder, "cut", victim, "--from-monitor")
+        for page in (phone, desktop):
+            # The two Redis targets are critical and unrelated, so the cause is a card and not the headline.
+            assert page.wait_for(f"document.querySelector('#wrong .cause')?.innerText.includes('Host {host} is')", 60), page.text("#wrong")
+            assert page.wait_for(f"{row}.querySelectorAll('.bad').length === 3"), page.text("#hosts")
+            assert page.wait_for(f"""document.querySelector('#history [aria-label^="{host}: unreachable"]') !== null""", 30), page.text("#history")
+            assert f"{host}:2379" not in page.text("#wrong"), "a symptom is not folded:\n" + page.text("#wrong")
+            page.run("document.querySelector('#wrong summary').click()")
+            assert f"{host}:2379: probe failed" in page.text("#wrong"), page.text("#wrong")
+            edges = page.run("[...document.querySelectorAll('#history .plot > svg')].map((svg) => svg.getBoundingClientRect()).map((box) => [box.left, box.right])")
+            assert len(edges) > 4 and all(edge == edges[0] for edge in edges), f"the plots do not share one axis: {edges}"
+            assert page.run("[document.documentElement, document.getElementById('hosts')].every((one) => one.scrollWidth <= one.clientWidth)"), "too wide"
+            no_complaints(page)
+        lab(lab_folder, "heal")
+        assert desktop.wait_for(f"{row}.querySelectorAll('.bad').length === 0", 60), desktop.text("#hosts")
 
 
 def many_open_pages_are_all_updated(url):
