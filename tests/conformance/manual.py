@@ -1,4 +1,5 @@
 """The generated part of docs/guarantees.md."""
+import cell
 from columns import ABSENT, COLUMNS
 from replaying import ROOT
 from scenarios import SCENARIOS
@@ -18,17 +19,19 @@ def _link(system):
 def _generated():
     notes = []
 
-    def mark(column, scenario):
+    def mark(name, column, scenario):
         if scenario in column.known_gaps:
             return "**gap**"
         if reason := column.skips.get(scenario):
             if reason not in notes:
                 notes.append(reason)
             return f"({notes.index(reason) + 1})"
+        if not cell.path(name, scenario).exists():
+            return "untested"
         return "✓*" if scenario in column.needs_history else "✓"
 
     columns = sorted(COLUMNS.items(), key=lambda entry: entry[1].system)
-    cells = _table(("Setup", *SCENARIOS), [(f"`{name}`", *(mark(column, scenario) for scenario in SCENARIOS)) for name, column in columns])
+    cells = _table(("Setup", *SCENARIOS), [(f"`{name}`", *(mark(name, column, scenario) for scenario in SCENARIOS)) for name, column in columns])
     gaps = [(f"`{name}`", f"`{scenario}`", reason) for name, column in columns for scenario, (_, reason) in column.known_gaps.items()]
     return "\n\n".join([
         "## Scenarios", _table(("Scenario", "What happens", "Expected"), [(f"`{name}`", one.title, one.expected) for name, one in SCENARIOS.items()]),
