@@ -60,15 +60,20 @@ void find_lag(const ReplicaRow& row, const std::string& member, const Tuning* tu
 }  // namespace
 
 void find_replication(const Picked& samples, Findings& out) {
-  // A replica that leads now has no link to lose, and nobody says anything of one any more.
+  const auto rows = replicas_of(samples.replication);
+  // A replica that leads now has no link to lose, unless it replicates from outside the target.
   for (const auto& sample : samples.leadership) {
     if (sample.series->family->name != metric::kLeaderClaim || sample.value != 1) continue;
     const auto& labels = sample.series->labels;
+    if (std::ranges::any_of(rows, [&labels](const ReplicaRow& row) {
+          return row.member == labels.get("member") && row.scope == labels.get("scope");
+        }))
+      continue;
     const auto member = subject_of(name_in_scope(labels.get("member"), labels.get("scope")));
     for (const auto* what : {"link_down", "lag"})
       out.fine(Kind::replication, what, member, "replica became the leader");
   }
-  for (const auto& row : replicas_of(samples.replication)) {
+  for (const auto& row : rows) {
     const auto member = subject_of(name_in_scope(row.member, row.scope));
     find_link(row, member, out);
     find_lag(row, member, samples.tuning, out);

@@ -12,6 +12,7 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
+  static_cast<void>(qw::wire::parse_log_position(text, text, qw::kLogFileSpan));
   for (const auto& gtids :
        {qw::wire::parse_mysql_gtids(text), qw::wire::parse_mariadb_gtids(text, "0-1-5")}) {
     if (!gtids) continue;
@@ -19,7 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (const auto& one : *gtids)
       ranges.push_back({one.origin, one.stream, one.first, one.last, one.applied});
     const qw::signals::Transactions set(ranges);
-    if (set.count_beyond(set, "1") != 0 || set.count_of(set, "1") != set.count()) std::abort();
+    if (set.count_beyond(set, "1") != 0 || set.count_holes(set) != 0 || set.count_of(set, "1") != set.count())
+      std::abort();
   }
   if (qw::wire::count_owned_gtids(text, "1") > size) std::abort();
   if (const auto head = qw::wire::cql::read_head(text.substr(0, qw::wire::cql::kHeadBytes)))

@@ -72,6 +72,21 @@ class Mariadb(MysqlCluster):
             configure(wrong)
             self.until(lambda one: one.reasons.count("TLS/SSL error") == 3, wrong)
 
+    def test_mariadb_at_a_unix_socket(self):
+        address, = self.servers("mysql", "--members", "1")
+        path = self.lab("show")["nodes"]["mysql-1"]["socket"]
+        # The installation creates root with socket authentication.
+        daemon = self.watch(f"- {{system: mysql, name: shop, members: [{path}, {path}.typo], username: root}}\n", interval="500ms")
+        daemon.shows(f'q_leader_claim{{member="{path}"}}', 1)
+        daemon.says("cannot connect to the socket: No such file")
+        before = int(sql(address, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'").split()[1])
+        self.lab("stop", "mysql-1")
+        daemon.shows("q_mysql_writable")
+        daemon.rounds(8)
+        self.lab("cont", "mysql-1")
+        daemon.shows("q_mysql_writable", 1)
+        self.assertLessEqual(int(sql(address, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'").split()[1]) - before, 3)
+
     def test_a_server_that_freezes_in_the_handshake_holds_nobody(self):
         address, = self.servers("mysql", "--tls", "--members", "1")
         with socket.create_connection((address, 3306)) as real:

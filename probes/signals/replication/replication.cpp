@@ -24,7 +24,8 @@ constexpr MetricFamily kLowerBound{metric::kReplicationLagIsLowerBound, gauge,
                                    "member scope"};
 constexpr MetricFamily kBytes{
     metric::kReplicationLagBytes, gauge,
-    "Bytes that the leader has written and the replica has not. Absent while the leader is unreachable.",
+    "Bytes that the leader has written and the replica has not. Absent while the leader is unreachable, or a "
+    "MySQL replica is in an earlier binary log file.",
     "member scope"};
 constexpr MetricFamily kEntries{
     metric::kReplicationLagEntries, gauge,
@@ -114,6 +115,19 @@ SteadyTime middle(const Asked& asked) {
   return asked.sent + (asked.received - asked.sent) / 2;
 }
 
+void report_seconds(const Standpoint& member, const Lag& lag, ScopeSamples& out) {
+  out.add(kSeconds, seconds(std::max(Nanoseconds{}, lag.age - member.delay())), {"member", member.member});
+  out.add(kLowerBound, lag.at_least ? 1 : 0, {"member", member.member});
+}
+
+/// A leader may replicate from a source outside the target, as the primary of a standby cluster does.
+void report_outside_source(const Standpoint& leader, ScopeSamples& out) {
+  const auto& own = *leader.own;
+  if (own.link == Link::unknown || (own.link == Link::up && !own.told_lag)) return;
+  out.add(kLinkUp, own.link == Link::up ? 1 : 0, {"member", leader.member});
+  if (own.told_lag) report_seconds(leader, {*own.told_lag, true, std::nullopt}, out);
+}
+
 }  // namespace
 
 struct Replication::State {
@@ -180,8 +194,7 @@ void Replication::report(SteadyTime now, ScopeSamples& out) {
     const auto* position = member.position();
     if (!position || member.leads()) {
       member.down_since.reset();
-      // A leader may replicate from a source outside the target.
-      if (member.leads() && member.own->link == Link::down) out.add(kLinkUp, 0, {"member", member.member});
+      if (member.leads()) report_outside_source(member, out);
       continue;
     }
     if (const auto link = member.link(); link != Link::unknown) {
@@ -192,8 +205,7 @@ void Replication::report(SteadyTime now, ScopeSamples& out) {
     const auto lag = state_->measure(member, now);
     if (!lag) continue;
     if (lag->age - member.delay() > kFarBehind) out.note(Trouble::unsettled);
-    out.add(kSeconds, seconds(std::max(Nanoseconds{}, lag->age - member.delay())), {"member", member.member});
-    out.add(kLowerBound, lag->at_least ? 1 : 0, {"member", member.member});
+    report_seconds(member, *lag, out);
     if (!lag->distance) continue;
     const auto& family = position->unit == PositionUnit::bytes ? kBytes : kEntries;
     out.add(family, static_cast<double>(*lag->distance), {"member", member.member});
@@ -300,11 +312,15 @@ std::optional<Lag> Replication::State::measure(Standpoint& member, SteadyTime no
   Lag lag;
   const auto passed = history->past.passed(replica.position);
   if (history->now) {
-    lag.distance = history->now->position - std::min(history->now->position, replica.position);
+    const auto end = std::max(history->now->position, replica.position);
+    if (replica.file_span == 0 || end / replica.file_span == replica.position / replica.file_span)
+      lag.distance = end - replica.position;
     if (passed) {
       const auto asked = passed->at_latest ? replica.asked.sent : replica.asked.received;
       lag.age = std::max(Nanoseconds{}, Nanoseconds(asked - passed->at));
       lag.at_least = passed->at_latest;
+      // Only the replica knows how much of its lag is older than the history.
+      if (lag.at_least && replica.told_lag) lag.age = std::max(lag.age, *replica.told_lag);
     }
   }
   member.learn_completeness(history->past, passed);

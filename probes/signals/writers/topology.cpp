@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace qw::signals {
 namespace {
@@ -54,7 +55,7 @@ void Topology::keep_only(const MemberNames& members) {
 
 void Topology::observe(const Facts& facts) {
   std::vector<Writer*> answered;
-  for (const auto& state : facts.writers) answered.emplace_back(&writers_[state.member])->hear(state);
+  for (const auto& state : facts.writers) answered.push_back(&hear(state, facts));
   for (auto* writer : answered) note_starving(*writer);
   if (observe_ring()) return;
   for (auto* writer : answered) {
@@ -70,6 +71,26 @@ void Topology::observe(const Facts& facts) {
     writer->leads = writer->established || is_best_candidate(*writer);
     writer->established = writer->established || (writer->leads && writer->promoted);
   }
+}
+
+/// A multi-source replica belongs to the target only through its channels from members.
+Writer& Topology::hear(WriterState state, const Facts& facts) {
+  const auto is_from_member = [&](const ReplicationChannel& channel) {
+    const auto is_source = [&](const WriterState& other) {
+      return other.member != state.member &&
+             (other.member == channel.address || other.origin == channel.origin);
+    };
+    return std::ranges::any_of(facts.writers, is_source) ||
+           std::ranges::any_of(writers_, [&](const auto& one) { return is_source(one.second.state); }) ||
+           std::ranges::count(facts.unanswered, channel.address, &Unanswered::member) > 0;
+  };
+  std::vector<ReplicationChannel> inside, foreign;
+  for (const auto& one : state.channels) (is_from_member(one) ? inside : foreign).push_back(one);
+  if (inside.empty()) std::swap(inside, foreign);
+  state.channels = std::move(inside);
+  auto& writer = writers_[state.member];
+  writer.hear(std::move(state), std::move(foreign));
+  return writer;
 }
 
 /// Returns whether all members write by design. A ring of writable servers has no leader while it replicates.
@@ -104,7 +125,8 @@ void Topology::note_starving(Writer& writer) const {
   const auto* const source = source_of(writer);
   const bool starves = source != nullptr && writer.state.transactions_known &&
                        writer.state.channels.front().behind <= Nanoseconds{} &&
-                       source->transactions.count_beyond(writer.transactions, source->state.origin) > 0;
+                       source->transactions.count_beyond(writer.transactions, source->state.origin) >
+                           writer.transactions.count_holes(source->transactions, source->state.origin);
   writer.starved_since =
       starves ? std::optional(writer.starved_since.value_or(writer.heard())) : std::nullopt;
 }
@@ -118,6 +140,29 @@ const Writer* Topology::source_of(const Writer& writer) const {
     if (found != writers_.end() && &found->second != &writer) return &found->second;
   }
   return nullptr;
+}
+
+std::vector<const Writer*> Topology::chain_of(const Writer& writer) const {
+  std::vector<const Writer*> out{&writer};
+  for (const auto* next = source_of(writer);
+       next != nullptr && !next->leads && std::ranges::count(out, next) == 0; next = source_of(*next))
+    out.push_back(next);
+  return out;
+}
+
+bool Topology::needs_its_channels(const Writer& writer) const {
+  if (!writer.has_source()) return false;
+  const bool is_switched_off = has_stopped_receiving(writer) &&
+                               std::ranges::all_of(writer.state.channels, [](const ReplicationChannel& one) {
+                                 return !one.applies && one.error.empty();
+                               });
+  // A promoted server may keep the channel that it had as a replica.
+  if (writer.leads)
+    return !writer.state.writable || writer.imports || (writer.state.elected && !is_switched_off);
+  // Every member of a standby group has the channel from the other site, but only the primary runs it.
+  const bool is_secondary =
+      writer.state.elected && !writer.state.multi_primary && source_of(writer) == nullptr;
+  return !is_secondary || !has_stopped_receiving(writer);
 }
 
 const Writer* Topology::other_leader(const Writer& writer) const {

@@ -2,6 +2,7 @@
 #include <map>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "daemon/model/fact_members.hpp"
 #include "daemon/model/facts.hpp"
@@ -29,11 +30,16 @@ class Topology {
   /// The leader that the server follows, otherwise the other leader that answered last. Null if there is
   /// none.
   const Writer* other_leader(const Writer& writer) const;
+  /// The server, its source and so on, up to but not including a leader that is not the server itself.
+  std::vector<const Writer*> chain_of(const Writer& writer) const;
+  /// False if the server has no channel, or only one that is meant to be stopped.
+  bool needs_its_channels(const Writer& writer) const;
   /// The server should replicate from the leader, but has no channel at all.
   bool is_detached(const Writer& writer) const;
 
  private:
   bool any_other(const Writer& writer, const auto& holds) const;
+  Writer& hear(WriterState state, const Facts& facts);
   void note_starving(Writer& writer) const;
   bool is_in_writable_ring(const Writer& writer) const;
   bool observe_ring();

@@ -80,6 +80,31 @@ std::uint64_t Transactions::count_beyond(const Transactions& other, std::string_
   return out;
 }
 
+std::uint64_t Transactions::count_of_others_beyond(const Transactions& other, std::string_view first,
+                                                   std::string_view second) const {
+  std::uint64_t out = 0;
+  for (const auto& [name, set] : sets_) {
+    if (name.first != first && name.first != second)
+      out += count_shared(name, set) - other.count_shared(name, set);
+  }
+  return out;
+}
+
+std::uint64_t Transactions::count_holes(const Transactions& source, std::string_view origin) const {
+  std::uint64_t out = 0;
+  for (const auto& [name, set] : sets_) {
+    if (origin.empty() || name.first == origin)
+      out += source.count_shared(name, Set(1, {1, set.back().second})) - source.count_shared(name, set);
+  }
+  return out;
+}
+
+bool Transactions::shares_stream(std::string_view origin, const Transactions& other) const {
+  return std::ranges::any_of(streams_, [&](const auto& one) {
+    return one.second.last_of(origin) > 0 && other.streams_.contains(one.first);
+  });
+}
+
 std::uint64_t Transactions::progress_of(std::string_view origin) const {
   std::uint64_t out = 0;
   for (const auto& [name, set] : sets_) {

@@ -25,6 +25,14 @@ class Transactions {
   std::uint64_t count_of(const Transactions& leader, std::string_view self) const;
   /// How many transactions from `origin` the other server lacks. A lower bound if numbers are shared.
   std::uint64_t count_beyond(const Transactions& other, std::string_view origin) const;
+  /// The same for all origins but these two. 0 if numbers are shared.
+  std::uint64_t count_of_others_beyond(const Transactions& other, std::string_view first,
+                                       std::string_view second) const;
+  /// How many of the source's transactions this server lacks although it has a later one of the same origin.
+  /// An empty `origin` stands for all.
+  std::uint64_t count_holes(const Transactions& source, std::string_view origin = "") const;
+  /// Whether this server has transactions from `origin` in a stream that the other server has too.
+  bool shares_stream(std::string_view origin, const Transactions& other) const;
   /// A number that grows with each new transaction from `origin`.
   std::uint64_t progress_of(std::string_view origin) const;
 

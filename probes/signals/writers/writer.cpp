@@ -7,10 +7,12 @@ namespace qw::signals {
 namespace {
 
 /// Then every transaction that the server logs is its own.
-bool applies_nothing(const WriterState& state) {
-  return state.channels_known && std::ranges::all_of(state.channels, [](const ReplicationChannel& one) {
-           return !one.applies || (!one.receives && one.behind <= Nanoseconds{});
-         });
+bool applies_nothing(const Writer& writer) {
+  const auto is_idle = [](const ReplicationChannel& one) {
+    return !one.applies || (!one.receives && one.behind <= Nanoseconds{});
+  };
+  return writer.state.channels_known && std::ranges::all_of(writer.state.channels, is_idle) &&
+         std::ranges::all_of(writer.foreign_channels, is_idle);
 }
 
 }  // namespace
@@ -20,8 +22,10 @@ bool Writer::is_following() const {
   return has_source() && std::ranges::all_of(state.channels, &ReplicationChannel::runs);
 }
 
-void Writer::hear(const WriterState& next) {
-  const auto before = std::exchange(state, next);
+void Writer::hear(WriterState next, std::vector<ReplicationChannel> foreign) {
+  const bool applied_nothing = applies_nothing(*this);
+  const auto before = std::exchange(state, std::move(next));
+  foreign_channels = std::move(foreign);
   transactions = Transactions(state.transactions);
   state.transactions = {};
   const bool first = before.member.empty();
@@ -39,8 +43,8 @@ void Writer::hear(const WriterState& next) {
   const auto own_before = own;
   if (state.transactions_known) {
     own = transactions.progress_of(state.origin);
-  } else if (before.logged && state.logged > before.logged && !restarted && applies_nothing(before) &&
-             applies_nothing(state)) {
+  } else if (before.logged && state.logged > before.logged && !restarted && applied_nothing &&
+             applies_nothing(*this)) {
     own += *state.logged - *before.logged;
   }
   const bool comparable = !first && before.transactions_known == state.transactions_known;

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "daemon/model/writer_facts.hpp"
 #include "probes/signals/writers/transactions.hpp"
@@ -10,6 +11,8 @@ namespace qw::signals {
 /// One server: its last report, and the evidence that only a sequence of reports gives.
 struct Writer {
   WriterState state;
+  /// Of a server that replicates from a member, its channels from other sources. They are not in `state`.
+  std::vector<ReplicationChannel> foreign_channels;
   Transactions transactions;
 
   bool promoted = false;           ///< was made writable while it did not replicate
@@ -28,7 +31,7 @@ struct Writer {
   bool established = false;  ///< leads by evidence, not only for lack of a better candidate
   bool imports = false;      ///< leads, and also replicates from a server outside the target
 
-  void hear(const WriterState& next);
+  void hear(WriterState next, std::vector<ReplicationChannel> foreign);
 
   SteadyTime heard() const { return state.asked.sent; }
   bool has_source() const { return !state.channels.empty(); }

@@ -1,4 +1,5 @@
 #pragma once
+#include "daemon/model/facts.hpp"
 #include "daemon/model/metric.hpp"
 #include "daemon/model/metric_names.hpp"
 
@@ -8,8 +9,8 @@ namespace qw {
 inline constexpr MetricFamily kDivergedTransactions{
     metric::kSplitBrainDivergedTransactions,
     MetricType::gauge,
-    "Transactions that the member wrote and that the leader (or the other of two leaders) does not have. A "
-    "lower bound in MariaDB.",
+    "Transactions that the member has and that the leader does not have. For each of two leaders, and in "
+    "MariaDB, only those that the member wrote itself. A lower bound in MariaDB.",
     "member",
     {.when = journal::FaultWhen::not_zero,
      .kind = journal::Kind::replication,
@@ -40,5 +41,24 @@ inline constexpr MetricFamily kMysqlCommitsHanging{
      .alert = "QuorumwatchCommitsHang",
      .what = "commits_hang",
      .text = "commits are blocked"}};
+inline constexpr MetricFamily kMysqlChannelUp{
+    "quorumwatch_mysql_channel_up", MetricType::gauge,
+    "1 if the receiver and the applier of the replication channel are running. The default channel has no "
+    "name. Includes channels whose source is not a member of the target.",
+    "member name"};
+inline constexpr MetricFamily kMysqlMissing{
+    "quorumwatch_mysql_missing_transactions", MetricType::gauge,
+    "GTIDs of its source that the replica lacks although it has passed their position in the binary log. "
+    "They are not lag. Present only for replicas that have GTIDs and follow by file and position.",
+    "member"};
 
+namespace signals {
+
+inline void add_reading(const MetricFamily& family, const WriterState& state, std::uint64_t value,
+                        std::string detail, Facts& into) {
+  into.readings.push_back(
+      {&family, {{"member", state.member}}, static_cast<double>(value), std::move(detail)});
+}
+
+}  // namespace signals
 }  // namespace qw

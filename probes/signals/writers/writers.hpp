@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "daemon/model/facts.hpp"
+#include "probes/signals/writers/positions.hpp"
 #include "probes/signals/writers/topology.hpp"
 
 namespace qw::signals {
@@ -24,10 +25,10 @@ class Writers {
     std::optional<std::uint64_t> finished;      ///< set if commits were in progress
   };
   void add_claim(const Writer& writer, Facts& into) const;
-  void add_position(const Writer& writer, Facts& into) const;
   void add_hanging_commits(const Writer& writer, Facts& into);
 
   Topology topology_;
+  Positions positions_;
   std::map<std::string, Commits> commits_;
   std::vector<Warning> hints_;
   bool first_look_ = true;

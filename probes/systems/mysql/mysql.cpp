@@ -1,6 +1,7 @@
 // Measures who of MySQL or MariaDB may write and who does, how far replicas are behind, and what only one
 // side has. Asks every server itself, by statements that only read (permissions: kMysql.asks). Cannot see
 // writes that are in no binary log.
+#include <set>
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
@@ -12,6 +13,7 @@
 #include "probes/signals/writers/writer_metrics.hpp"
 #include "probes/systems/mysql/mysql_connection.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
+#include "probes/systems/mysql/mysql_members.hpp"
 #include "probes/systems/mysql/mysql_replication.hpp"
 #include "probes/wire/foreign_time.hpp"
 
@@ -21,7 +23,8 @@ namespace {
 // A name that a version lacks gives no row, and no error.
 constexpr std::string_view kMysqlVariables =
     "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version','server_uuid','server_id','hostname','port',"
-    "'datadir','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_provider',"
+    "'datadir','log_bin','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_"
+    "provider',"
     "'wsrep_node_name','wsrep_sync_wait','group_replication_group_name','group_replication_single_primary_"
     "mode','rpl_semi_sync_master_enabled','rpl_semi_sync_source_enabled')";
 constexpr std::string_view kMysqlStatus =
@@ -34,6 +37,8 @@ constexpr std::string_view kMysqlStatus =
     "'Rpl_semi_sync_source_status','Rpl_semi_sync_source_wait_sessions','Rpl_semi_sync_source_yes_tx')";
 constexpr std::string_view kMysqlNow =
     "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) AS micros";
+constexpr std::string_view kMysqlLogStatus = "SHOW BINARY LOG STATUS";
+constexpr std::string_view kMysqlOldLogStatus = "SHOW MASTER STATUS";  // before MySQL 8.2
 constexpr std::string_view kMysqlGroupMembers = "SELECT * FROM performance_schema.replication_group_members";
 constexpr std::string_view kAuroraLag =
     "SELECT FLOOR(replica_lag_in_milliseconds) AS millis FROM information_schema.replica_host_status WHERE "
@@ -45,13 +50,23 @@ struct MysqlOptions {
   std::vector<std::string> never_primary;
   std::string sslmode = "verify-full";
   std::string clock_profile = "default";
+
+  std::vector<std::string> member_names() const {
+    std::vector<std::string> out;
+    for (const auto& member : access.members) out.push_back(mysql_member_name(member));
+    return out;
+  }
 };
 
 /// One look at one server. A statement that the server refuses leaves a part unknown.
 class MysqlLook {
  public:
-  MysqlLook(MysqlConnection& server, SteadyTime deadline)
-      : server_(server), deadline_(deadline), answer_{server.name(), {}, {}} {}
+  /// `followed_by_position`: some member follows its source by file and position.
+  MysqlLook(MysqlConnection& server, bool followed_by_position, SteadyTime deadline)
+      : server_(server),
+        followed_by_position_(followed_by_position),
+        deadline_(deadline),
+        answer_{server.name(), {}, {}} {}
 
   Task<Result<MysqlAnswer>> ask() {
     co_await ask_values(kMysqlVariables);
@@ -76,6 +91,7 @@ class MysqlLook {
             parse_uint64(lag->front()["millis"]).transform(&wire::bounded_time<std::chrono::milliseconds>);
     }
     co_await ask_gtids();
+    co_await ask_log_position();
     if (broken_) co_return std::unexpected(*broken_);
     answer_.asked.received = last_.asked.received;
     if (is_proxy())
@@ -112,6 +128,10 @@ class MysqlLook {
     co_return last_.rows ? std::optional(*last_.rows) : std::nullopt;
   }
 
+  bool refused_with(std::string_view code) const {
+    return !last_.rows && last_.rows.error().message().ends_with(code);
+  }
+
   Task<void> ask_values(std::string_view statement) {
     const auto told = co_await rows(statement);
     for (const auto& row : told.value_or(wire::SqlRows()))
@@ -123,9 +143,6 @@ class MysqlLook {
     const auto* const statement = said().is_mariadb() ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS";
     if (skips(statement, GapPart::replication) || skips("SHOW SLAVE STATUS", GapPart::replication)) co_return;
     auto told = co_await rows(statement);
-    const auto refused_with = [this](std::string_view code) {
-      return !last_.rows && last_.rows.error().message().ends_with(code);
-    };
     if (refused_with("(1064)")) told = co_await rows("SHOW SLAVE STATUS");  // before MySQL 8.0.22
     if (refused_with("(1227)") && !said().is_galera())
       warn(GapPart::replication, GapReason::permission,
@@ -169,6 +186,20 @@ class MysqlLook {
     }
   }
 
+  Task<void> ask_log_position() {
+    // MariaDB always has GTIDs, and a replica that follows by position takes over those before its start.
+    if (!said().is_on("log_bin") || said().is_aurora() || said().is_mariadb()) co_return;
+    // The statement waits for the binary log's lock, so it is sent only if the result is needed.
+    if ((said().gtids && !followed_by_position_) || skips(kMysqlLogStatus, GapPart::replication) ||
+        skips(kMysqlOldLogStatus, GapPart::replication))
+      co_return;
+    auto told = co_await rows(kMysqlLogStatus);
+    if (refused_with("(1064)")) told = co_await rows(kMysqlOldLogStatus);
+    if (told && !told->empty())
+      said().log_position =
+          wire::parse_log_position(told->front()["file"], told->front()["position"], kLogFileSpan);
+  }
+
   /// ProxySQL and MaxScale greet with a version of their own. MySQL Router is known by its ports alone.
   bool is_proxy() {
     const auto version = said().values["version"];
@@ -179,6 +210,7 @@ class MysqlLook {
   }
 
   MysqlConnection& server_;
+  bool followed_by_position_;
   SteadyTime deadline_;
   MysqlAnswer answer_;
   SqlAnswer last_;
@@ -190,13 +222,13 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
   Mysql(const Clock& clock, std::deque<MysqlConnection> members, const MysqlOptions& options)
       : MemberProbe(clock, std::move(members)),
         options_(options),
-        same_(options.access),
+        same_(options.member_names(), options.access.found),
         replication_(options.never_primary) {}
 
   void inherit(Probe& before) override {
     auto* const other = dynamic_cast<Mysql*>(&before);
     if (other == nullptr) return;
-    replication_.inherit(other->replication_, options_.access.members);
+    replication_.inherit(other->replication_, options_.member_names());
     for (auto& member : clients()) {
       const auto same = std::ranges::find(other->clients(), member.name(), &MysqlConnection::name);
       if (same != other->clients().end()) member.inherit(*same);
@@ -206,9 +238,11 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
  private:
   Task<Result<MysqlAnswer>> ask_member(MysqlConnection& member, bool /*second_look*/,
                                        SteadyTime deadline) override {
-    MysqlLook look(member, deadline);
+    MysqlLook look(member, !by_position_.empty(), deadline);
     auto answer = co_await look.ask();
     if (!answer) co_return answer;
+    by_position_.erase(member.name());
+    if (answer->said.follows_by_position()) by_position_.insert(member.name());
     if (const auto one = balancers_.hear(member, answer->said.identity()); !one)
       co_return std::unexpected(one.error());
     co_return answer;
@@ -238,6 +272,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
   SameServer same_;
   Balancers balancers_;
   MysqlReplication replication_;
+  std::set<std::string> by_position_;  ///< members that follow their source by file and position
 };
 
 void read_never_primary(config::Fields& fields, MysqlOptions& options) {
@@ -245,19 +280,18 @@ void read_never_primary(config::Fields& fields, MysqlOptions& options) {
                   "Members that are never promoted, such as a reporting replica with its own schema. Their "
                   "writes count neither as a split brain nor as errant transactions.");
   for (auto& member : options.never_primary) {
-    const auto address = net::HostPort::parse(member, 3306);
+    const auto address = parse_mysql_member(member);
     const bool listed =
         address && (options.access.found || std::ranges::count(options.access.members, *address) > 0);
     fields.check("never_primary", listed,
                  "'" + sanitize(member) + "' is not a member: use an address that is listed in 'members'");
-    if (address) member = address->print();
+    if (address) member = mysql_member_name(*address);
   }
 }
 
 ProbeMaker read_mysql(config::Fields& fields) {
   MysqlOptions options;
-  options.access = read_access(
-      fields, 3306, "Address of each server. Do not list routers or proxies. The default port is 3306.");
+  options.access = read_mysql_access(fields);
   options.login =
       read_login(fields, "A user with REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).", true);
   read_never_primary(fields, options);
@@ -281,9 +315,9 @@ ProbeMaker read_mysql(config::Fields& fields) {
 }
 
 constexpr const MetricFamily* kMysqlFamilies[] = {
-    &kDivergedTransactions,       &kMysqlStopped, &kMysqlWritable, &kMemberServing, &kMysqlGroupSize,
-    &signals::kPrimaryComponents, &kGaleraState,  &kGaleraPaused,  &kGaleraQueue,   &kMysqlSemiSync,
-    &kMysqlCommitsHanging};
+    &kDivergedTransactions,       &kMysqlStopped,   &kMysqlWritable, &kMemberServing, &kMysqlGroupSize,
+    &signals::kPrimaryComponents, &kGaleraState,    &kGaleraPaused,  &kGaleraQueue,   &kMysqlSemiSync,
+    &kMysqlCommitsHanging,        &kMysqlChannelUp, &kMysqlMissing};
 
 constexpr std::string_view kMysqlAdvice = "Add the other servers and a user. See `quorumwatch probes mysql`.";
 constexpr KnownProgram kMysqlPrograms[] = {
@@ -299,7 +333,8 @@ const ProbeKind kMysql{
     .summary = "MySQL 8.0 to 9 and MariaDB 10.6 to 11: replication, Group Replication, Galera, Aurora",
     .asks =
         "SHOW GLOBAL VARIABLES and STATUS (no privilege), SHOW REPLICA STATUS (REPLICATION CLIENT, or "
-        "REPLICA MONITOR in MariaDB) and, with Group Replication, "
+        "REPLICA MONITOR in MariaDB), SHOW BINARY LOG STATUS if MySQL replicates by file and position "
+        "(REPLICATION CLIENT) and, with Group Replication, "
         "performance_schema.replication_group_members (SELECT).",
     .metrics = kMysqlFamilies,
     .read = read_mysql,

@@ -5,18 +5,21 @@
 #include <fmt/format.h>
 #include <mysql.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <cstring>
+#include <system_error>
 #include "daemon/base/letters.hpp"
 #include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/socket_error.hpp"
 #include "probes/common/descriptor_wait.hpp"
 #include "probes/common/socket_bytes.hpp"
+#include "probes/systems/mysql/mysql_members.hpp"
 
 // The library exports it for plugins, and Debian installs no header that has it.
 extern "C" int ma_pvio_register_callback(my_bool add,
@@ -46,12 +49,35 @@ bool is_of_the_client(unsigned code) {
 
 Error mysql_failure(MYSQL* mysql, const Secret& password) {
   const auto code = mysql_errno(mysql);
-  if (code == CR_CONNECTION_ERROR || code == CR_CONN_HOST_ERROR)
+  if (code == CR_CONNECTION_ERROR || code == CR_CONN_HOST_ERROR) {
+    // For a Unix socket, the message ends with the errno.
+    const std::string_view message = mysql_error(mysql);
+    for (const int reason : {ENOENT, EACCES}) {
+      if (message.ends_with(fmt::format("' ({})", reason)) && message.contains("through socket"))
+        return {ErrorKind::refused,
+                "cannot connect to the socket: " + std::generic_category().message(reason)};
+    }
     return {ErrorKind::refused, "connection refused"};
+  }
   auto kind =
       is_of_the_client(code) && code != CR_SSL_CONNECTION_ERROR ? ErrorKind::protocol : ErrorKind::rejected;
   if (code == CR_SERVER_GONE_ERROR || code == CR_SERVER_LOST) kind = ErrorKind::refused;
   return {kind, fmt::format("{} ({})", mask_secrets(mysql_error(mysql), password, 300), code)};
+}
+
+std::uint64_t bytes_waiting(int socket) {
+  int count = 0;
+  return ::ioctl(socket, FIONREAD, &count) == 0 ? static_cast<std::uint64_t>(count) : 0;
+}
+
+/// Makes the descriptor refer to an unconnected socket. Unlike shutdown(), this does not affect its
+/// duplicates.
+bool detach_socket(int socket) {
+  const int unconnected = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  if (unconnected < 0) return false;
+  const bool done = ::dup3(unconnected, socket, O_CLOEXEC) >= 0;
+  ::close(unconnected);
+  return done;
 }
 
 wire::SqlRow read_mysql_row(MYSQL_RES* result, MYSQL_ROW row) {
@@ -117,14 +143,17 @@ struct MysqlConnection::Handle {
 
   /// On a socket that is shut, whatever is under way ends at once and frees what it holds.
   void break_off() {
-    if (awaited != 0 || result != nullptr) ::shutdown(mysql_get_socket(mysql), SHUT_RDWR);
+    if (awaited == 0 && result == nullptr) return;
+    // After a shutdown, ConnectionLimit could not see whether the server still holds a Unix socket.
+    if (!is_local || !detach_socket(mysql_get_socket(mysql))) ::shutdown(mysql_get_socket(mysql), SHUT_RDWR);
     while (awaited != 0) awaited = go_on(MYSQL_WAIT_TIMEOUT);
   }
 
   void begin_login(std::uint16_t port) {
     go_on = [this](int ready) { return mysql_real_connect_cont(&connected, mysql, ready); };
-    awaited = mysql_real_connect_start(&connected, mysql, text.c_str(), username.c_str(),
-                                       &password.reveal().front(), nullptr, port, nullptr, 0);
+    awaited = mysql_real_connect_start(&connected, mysql, is_local ? "localhost" : text.c_str(),
+                                       username.c_str(), &password.reveal().front(), nullptr, port,
+                                       is_local ? text.c_str() : nullptr, 0);
   }
 
   /// It blocks, as the library's handshake of TLS does in its non-blocking calls too.
@@ -144,7 +173,9 @@ struct MysqlConnection::Handle {
   MYSQL* mysql = mysql_init(nullptr);
   int awaited = 0;  ///< what the call under way waits for; 0: none is
   std::function<int(int)> go_on;
-  std::uint64_t received = 0;  ///< bytes, before the statement
+  std::uint64_t received = 0;     ///< bytes, before the statement
+  bool is_local = false;          ///< a Unix socket, whose bytes the kernel does not count
+  std::uint64_t local_bytes = 0;  ///< a lower bound, since the statement was sent
   std::string text, username;
   Secret password;  ///< with a 0 at its end
   MYSQL* connected = nullptr;
@@ -159,8 +190,8 @@ MysqlConnection::MysqlConnection(const ProbeContext& context, net::HostPort to, 
     : net_(context.net),
       clock_(context.clock),
       to_(std::move(to)),
-      name_(to_.print()),
-      tls_(std::move(tls)),
+      name_(mysql_member_name(to_)),
+      tls_(is_unix_socket(to_) ? config::TlsOptions() : std::move(tls)),
       login_(std::move(login)),
       verifies_name_(verifies_name),
       limit_(std::make_shared<net::ConnectionLimit>(context.clock, net::ConnectionLimit::Mode::strict)),
@@ -183,6 +214,11 @@ Task<Result<SqlAnswer>> MysqlConnection::query(std::string statement, SteadyTime
 Task<Result<void>> MysqlConnection::open(std::string statement, SteadyTime deadline) {
   for (const auto* backoff : {&handshakes_, &logins_, &slow_logins_}) {
     if (const auto due = backoff->check(clock_.steady()); !due) co_return due;
+  }
+  if (is_unix_socket(to_)) {
+    const auto opened =
+        co_await open_at(std::string(net::ConnectionLimit::kUnixSocket), std::move(statement), deadline);
+    co_return opened;
   }
   const auto addresses = co_await net_.resolver().resolve(to_.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
@@ -231,7 +267,9 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   auto& h = *handle;
   if (h.mysql == nullptr) co_return fail(ErrorKind::internal, "not enough memory for a connection");
   set_options(h);
-  h.text = peer_ = std::move(address);
+  peer_ = std::move(address);
+  h.is_local = is_unix_socket(to_);
+  h.text = h.is_local ? to_.host : peer_;
   h.username = login_.username;
   h.password = Secret(std::string(login_.password.value.reveal()) + '\0');
   Result<void> done;
@@ -300,7 +338,7 @@ Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadl
   using Descriptor = asio::posix::stream_descriptor;
   while (true) {
     const int socket = mysql_get_socket(handle.mysql);
-    if (bytes_received(socket) > handle.received + kMostMysqlBytes)
+    if (bytes_received(socket) + handle.local_bytes > handle.received + kMostMysqlBytes)
       co_return fail(ErrorKind::too_large, "the reply is larger than 1 MiB");
     if (handle.awaited == 0) co_return Result<void>();
     const bool writes = (handle.awaited & MYSQL_WAIT_WRITE) != 0;
@@ -308,6 +346,7 @@ Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadl
         net_, socket, writes ? Descriptor::wait_write : Descriptor::wait_read, deadline, doing);
     if (!ready) co_return std::unexpected(ready.error());
     if (writes) keep_receive_buffer_small(socket);
+    if (handle.is_local) handle.local_bytes += bytes_waiting(socket);
     net::clear_tls_errors();
     handle.awaited = handle.go_on(writes ? MYSQL_WAIT_WRITE : MYSQL_WAIT_READ);
   }
@@ -319,6 +358,7 @@ Task<Result<SqlAnswer>> MysqlConnection::ask(std::string statement, SteadyTime d
   auto& h = *handle;
   h.text = std::move(statement);
   h.received = bytes_received(mysql_get_socket(h.mysql));
+  h.local_bytes = 0;
   h.go_on = [&h](int ready) { return mysql_real_query_cont(&h.failed, h.mysql, ready); };
   SqlAnswer answer;
   answer.begin(clock_);
@@ -328,6 +368,7 @@ Task<Result<SqlAnswer>> MysqlConnection::ask(std::string statement, SteadyTime d
   if (!done) co_return std::unexpected(done.error());
   if (h.failed == 0) h.result = mysql_use_result(h.mysql);
   h.go_on = [&h](int ready) { return mysql_fetch_row_cont(&h.row, h.result, ready); };
+  std::uint64_t kept = 0;
   while (h.result != nullptr) {
     if (answer.rows->size() > kMostMysqlRows)
       co_return fail(ErrorKind::too_large, "the reply has more than 1,024 rows");
@@ -339,6 +380,8 @@ Task<Result<SqlAnswer>> MysqlConnection::ask(std::string statement, SteadyTime d
       mysql_free_result(std::exchange(h.result, nullptr));
     } else {
       answer.rows->push_back(read_mysql_row(h.result, h.row));
+      for (const auto& [column, value] : answer.rows->back().values) kept += value.size();
+      h.local_bytes = h.is_local ? std::max(h.local_bytes, kept) : 0;
     }
   }
   answer.end(clock_);

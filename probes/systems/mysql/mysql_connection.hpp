@@ -20,6 +20,7 @@ std::string_view mysql_statement_name(std::string_view statement);
 /// its session, which a proxy may share with others.
 class MysqlConnection {
  public:
+  /// `to`: as from parse_mysql_member(). A Unix socket does not use `tls`.
   MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls, Login login,
                   bool verifies_name);
 

@@ -41,7 +41,8 @@ WriterState writer_state_of(const MysqlAnswer& answer) {
                   .replicating = !said.channels && said.is_on("slave_running"),
                   .told_lag = said.aurora_lag,
                   .transactions_known = said.gtids.has_value(),
-                  .committing = said.committing};
+                  .committing = said.committing,
+                  .log_position = said.log_position};
   if (said.gtids) {
     for (const auto& [origin, stream, first, last, applied] : *said.gtids)
       out.transactions.push_back({sanitize(origin), sanitize(stream), first, last, applied});
@@ -57,9 +58,9 @@ WriterState writer_state_of(const MysqlAnswer& answer) {
 
 }  // namespace
 
-void MysqlReplication::inherit(const MysqlReplication& before, const std::vector<net::HostPort>& members) {
+void MysqlReplication::inherit(const MysqlReplication& before, const std::vector<std::string>& members) {
   for (const auto& member : members) {
-    if (const auto found = before.origins_.find(member.print()); found != before.origins_.end())
+    if (const auto found = before.origins_.find(member); found != before.origins_.end())
       origins_.insert(*found);
   }
 }

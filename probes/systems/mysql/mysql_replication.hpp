@@ -15,7 +15,7 @@ class MysqlReplication {
       : never_primary_(std::move(never_primary)) {}
 
   void add(std::span<const MysqlAnswer> answers, Facts& into);
-  void inherit(const MysqlReplication& before, const std::vector<net::HostPort>& members);
+  void inherit(const MysqlReplication& before, const std::vector<std::string>& members);
 
  private:
   void add_elected_claim(const MysqlAnswer& answer, Facts& into) const;

@@ -20,6 +20,10 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
              receiver = either("replica_io_running", "slave_io_running");
   // The statement that failed has people's data in it.
   const auto reason = either("last_sql_error", "last_io_error");
+  const bool by_position = row["auto_position"] == "0";
+  const auto applied =
+      wire::parse_log_position(either("relay_source_log_file", "relay_master_log_file"),
+                               either("exec_source_log_pos", "exec_master_log_pos"), kLogFileSpan);
   return {.address = net::HostPort(sanitize(either("source_host", "master_host")), port).print(),
           .origin = sanitize(uuid.empty() ? row["master_server_id"] : uuid),
           .receives = receiver == "Yes",
@@ -27,7 +31,9 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
           .connecting = receiver != "Yes" && receiver != "No",
           .error = sanitize(reason.substr(0, reason.find(". Query: ")), 400),
           .behind = time(either("seconds_behind_source", "seconds_behind_master")),
-          .delay = time(row["sql_delay"])};
+          .delay = time(row["sql_delay"]),
+          .name = sanitize(either("channel_name", "connection_name")),
+          .log_position = by_position ? applied : std::nullopt};
 }
 
 std::string MysqlSaid::origin() const {

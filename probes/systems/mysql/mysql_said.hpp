@@ -17,8 +17,9 @@ struct MysqlSaid {
   std::optional<wire::SqlRows> group = std::nullopt;
   std::optional<Nanoseconds> aurora_lag = std::nullopt;
   std::optional<std::uint64_t> committing =
-      std::nullopt;    ///< transactions that have a GTID but are not committed
-  Facts besides = {};  ///< its round trip, its clock and warnings
+      std::nullopt;  ///< transactions that have a GTID but are not committed
+  std::optional<std::uint64_t> log_position = std::nullopt;  ///< the end of its binary log
+  Facts besides = {};                                        ///< its round trip, its clock and warnings
 
   bool is_on(std::string_view name) const {
     return !values[name].empty() && values[name] != "OFF" && values[name] != "0";
@@ -32,6 +33,10 @@ struct MysqlSaid {
     return is_galera() || (is_grouped() && !is_on("group_replication_single_primary_mode"));
   }
   bool is_writable() const { return !is_on("read_only") && !is_on("innodb_read_only"); }
+  bool follows_by_position() const {
+    return channels &&
+           std::ranges::any_of(*channels, [](const auto& one) { return one.log_position.has_value(); });
+  }
   /// What its transactions bear.
   std::string origin() const;
   /// What no other server has: the nodes of Galera share a server_id, and those of Aurora a server_uuid.

@@ -16,6 +16,7 @@ def add_arguments(parser):
     parser.add_argument("--galera", action="store_true", help="MariaDB's Galera cluster")
     parser.add_argument("--version", help="MySQL of this version, from conda-forge, in place of Debian's MariaDB")
     parser.add_argument("--group", action="store_true", help="MySQL's Group Replication, with one primary")
+    parser.add_argument("--no-gtids", action="store_true", help="replicas follow by file and position, and MySQL has gtid_mode=OFF")
     parser.add_argument("--tls", action="store_true", help="clients may use TLS, with the lab's certificates")
 
 
@@ -30,6 +31,16 @@ def sql(address, statements):
     if done.returncode != 0:
         raise ask.NotReady(done.stderr)
     return done.stdout.strip()
+
+
+def follow_by_position(replica, source, mariadb=True):
+    """Starts at the end of the source's binary log."""
+    file, position = sql(source, "SHOW MASTER STATUS" if mariadb else "SHOW BINARY LOG STATUS").split()[:2]
+    sql(replica, "SET GLOBAL read_only = 1; STOP REPLICA; " + (
+        f"CHANGE MASTER TO master_host = '{source}', master_user = 'lab', master_password = 'lab', master_use_gtid = no, "
+        f"master_log_file = '{file}', master_log_pos = {position}, master_connect_retry = 1; START REPLICA" if mariadb else
+        f"CHANGE REPLICATION SOURCE TO source_host = '{source}', source_user = 'lab', source_password = 'lab', source_auto_position = 0, "
+        f"source_log_file = '{file}', source_log_pos = {position}, source_connect_retry = 1, get_source_public_key = 1; START REPLICA"))
 
 
 def follow(replica, source, mariadb=True):
@@ -52,7 +63,7 @@ def up(keeper, options):
             sql(address, f"SET GLOBAL group_replication_bootstrap_group = {int(first)}; START GROUP_REPLICATION USER = 'lab', PASSWORD = 'lab'; "
                          "SET GLOBAL group_replication_bootstrap_group = 0")
         elif not first and not options.galera:
-            follow(address, addresses[0], not options.version)
+            (follow_by_position if options.no_gtids else follow)(address, addresses[0], not options.version)
     sql(addresses[0], "CREATE DATABASE lab; CREATE TABLE lab.t (id serial PRIMARY KEY)")
     for address in addresses:
         keeper.wait(lambda address=address: sql(address, "SELECT count(*) FROM lab.t"), f"{address} to have the table")
@@ -90,7 +101,7 @@ def _process(keeper, options, name, addresses):
         os.chmod(keeper.folder, 0o755)
         command = [*ALL_OR_NONE, "env", "RES_OPTIONS=attempts:0", "sh", "-c", '"$@"; exit', "-", *(word.replace("--user=root", "--user=mysql") for word in command)]
     process = keeper.process(name, "mysql", name, command)
-    process.facts = {"address": address, "port": PORT}
+    process.facts = {"address": address, "port": PORT, "socket": f"{folder}/socket"}
     return process
 
 
@@ -104,4 +115,5 @@ def _replication(options, address, addresses):
     group = ["--plugin-load-add=group_replication.so", "--group-replication-group-name=6c616200-0000-4000-8000-000000000000",
              "--group-replication-start-on-boot=off", f"--group-replication-local-address={address}:33061", "--group-replication-recovery-get-public-key",
              "--group-replication-group-seeds=" + ",".join(f"{other}:33061" for other in addresses)]
-    return ["--gtid-mode=on", "--enforce-gtid-consistency", "--mysqlx=off", "--replica-net-timeout=4", *(group if options.group else [])]
+    gtids = ["--gtid-mode=off"] if options.no_gtids else ["--gtid-mode=on", "--enforce-gtid-consistency"]
+    return [*gtids, "--mysqlx=off", "--replica-net-timeout=4", *(group if options.group else [])]

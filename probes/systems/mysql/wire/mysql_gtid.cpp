@@ -1,6 +1,7 @@
 #include "probes/systems/mysql/wire/mysql_gtid.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <map>
 #include "daemon/base/ascii.hpp"
 #include "daemon/base/text.hpp"
@@ -70,6 +71,15 @@ std::uint64_t count_owned_gtids(std::string_view owned, std::string_view uuid) {
       out += static_cast<std::uint64_t>(std::ranges::count(server, '#'));
   }
   return out;
+}
+
+std::optional<std::uint64_t> parse_log_position(std::string_view file, std::string_view offset,
+                                                std::uint64_t file_span) {
+  const auto number = parse_uint64(file.substr(file.rfind('.') + 1)), bytes = parse_uint64(offset);
+  if (!number || !bytes || *bytes >= file_span ||
+      *number >= std::numeric_limits<std::uint64_t>::max() / file_span)
+    return std::nullopt;
+  return *number * file_span + *bytes;
 }
 
 }  // namespace qw::wire

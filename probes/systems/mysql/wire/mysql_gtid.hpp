@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,5 +24,9 @@ Result<Gtids> parse_mysql_gtids(std::string_view executed);
 Result<Gtids> parse_mariadb_gtids(std::string_view logged, std::string_view applied);
 /// The number of GTIDs of one server in MySQL's gtid_owned: "uuid:8#38:7#39,uuid:1#40".
 std::uint64_t count_owned_gtids(std::string_view owned, std::string_view uuid);
+/// "binlog.000012" and "158" as the file's number times `file_span`, plus the offset. Nothing if either is
+/// invalid or too large.
+std::optional<std::uint64_t> parse_log_position(std::string_view file, std::string_view offset,
+                                                std::uint64_t file_span);
 
 }  // namespace qw::wire

@@ -1,7 +1,4 @@
-#include <gmock/gmock.h>
-#include "probes/systems/mysql/mysql_groups.hpp"
-#include "probes/systems/mysql/mysql_replication.hpp"
-#include "tests/judged.hpp"
+#include "tests/unit/systems/mysql/mysql_servers.hpp"
 
 namespace qw::probes {
 namespace {
@@ -14,48 +11,6 @@ signals::Transactions set_of(const Result<wire::Gtids>& gtids) {
     ranges.push_back({one.origin, one.stream, one.first, one.last, one.applied});
   return signals::Transactions(ranges);
 }
-
-class MysqlServers : public ::testing::Test {
- protected:
-  MysqlSaid& add(const std::string& name, bool writable, std::string_view executed = "a:1-9",
-                 const std::string& source = "") {
-    auto& said =
-        servers_[name] = {.values = {{{"server_uuid", name}, {"read_only", writable ? "OFF" : "ON"}}},
-                          .gtids = wire::parse_mysql_gtids(executed).value()};
-    auto& channels = said.channels.emplace();
-    if (!source.empty()) channels.push_back({source + ".internal:3306", source, true, true});
-    return said;
-  }
-  ReplicationChannel& channel(const std::string& name) { return servers_[name].channels.value().at(0); }
-  void set(const std::string& name, const std::string& variable, int value) {
-    servers_[name].values.values[variable] = std::to_string(value);
-  }
-  void add_without_gtids(const std::string& name, int logged, const std::string& source = "") {
-    add(name, true, "", source).gtids.reset();
-    set(name, "binlog_cache_use", logged);
-  }
-  void write(const std::string& name, std::string_view executed) {
-    servers_[name].gtids = wire::parse_mysql_gtids(executed).value();
-  }
-  void look(int rounds = 2) {
-    for (int i = 0; i < rounds; ++i) {
-      std::vector<MysqlAnswer> answers;
-      for (const auto& [name, said] : servers_) answers.push_back({name, seen_.asked(), said});
-      Facts facts;
-      replication_.add(answers, facts);
-      for (const auto& name : silent_)
-        facts.unanswered.push_back({name, seen_.asked(), Error(ErrorKind::timeout, "timed out")});
-      add_mysql_groups(answers, answers.size() + unreachable_, facts);
-      seen_.round(facts);
-    }
-  }
-
-  std::map<std::string, MysqlSaid> servers_;
-  std::size_t unreachable_ = 0;
-  std::vector<std::string> silent_;
-  MysqlReplication replication_;
-  Judged seen_;
-};
 
 TEST_F(MysqlServers, ReadersOfAuroraDoNotLead) {
   for (const std::string name : {"a", "b", "c"}) {

@@ -1,0 +1,203 @@
+#include "tests/unit/systems/mysql/mysql_servers.hpp"
+
+namespace qw::probes {
+namespace {
+
+using namespace std::chrono_literals;
+
+class MysqlPositions : public MysqlServers {
+ protected:
+  static std::uint64_t at(std::uint64_t file, std::uint64_t offset) { return file * kLogFileSpan + offset; }
+  /// Server a, and b as its read-only replica, both at the same place in a's binary log.
+  void pair_without_gtids() {
+    add_without_gtids("a", 5);
+    add_replica_without_gtids("b", "a");
+    servers_["a"].log_position = channel("b").log_position = at(1, 500);
+    look();
+  }
+  void add_replica_without_gtids(const std::string& name, const std::string& source) {
+    add(name, false, "", source).gtids.reset();
+    channel(name).behind = 0s;
+  }
+  /// A member of a single-primary group whose primary is a.
+  void add_group_member(const std::string& name, bool writable) {
+    auto& said = add(name, writable, "group:1-9", "site");
+    said.values.values.insert(
+        {{"group_replication_group_name", "group"}, {"group_replication_single_primary_mode", "ON"}});
+    auto& rows = said.group.emplace();
+    for (const std::string id : {"a", "b"})
+      rows.push_back({{{"member_id", id},
+                       {"member_state", "ONLINE"},
+                       {"member_role", id == "a" ? "PRIMARY" : "SECONDARY"}}});
+    channel(name).behind = 0s;
+    channel(name).receives = channel(name).applies = name == "a";
+  }
+  std::optional<double> lag(const std::string& name) {
+    return seen_("replication_lag_seconds", "member", name);
+  }
+  std::optional<double> entries(const std::string& name) {
+    return seen_("replication_lag_entries", "member", name);
+  }
+  std::optional<double> link(const std::string& name) { return seen_("replication_link_up", "member", name); }
+  std::optional<double> errant(const std::string& name) {
+    return seen_("split_brain_diverged_transactions", "member", name);
+  }
+};
+
+TEST_F(MysqlPositions, WithoutGtidsTheLagOfAStoppedApplierGrows) {
+  pair_without_gtids();
+  EXPECT_EQ(lag("b"), 0);
+  channel("b").applies = false;
+  channel("b").behind.reset();
+  servers_["a"].log_position = at(1, 900);
+  look(130);
+  EXPECT_GT(lag("b"), 600);
+  EXPECT_EQ(seen_("replication_lag_bytes", "member", "b"), 400);
+  servers_["a"].log_position = at(2, 158);
+  look(1);
+  EXPECT_GT(lag("b"), 600);
+  EXPECT_FALSE(seen_("replication_lag_bytes"));
+}
+
+TEST_F(MysqlPositions, WithoutGtidsThePositionOverridesTheReportedLag) {
+  pair_without_gtids();
+  channel("b").behind = 2880h;
+  look();
+  EXPECT_EQ(lag("b"), 0);
+  channel("b").behind = 0s;
+  servers_["a"].log_position = at(1, 900);
+  look(10);
+  EXPECT_GE(lag("b"), 45);
+}
+
+TEST_F(MysqlPositions, LagFromBeforeTheFirstProbeIsTakenFromTheReplica) {
+  add("a", true, "a:1-900");
+  add("b", false, "a:1-9", "a");
+  channel("b").behind = 1h;
+  look(1);
+  EXPECT_EQ(lag("b"), 3600);
+  EXPECT_EQ(seen_("replication_lag_is_lower_bound"), 1);
+}
+
+TEST_F(MysqlPositions, WithoutGtidsADetachedServerAndItsReplicaFallBehind) {
+  pair_without_gtids();
+  add_replica_without_gtids("c", "b");
+  look();
+  EXPECT_EQ(lag("c"), 0);
+  servers_["b"].channels->clear();
+  look(10);
+  EXPECT_EQ(link("b"), 0);
+  EXPECT_EQ(lag("b"), 50);
+  EXPECT_EQ(link("c"), 1);
+  EXPECT_EQ(lag("c"), 50);
+}
+
+TEST_F(MysqlPositions, WithoutGtidsADeadPrimaryMakesNoLag) {
+  pair_without_gtids();
+  servers_.erase("a");
+  silent_ = {"a"};
+  channel("b").receives = false;
+  look(10);
+  EXPECT_FALSE(lag("b"));
+  EXPECT_EQ(seen_("replication_furthest_ahead", "member", "b"), 1);
+}
+
+TEST_F(MysqlPositions, GtidsThatAReplicaWasSeededWithoutAreNoLag) {
+  add("a", true, "a:1-510,old:1-70").log_position = at(1, 500);
+  add("b", false, "a:501-510", "a");
+  add("c", false, "a:501-510", "b");
+  channel("b").log_position = at(1, 500);
+  look(1);
+  EXPECT_EQ(entries("b"), 70) << "so far only the hole is known to be no lag";
+  look(1);
+  EXPECT_EQ(entries("b"), 0);
+  EXPECT_EQ(entries("c"), 0);
+  EXPECT_EQ(lag("b"), 0);
+  EXPECT_EQ(seen_("mysql_missing_transactions", "member", "b"), 570);
+  add("a", true, "a:1-513,old:1-70").log_position = at(1, 800);
+  look(10);
+  EXPECT_EQ(entries("b"), 3);
+  EXPECT_NEAR(lag("b").value(), 50 - 5.0 / 3, 0.01);  // since the first of three writes in a round of 5 s
+  EXPECT_EQ(seen_("mysql_missing_transactions", "member", "b"), 570);
+}
+
+TEST_F(MysqlPositions, AChannelFromAnotherClusterDoesNotAffectTheLink) {
+  add("a", true);
+  add("b", false, "a:1-9,crm:1-4", "crm");
+  channel("b").name = "crm";
+  channel("b").applies = false;
+  servers_["b"].channels->push_back({"a.internal:3306", "a", true, true});
+  look();
+  EXPECT_EQ(link("b"), 1);
+  EXPECT_EQ(lag("b"), 0);
+  EXPECT_EQ(errant("b"), 0);
+  EXPECT_EQ(seen_("leader_views"), 1);
+  EXPECT_EQ(seen_("mysql_channel_up", "name", "crm"), 0);
+  EXPECT_EQ(seen_("mysql_replication_stopped", "member", "b"), 1);
+  servers_["b"].channels->back().applies = false;
+  look();
+  EXPECT_EQ(link("b"), 0);
+}
+
+TEST_F(MysqlPositions, TwoSourcesInOneMariadbDomainAreNotComparedByGtid) {
+  add("1", true).gtids = wire::parse_mariadb_gtids("0-1-900", "").value();
+  add("3", false, "", "1").gtids = wire::parse_mariadb_gtids("", "0-2-7").value();
+  channel("3").behind = 0s;
+  servers_["3"].channels->push_back({"crm:3306", "2", true, true});
+  look(10);
+  EXPECT_EQ(lag("3"), 0);
+  EXPECT_FALSE(entries("3"));
+}
+
+TEST_F(MysqlPositions, OnlyThePrimaryOfAStandbyGroupNeedsTheChannel) {
+  for (const auto* name : {"a", "b"}) add_group_member(name, false);
+  channel("a").behind = 7s;
+  look();
+  EXPECT_EQ(link("a"), 1);
+  EXPECT_EQ(lag("a"), 7);
+  EXPECT_FALSE(link("b"));
+  channel("a").applies = false;
+  look(10);
+  EXPECT_EQ(link("a"), 0);
+  EXPECT_EQ(lag("a"), 57);
+}
+
+TEST_F(MysqlPositions, AWritableGroupReportsItsChannelUnlessItWasSwitchedOff) {
+  add_group_member("a", true);
+  channel("a").applies = false;
+  look();
+  EXPECT_EQ(link("a"), 0);
+  channel("a").receives = false;
+  look();
+  EXPECT_FALSE(link("a"));
+}
+
+TEST_F(MysqlPositions, TransactionsOfAThirdServerAreErrantIfThePrimaryDoesNotCatchUp) {
+  add("a", true, "a:1-9,old:1-5");
+  add("b", false, "a:1-9,old:1-5", "a");
+  look();
+  write("b", "a:1-11,old:1-8");
+  look(1);
+  EXPECT_EQ(errant("b"), 0);
+  look(1);
+  EXPECT_EQ(errant("b"), 3);
+  write("a", "a:1-11,old:1-8");
+  look(1);
+  EXPECT_EQ(errant("b"), 0);
+}
+
+TEST(MysqlChannel, HasALogPositionOnlyIfItFollowsByPosition) {
+  const auto position = [](const std::string& automatic, const std::string& file) {
+    return read_mysql_channel({{{"auto_position", automatic},
+                                {"relay_source_log_file", file},
+                                {"exec_source_log_pos", "158"}}})
+        .log_position;
+  };
+  EXPECT_EQ(position("0", "db.example-bin.000012"), 12 * kLogFileSpan + 158);
+  EXPECT_FALSE(position("1", "binlog.000012"));
+  EXPECT_FALSE(position("0", ""));
+  EXPECT_FALSE(position("0", "binlog.2147483647"));
+}
+
+}  // namespace
+}  // namespace qw::probes
