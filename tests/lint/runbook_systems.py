@@ -58,7 +58,7 @@ _BY_SIGNALS = {
     "HeartbeatMarginLow": {"etcd"},
     "UnplannedElections": _RAFT | {"redis", "postgres", "kubernetes", "application"},
     **dict.fromkeys(("NoLeader", "ElectionStorm"), _LEADERS | {"kubernetes"}),
-    **dict.fromkeys(("QuorumLost", "QuorumAtRisk"), _RAFT | {"redis", "mysql", "cockroachdb", "pacemaker"}),
+    **dict.fromkeys(("QuorumLost", "QuorumAtRisk"), _RAFT | {"redis", "mysql", "cassandra", "cockroachdb", "pacemaker"}),
     **dict.fromkeys(("ReplicationLag", "ReplicationLagLong"), _REPLICATED),
     **dict.fromkeys(("ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "ConsumerLagLong"), _QUEUES | {"kafka"}),
     **dict.fromkeys(("ConsumerBlocked", "RetentionOvertakes", "TopicTruncated", "RebalanceStorm"), {"kafka"}),

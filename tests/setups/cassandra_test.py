@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A ring of Cassandra through a cut with a change of schema, and the replacement of a node."""
+"""A ring of Cassandra through a cut with a change of schema, the replacement of a node, and the loss of two nodes."""
 import functools
 import os
 import unittest
@@ -52,6 +52,7 @@ class Cassandra(Watching):
         self.lab("cut", "cassandra-3")
         run("ALTER TABLE quorumwatch.staleness WITH comment = 'changed'")
         daemon.shows("q_members_unseen", 1, 1, 2)
+        daemon.shows("q_quorum_failures_tolerated", 0)
         daemon.raises("ViewsDiffer")
         daemon.raises("StaleReads", third)
         daemon.raises("SchemaDisagreement", third)
@@ -66,6 +67,11 @@ class Cassandra(Watching):
         daemon = self.watch(printed("cassandra", [first, second, fourth]), name="after")
         daemon.shows("q_members_down + q_members_unseen + q_cassandra_schema_odd + q_cassandra_failed_replacements + q_cassandra_stale_seconds", 0, 0, 0)
         daemon.is_quiet()
+
+        for node in ("cassandra-2", "cassandra-4"):
+            self.lab("kill", node)
+        daemon.raises("QuorumLost")
+        daemon.shows("q_cassandra_quorum_write_success", 0)
 
 
 if __name__ == "__main__":

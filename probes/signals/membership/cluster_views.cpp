@@ -8,6 +8,7 @@
 #include "daemon/base/name_some.hpp"
 #include "probes/signals/leadership/leadership.hpp"
 #include "probes/signals/membership/membership_metrics.hpp"
+#include "probes/signals/membership/ring_quorum.hpp"
 
 namespace qw::signals {
 namespace {
@@ -35,6 +36,7 @@ void ClusterViews::observe(const Facts& facts) {
   for (auto& view : views_) {
     heartbeats_.insert(before.extract(view.member));
     heartbeats_[view.member].resolve(view);
+    view.sharded = view.sharded || view.source == "cassandra";  // in recordings that predate the field
   }
 }
 
@@ -43,7 +45,8 @@ ScopeSamples ClusterViews::report(SteadyTime now) {
   for (std::size_t i = 0; i < views_.size(); ++i) add_member(views_[i], missed[i]);
   add_components();
   ScopeSamples out;
-  if (const auto quorum = find_view_quorum(views_)) {
+  const auto ring = find_ring_quorum(views_, missed, unreachable_.size());
+  if (const auto quorum = ring ? ring : find_view_quorum(views_)) {
     out.add(leadership_family(metric::kQuorumMembers), quorum->voters);
     out.add(leadership_family(metric::kQuorumFailuresTolerated), quorum->failures_tolerated);
   }

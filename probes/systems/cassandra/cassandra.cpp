@@ -135,8 +135,9 @@ ProbeMaker read_cassandra(config::Fields& fields) {
 }
 
 constexpr const MetricFamily* kCassandraFamilies[] = {
-    &kCassandraSchemas, &kCassandraOddSchema, &kCassandraReleases,           &kMembersDown,
-    &kMembersUnseen,    &kCassandraGhosts,    &signals::kFailedReplacements, &kCassandraStale};
+    &kCassandraSchemas,    &kCassandraOddSchema, &kCassandraReleases,           &kMembersDown,
+    &kMembersUnseen,       &kCassandraGhosts,    &signals::kFailedReplacements, &kCassandraStale,
+    &kCassandraQuorumWrite};
 
 constexpr KnownProgram kCassandraPrograms[] = {
     {.program = "java",

@@ -10,4 +10,9 @@ inline GapReason cql_gap_reason(const Error& refusal) {
   return GapReason::unavailable;
 }
 
+/// Unavailable: the coordinator considers too few replicas alive for the consistency level.
+inline bool is_cql_unavailable(const Error& refusal) {
+  return refusal.message().ends_with("(0x1000)");
+}
+
 }  // namespace qw::probes

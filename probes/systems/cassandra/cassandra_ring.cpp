@@ -72,7 +72,8 @@ void add_gossip_view(const Answer<CassandraSaid>& answer, Facts& into) {
   auto& view = into.views.emplace_back(ClusterView{.member = answer.member,
                                                    .asked = answer.asked,
                                                    .source = "cassandra",
-                                                   .node = sanitize(said.local["host_id"])});
+                                                   .node = sanitize(said.local["host_id"]),
+                                                   .sharded = true});
   if (!said.gossip) return;
   view.lists_peers = true;
   view.heartbeat_timeout = kConvictedAfter;

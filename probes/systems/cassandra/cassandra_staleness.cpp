@@ -15,34 +15,56 @@ const MetricFamily kCassandraStale{metric::kCassandraStaleSeconds, MetricType::g
                                    "through this member does not return. Requires `staleness`.",
                                    "member"};
 
+const MetricFamily kCassandraQuorumWrite{
+    "quorumwatch_cassandra_quorum_write_success", MetricType::gauge,
+    "1 if the QUORUM write of this probe round was acknowledged. Requires `staleness`.", ""};
+
 CassandraStaleness::CassandraStaleness(std::string table) : table_(std::move(table)), row_(random_name()) {}
 
 Task<void> CassandraStaleness::ask(std::vector<CassandraConnection*> nodes, Facts& into, SteadyTime half_way,
                                    SteadyTime deadline) {
-  constexpr std::size_t kMostWrites = 1024;
-  if (number_++ == 0) co_return;
-  // The number is the write's time too, so that no node's clock decides which write wins.
-  const auto written = co_await nodes[failures_ % nodes.size()]->query(
-      fmt::format("INSERT INTO {0} (id, n) VALUES ('{1}', {2}) USING TTL 86400 AND TIMESTAMP {2}", table_,
-                  row_, number_),
-      half_way, wire::cql::Consistency::quorum);
-  if (written && written->rows) {
-    if (acknowledged_.size() == kMostWrites)
-      std::erase_if(acknowledged_,
-                    [drops = false](const auto&) mutable { return std::exchange(drops, !drops); });
-    acknowledged_[number_] = written->asked.received;
-  } else {
-    ++failures_;
-    into.warnings.push_back(gap(GapPart::staleness,
-                                written ? cql_gap_reason(written->rows.error()) : gap_reason(written.error()),
-                                "cannot write the 'staleness' row: " +
-                                    (written ? written->rows.error() : written.error()).message()));
+  if (number_++ == 0) {
+    // Shows a missing table or permission without writing, so that a restart does not resolve that alert.
+    co_await read(*nodes.front(), into, deadline);
+    co_return;
   }
+  co_await write(nodes, into, half_way);
   if (acknowledged_.empty()) co_return;
   std::vector<Task<bool>> reads;
   reads.reserve(nodes.size());
   for (auto* const node : nodes) reads.push_back(read(*node, into, deadline));
   co_await async::all(std::move(reads));
+}
+
+/// A node that is cut off finds too few replicas while the others serve, so each is tried in turn.
+Task<void> CassandraStaleness::write(const std::vector<CassandraConnection*>& nodes, Facts& into,
+                                     SteadyTime deadline) {
+  constexpr std::size_t kMostWrites = 1024;
+  // The number is the write's time too, so that no node's clock decides which write wins.
+  const auto statement = fmt::format(
+      "INSERT INTO {0} (id, n) VALUES ('{1}', {2}) USING TTL 86400 AND TIMESTAMP {2}", table_, row_, number_);
+  for (std::size_t tried = 1;; ++tried) {
+    auto& node = *nodes[failures_ % nodes.size()];
+    const auto written = co_await node.query(statement, deadline, wire::cql::Consistency::quorum);
+    if (written && written->rows) {
+      if (acknowledged_.size() == kMostWrites)
+        std::erase_if(acknowledged_,
+                      [drops = false](const auto&) mutable { return std::exchange(drops, !drops); });
+      acknowledged_[number_] = written->asked.received;
+      Readings(into).add(kCassandraQuorumWrite, 1);
+      co_return;
+    }
+    ++failures_;
+    const auto& error = written ? written->rows.error() : written.error();
+    const bool unavailable = written && is_cql_unavailable(error);
+    const auto view = std::ranges::find(into.views, node.name(), &ClusterView::member);
+    if (view != into.views.end()) view->lacks_replicas = unavailable;
+    if (unavailable && tried < nodes.size()) continue;
+    Readings(into).add(kCassandraQuorumWrite, 0);
+    into.warnings.push_back(gap(GapPart::staleness, written ? cql_gap_reason(error) : gap_reason(error),
+                                "cannot write the 'staleness' row: " + error.message()));
+    co_return;
+  }
 }
 
 Task<bool> CassandraStaleness::read(CassandraConnection& node, Facts& into, SteadyTime deadline) const {
@@ -52,7 +74,7 @@ Task<bool> CassandraStaleness::read(CassandraConnection& node, Facts& into, Stea
     into.warnings.push_back(gap(GapPart::staleness, cql_gap_reason(told->rows.error()),
                                 "cannot read the 'staleness' row: " + told->rows.error().message(),
                                 node.name()));
-  if (!told || !told->rows) co_return false;
+  if (!told || !told->rows || acknowledged_.empty()) co_return false;
   const auto missed =
       acknowledged_.upper_bound(told->rows->empty() ? 0 : parse_uint64(told->rows->front()["n"]).value_or(0));
   Readings(into)

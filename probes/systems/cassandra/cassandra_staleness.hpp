@@ -4,7 +4,7 @@
 
 namespace qw::probes {
 
-extern const MetricFamily kCassandraStale;
+extern const MetricFamily kCassandraStale, kCassandraQuorumWrite;
 
 /// Writes a rising number at QUORUM and reads it at ONE through each node. A read at QUORUM would repair
 /// what it measures.
@@ -13,11 +13,12 @@ class CassandraStaleness {
   explicit CassandraStaleness(std::string table);
 
   bool is_on() const { return !table_.empty(); }
-  /// Nothing in the first look: `once` is not to write.
+  /// The first look only reads: `once` is not to write.
   Task<void> ask(std::vector<CassandraConnection*> nodes, Facts& into, SteadyTime half_way,
                  SteadyTime deadline);
 
  private:
+  Task<void> write(const std::vector<CassandraConnection*>& nodes, Facts& into, SteadyTime deadline);
   Task<bool> read(CassandraConnection& node, Facts& into, SteadyTime deadline) const;
 
   std::string table_, row_;  ///< each daemon has a row of its own

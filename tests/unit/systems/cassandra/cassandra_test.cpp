@@ -25,12 +25,17 @@ class CassandraNodes : public ::testing::Test {
       answers_.front().asked = seen_.asked();
       Facts facts;
       add_cassandra_ring(answers_, facts);
+      for (auto& view : facts.views) view.lacks_replicas = lacks_replicas_;
+      for (const auto& name : silent_)
+        facts.unanswered.push_back({name, seen_.asked(), Error(ErrorKind::timeout, "timed out")});
       seen_.round(facts);
     }
   }
 
   std::vector<Answer<CassandraSaid>> answers_;
   wire::SqlRows gossip_;
+  std::vector<std::string> silent_;
+  bool lacks_replicas_ = false;
   Judged seen_;
 };
 
@@ -69,6 +74,45 @@ TEST_F(CassandraNodes, AReplacementHasFailedOnceItsHeartbeatStandsStill) {
   look();
   EXPECT_EQ(seen_("cassandra_failed_replacements"), 1);
   EXPECT_EQ(seen_("members_down"), 1);
+}
+
+TEST_F(CassandraNodes, LosingTwoOfThreeNodesLosesTheQuorum) {
+  add("a");
+  peer("second", "b", "NORMAL", true);
+  peer("third", "c", "NORMAL", false);
+  look();
+  EXPECT_EQ(seen_("quorum_failures_tolerated"), 0);
+  gossip_.front().values["heartbeat"].clear();
+  look(6);
+  EXPECT_EQ(seen_("quorum_failures_tolerated"), -1);
+  EXPECT_EQ(seen_("quorum_members"), 3);
+}
+
+TEST_F(CassandraNodes, UnreachableMembersCountUntilTheHeartbeatsAreJudged) {
+  add("a");
+  silent_ = {"b", "c"};
+  for (const auto& host : silent_) peer(host, host, "NORMAL", true);
+  look(1);
+  EXPECT_EQ(seen_("quorum_failures_tolerated"), -1);
+  look(1);
+  EXPECT_EQ(seen_("quorum_failures_tolerated"), 1);
+}
+
+TEST_F(CassandraNodes, ALargeRingWithAMajorityLosesItsQuorumOnlyByARefusedWrite) {
+  add("a");
+  for (const std::string host : {"b", "c", "d", "e", "f"}) peer(host, host, "NORMAL", host < "e");
+  look();
+  EXPECT_FALSE(seen_("quorum_failures_tolerated"));
+  lacks_replicas_ = true;
+  look(1);
+  EXPECT_EQ(seen_("quorum_failures_tolerated"), -1);
+}
+
+TEST_F(CassandraNodes, ARefusedWriteIsNoOutageWhileAllNodesAreUp) {
+  add("a");
+  lacks_replicas_ = true;
+  look();
+  EXPECT_EQ(seen_("quorum_failures_tolerated"), 0);
 }
 
 }  // namespace
