@@ -10,6 +10,8 @@
 namespace qw::probes {
 namespace {
 
+constexpr const char* kDisabledRoles[] = {"Stopped", "stopped", "Unpromoted", "unpromoted", "Slave", "slave"};
+
 struct PacemakerOptions {
   std::string programs = "/usr/sbin";
   Access peers;
@@ -33,7 +35,9 @@ class CrmMon {
     }
     words = {folder_ + "/crm_mon", "--output-as=xml", "--one-shot", "--inactive"};
     const auto status = co_await ask_program(context_, words, deadline);
-    co_return status ? self_ + "\n" + *status : status;
+    if (!status) co_return status;
+    const auto constraints = co_await ask_constraints(*status, deadline);
+    co_return self_ + "\n" + constraints + *status;
   }
 
   /// Whoever reaches the page can ask, so only a few at a time may.
@@ -45,6 +49,17 @@ class CrmMon {
   }
 
  private:
+  /// They show what else a disabled resource keeps from running. Empty if none is disabled, or on an error.
+  Task<std::string> ask_constraints(const std::string& status, SteadyTime deadline) {
+    const auto is_target = [&status](const char* role) {
+      return status.contains(std::string("target_role=\"") + role);
+    };
+    if (std::ranges::none_of(kDisabledRoles, is_target)) co_return "";
+    std::vector<std::string> words{folder_ + "/cibadmin", "--query", "--scope", "constraints"};
+    const auto text = co_await ask_program(context_, std::move(words), deadline);
+    co_return text && text->contains("</constraints>") && !text->contains("<pacemaker-result") ? *text : "";
+  }
+
   ProbeContext context_;
   std::string folder_, self_;
   std::shared_ptr<bool> turns_ = std::make_shared<bool>();
@@ -127,7 +142,7 @@ ProbeMaker read_pacemaker(config::Fields& fields) {
   config::tls_fields(fields, options.peers.tls);
   options.login =
       read_login(fields, "User name for the peers' HTTP endpoints, if they require authentication.");
-  fields.optional("programs", &options.programs, "Directory that contains crm_mon and crm_node.");
+  fields.optional("programs", &options.programs, "Directory that contains crm_mon, crm_node and cibadmin.");
   return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto daemons =
         HttpMember::make(context, options.peers,
@@ -154,7 +169,8 @@ const ProbeKind kPacemaker{
     .system = "pacemaker",
     .summary = "Pacemaker 2.0.3 to 3 and Corosync on this host, with a daemon on each node",
     .asks =
-        "crm_mon and crm_node on this host (requires the haclient group and a read-only ACL), and the same "
+        "crm_mon, crm_node and, while a resource is disabled, cibadmin --query on this host (requires the "
+        "haclient group and a read-only ACL), and the same "
         "output from the daemons in `peers`.",
     .metrics = pacemaker_families(),
     .read = read_pacemaker,

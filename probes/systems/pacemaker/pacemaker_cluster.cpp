@@ -80,9 +80,24 @@ constexpr MetricFamily kPacemakerTakeover{
      .what = "takeover",
      .label = "scope",
      .text = "node started a resource that may still be running on an unfenced node"}};
+constexpr MetricFamily kPacemakerCloneInstances{
+    "quorumwatch_pacemaker_clone_instances",
+    MetricType::gauge,
+    "Running instances of a cloned resource that is not promotable. Absent if the resource is stopped on "
+    "purpose or the node has no quorum.",
+    "member scope",
+    {.when = journal::FaultWhen::zero,
+     .kind = journal::Kind::target,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchCloneStopped",
+     .what = "clone_stopped",
+     .label = "scope",
+     .text = "cloned resource has no working instance",
+     .flickers = true}};
 constexpr const MetricFamily* kPacemakerFamilies[] = {
-    &kPacemakerQuorate, &kPacemakerUnclean,  &kPacemakerStandby, &kPacemakerMaintenance, &kPacemakerFencing,
-    &kPacemakerFenced,  &kPacemakerTakeover, &kMembersDown,      &kMembersUnseen};
+    &kPacemakerQuorate, &kPacemakerUnclean,       &kPacemakerStandby,  &kPacemakerMaintenance,
+    &kPacemakerFencing, &kPacemakerFenced,        &kPacemakerTakeover, &kMembersDown,
+    &kMembersUnseen,    &kPacemakerCloneInstances};
 
 void add_nodes(const wire::PacemakerStatus& said, const Readings& out) {
   const auto count = [&](const MetricFamily& family, const auto& holds) {
@@ -96,6 +111,16 @@ void add_nodes(const wire::PacemakerStatus& said, const Readings& out) {
   count(kPacemakerUnclean, [](const auto& node) { return node.unclean; });
   count(kPacemakerStandby, [](const auto& node) { return node.standby; });
   count(kPacemakerMaintenance, [&said](const auto& node) { return said.maintenance || node.maintenance; });
+}
+
+void add_clones(const wire::PacemakerStatus& said, const Readings& out) {
+  // Without quorum, a node does not know what the other partition runs.
+  if (!said.quorate && !(said.ignores_quorum && said.has_dc)) return;
+  for (const auto& [name, clone] : said.clones) {
+    if (clone.wanted)
+      out.of("scope", name)
+          .add(kPacemakerCloneInstances, clone.instances, clone.instances == 0 ? clone.failure : "");
+  }
 }
 
 ClusterView view_of_corosync(const Answer<wire::PacemakerStatus>& answer) {
@@ -170,6 +195,7 @@ Facts PacemakerCluster::read(std::span<const Answer<wire::PacemakerStatus>> answ
     add_takeovers(answer.said, facts);
     add_nodes(answer.said, Readings(facts).of("member", answer.member));
     add_fencing(answer.said, Readings(facts).of("member", answer.member));
+    add_clones(answer.said, Readings(facts).of("member", answer.member));
   }
   add_unasked(answers, facts);
   return facts;

@@ -1,9 +1,11 @@
 #include "probes/systems/pacemaker/wire/pacemaker_status.hpp"
 
-#include <expat.h>
-#include <memory>
+#include <fmt/format.h>
+#include "daemon/base/letters.hpp"
 #include "daemon/base/shown_name.hpp"
 #include "daemon/base/text.hpp"
+#include "probes/systems/pacemaker/wire/pacemaker_dependencies.hpp"
+#include "probes/systems/pacemaker/wire/pacemaker_xml.hpp"
 #include "probes/wire/foreign_time.hpp"
 
 namespace qw::wire {
@@ -11,36 +13,19 @@ namespace {
 
 constexpr std::size_t kMostNodes = 64, kMostResources = 2000, kMostDepth = 16;
 
-struct Attributes {
-  const XML_Char** pairs;
+/// The instances of a clone may have a number after their name.
+std::string without_instance(std::string_view id) {
+  return shown_name(id.substr(0, id.find(':')), 256);
+}
 
-  std::string_view operator[](std::string_view name) const {
-    for (const auto* at = pairs; *at != nullptr; at += 2) {
-      if (name == at[0]) return at[1];
-    }
-    return {};
-  }
-  bool is(std::string_view name) const { return (*this)[name] == "true"; }
-  std::string name(std::string_view key) const { return shown_name((*this)[key], 256); }
-};
-
-class StatusReader {
+class StatusReader : public XmlReader {
  public:
-  Result<PacemakerStatus> read(std::string_view xml) {
-    XML_SetUserData(parser_.get(), this);
-    XML_SetElementHandler(
-        parser_.get(),
-        [](void* self, const XML_Char* name, const XML_Char** pairs) {
-          static_cast<StatusReader*>(self)->begin(name, {pairs});
-        },
-        [](void* self, const XML_Char*) { static_cast<StatusReader*>(self)->end(); });
-    // Entities are declared there.
-    XML_SetStartDoctypeDeclHandler(parser_.get(),
-                                   [](void* self, const XML_Char*, const XML_Char*, const XML_Char*, int) {
-                                     static_cast<StatusReader*>(self)->stop();
-                                   });
-    const bool whole = XML_Parse(parser_.get(), xml.data(), static_cast<int>(xml.size()), 1) == XML_STATUS_OK;
-    if (whole && !out_.nodes.empty()) return std::move(out_);
+  Result<PacemakerStatus> read(std::string_view constraints, std::string_view xml) {
+    if (parse(xml) && !out_.nodes.empty()) {
+      dependencies_.add_constraints(constraints);
+      excuse_dependents();
+      return std::move(out_);
+    }
     if (!out_.nodes.empty())
       return fail(ErrorKind::protocol,
                   "the output of crm_mon is truncated, or lists more than 64 nodes or 2,000 resources");
@@ -51,12 +36,11 @@ class StatusReader {
   }
 
  private:
-  void stop() { XML_StopParser(parser_.get(), XML_FALSE); }
-
-  void begin(std::string_view element, Attributes has) {
+  void begin(std::string_view element, XmlAttributes has) override {
     const std::string parent = path_.empty() ? "" : path_.back();
     path_.emplace_back(element);
-    if (path_.size() > kMostDepth || out_.nodes.size() > kMostNodes || out_.resources.size() > kMostResources)
+    if (path_.size() > kMostDepth || out_.nodes.size() > kMostNodes ||
+        out_.resources.size() + out_.clones.size() > kMostResources)
       stop();
     if (element == "current_dc") {
       out_.quorate = has.is("with_quorum");
@@ -71,19 +55,23 @@ class StatusReader {
       running_->nodes.insert(has.name("name"));
     if (element == "resource") read_resource(has);
     if (element == "clone" || element == "bundle")
-      clone_ = {path_.size(), has.is("multi_state") || has.is("promotable")};
+      clone_ = {path_.size(), has.is("multi_state") || has.is("promotable"), element == "bundle",
+                has.name("id")};
+    if (element == "group") group_ = {without_instance(has["id"])};
+    if (element == "failure") read_failure(has);
     if (element == "fence_event" && has["action"] != "on") {
       if (has["status"] == "success") out_.fenced.push_back(has.name("target"));
       if (has["status"] == "failed") out_.not_fenced.insert(has.name("target"));
     }
   }
 
-  void end() {
+  void end(std::string_view element) override {
+    if (element == "group") group_ = {};
     if (path_.size() == clone_.depth) clone_ = {};
     if (!path_.empty()) path_.pop_back();
   }
 
-  void read_options(Attributes has) {
+  void read_options(XmlAttributes has) {
     out_.fencing = has.is("stonith-enabled") || has.is("fencing-enabled");
     out_.maintenance = has.is("maintenance-mode");
     out_.ignores_quorum = has["no-quorum-policy"] == "ignore";
@@ -93,21 +81,32 @@ class StatusReader {
     out_.fencing_timeout = bounded_time<std::chrono::milliseconds>(timeout.value_or(60'000));
   }
 
-  void read_resource(Attributes has) {
+  void read_resource(XmlAttributes has) {
     running_ = nullptr;
-    const auto agent = has["resource_agent"], role = has["role"], target = has["target_role"];
+    const auto agent = has["resource_agent"], role = has["role"];
+    const auto target = lower_case(has["target_role"]);
     if (agent.starts_with("stonith:")) {
       ++out_.devices;
       if (has.is("active") && !has.is("failed") && !has.is("blocked")) ++out_.devices_running;
       return;
     }
-    if (clone_.depth > 0 && !clone_.promotable) return;
-    const auto id = has["id"].substr(0, clone_.promotable ? has["id"].find(':') : std::string_view::npos);
-    auto& resource = out_.resources[shown_name(id, 256)];
+    const bool enabled = !has.is("orphaned") && !has.is("removed") && !all_stopped_ && target != "stopped";
+    if (clone_.bundle) {
+      if (!enabled) disabled_bundles_.insert(clone_.name);
+      return;
+    }
+    const auto name = clone_.depth > 0 ? without_instance(has["id"]) : has.name("id");
+    add_dependencies(name);
+    if (clone_.depth > 0 && !clone_.promotable) {
+      auto& clone = out_.clones[name];
+      // An instance that failed to stop is blocked, and reported as unmanaged.
+      clone.wanted |= enabled && (has.is("managed") || (has.is("blocked") && has.is("failed")));
+      if (has.is("active") && (!has.is("failed") || has.is("failure_ignored"))) ++clone.instances;
+      return;
+    }
+    auto& resource = out_.resources[name];
     resource.promotable = clone_.promotable;
-    resource.wanted = has.is("managed") && !has.is("orphaned") && !has.is("removed") && !all_stopped_ &&
-                      target != "Stopped" && target != "stopped" && target != "Unpromoted" &&
-                      target != "Slave";
+    resource.wanted = has.is("managed") && enabled && target != "unpromoted" && target != "slave";
     // A machine that migrates runs on two nodes between the steps, too.
     const bool migrates =
         has["nodes_running_on"] == "2" && (agent.ends_with(":VirtualDomain") || agent.ends_with(":Xen"));
@@ -116,15 +115,57 @@ class StatusReader {
     if (!clone_.promotable || role == "Promoted" || role == "Master") running_ = &resource;
   }
 
+  /// A member of a group needs the member before it. A group or clone is started only with all its members.
+  void add_dependencies(const std::string& name) {
+    if (!group_.last.empty()) dependencies_.add(name, group_.last);
+    if (!group_.name.empty()) group_.last = name;
+    for (const auto& parent : {group_.name, clone_.name}) {
+      if (parent.empty()) continue;
+      dependencies_.add(parent, name);
+      dependencies_.add(name, PacemakerDependencies::start_of(parent));
+    }
+  }
+
+  void read_failure(XmlAttributes has) {
+    const auto operation = has["op_key"];
+    const auto id = operation.substr(0, operation.rfind(fmt::format("_{}_", has["task"])));
+    const auto clone = out_.clones.find(without_instance(id));
+    if (clone == out_.clones.end()) return;
+    const auto reason = has["exitreason"].empty() ? has["exitstatus"] : has["exitreason"];
+    clone->second.failure =
+        sanitize(fmt::format("{} failed on {}: {}", has["task"], has["node"], reason), 300);
+  }
+
+  /// The scheduler stops everything that depends on a disabled resource, so none of that is missed.
+  void excuse_dependents() {
+    auto stopped = disabled_bundles_;
+    for (const auto& [name, resource] : out_.resources) {
+      if (!resource.wanted && resource.nodes.empty()) stopped.insert(name);
+    }
+    for (const auto& [name, clone] : out_.clones) {
+      if (!clone.wanted && clone.instances == 0) stopped.insert(name);
+    }
+    for (const auto& name : dependencies_.with_dependents(std::move(stopped))) {
+      if (out_.resources.contains(name)) out_.resources.at(name).wanted = false;
+      if (out_.clones.contains(name)) out_.clones.at(name).wanted = false;
+    }
+  }
+
+  struct Group {
+    std::string name = {};  ///< empty: we are in none
+    std::string last = {};  ///< the member that was read last
+  };
   struct Clone {
     std::size_t depth = 0;  ///< 0: we are in none
-    bool promotable = false;
+    bool promotable = false, bundle = false;
+    std::string name = {};
   };
-  std::unique_ptr<XML_ParserStruct, decltype(&XML_ParserFree)> parser_{XML_ParserCreate(nullptr),
-                                                                       &XML_ParserFree};
   PacemakerStatus out_;
   std::vector<std::string> path_;
   Clone clone_;
+  Group group_;
+  PacemakerDependencies dependencies_;
+  std::set<std::string> disabled_bundles_;
   PacemakerResource* running_ = nullptr;  ///< on the nodes that follow
   bool all_stopped_ = false;
   std::string message_;
@@ -135,9 +176,10 @@ class StatusReader {
 Result<PacemakerStatus> parse_pacemaker_status(std::string_view text) {
   const auto self = text.substr(0, text.find('\n'));
   text.remove_prefix(self.size());
-  // Warnings may come before it.
-  if (const auto xml = text.find("<pacemaker-result"); xml != std::string_view::npos) text.remove_prefix(xml);
-  auto out = StatusReader().read(text);
+  // Warnings and the constraints may come before it.
+  const auto found = text.find("<pacemaker-result");
+  const auto start = found == std::string_view::npos ? 0 : found;
+  auto out = StatusReader().read(text.substr(0, start), text.substr(start));
   if (!out) return out;
   out->self = shown_name(trim(self), 256);
   if (!out->nodes.contains(out->self))

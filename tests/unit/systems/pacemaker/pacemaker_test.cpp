@@ -82,6 +82,62 @@ TEST_F(PacemakerNodes, ADeviceThatIsStoppedCannotFence) {
   EXPECT_EQ(seen_("pacemaker_fencing_ready"), 0);
 }
 
+TEST_F(PacemakerNodes, ACloneCountsItsWorkingInstancesWhileTheNodeHasQuorum) {
+  const auto failed = vip_on("a", R"(active="true" failed="true")");
+  says("a", "<clone>" + failed + vip_on("b", R"(active="true")") + "</clone>");
+  look();
+  EXPECT_EQ(seen_("pacemaker_clone_instances", "scope", "vip"), 1);
+  says("a", "<clone>" + failed + vip_on("") + "</clone>");
+  look();
+  EXPECT_EQ(seen_("pacemaker_clone_instances", "scope", "vip"), 0);
+  says("a", "<clone>" + vip_on("") + "</clone>", "", false);
+  look();
+  EXPECT_FALSE(seen_("pacemaker_clone_instances"));
+}
+
+/// The stopped resources that should run, if `off` is disabled.
+std::string missed_resources(std::string_view constraints) {
+  const auto stopped = [](std::string_view id) {
+    return fmt::format(R"(<resource id="{}" managed="true" target_role="{}"/>)", id,
+                       id == "off" ? "Stopped" : "");
+  };
+  const auto status = wire::parse_pacemaker_status(fmt::format(R"(a
+<constraints>{}</constraints>
+<pacemaker-result><nodes><node name="a"/></nodes><resources><group id="g">{}{}{}</group><group id="h">{}{}</group>
+<clone id="c">{}</clone></resources></pacemaker-result>)",
+                                                               constraints, stopped("before"), stopped("off"),
+                                                               stopped("after"), stopped("h1"), stopped("h2"),
+                                                               stopped("cloned")))
+                          .value();
+  std::string out;
+  for (const auto& [name, resource] : status.resources) out += resource.wanted ? name + " " : "";
+  return out + (status.clones.at("cloned").wanted ? "cloned" : "");
+}
+
+TEST(PacemakerStatus, WhatNeedsADisabledResourceIsStoppedOnPurpose) {
+  const auto sets = [](std::string_view first, std::string_view second) {
+    return fmt::format(
+        R"(<resource_set><resource_ref id="{}"/></resource_set><resource_set><resource_ref id="{}"/></resource_set>)",
+        first, second);
+  };
+  const std::string all = "before h1 h2 cloned";
+  const std::pair<std::string, std::string> cases[] = {
+      {"", all},
+      {R"(<rsc_order first="g" then="h"/>)", "before cloned"},
+      {R"(<rsc_order first="after" then="h2"/><rsc_colocation rsc="c" with-rsc="h2" score="INFINITY"/>)",
+       "before h1 "},
+      {R"(<rsc_order first="h" then="off"/>)", all},
+      {R"(<rsc_order first="off" then="h" kind="Optional"/>)", all},
+      {R"(<rsc_order first="off" first-action="stop" then="h"/>)", all},
+      {R"(<rsc_colocation rsc="h" with-rsc="off" score="-INFINITY"/>)", all},
+      {"<rsc_order>" + sets("off", "c") + "</rsc_order>", "before h1 h2 "},
+      {R"(<rsc_colocation score="INFINITY">)" + sets("off", "c") + "</rsc_colocation>", all},
+      {R"(<rsc_colocation score="INFINITY">)" + sets("c", "off") + "</rsc_colocation>", "before h1 h2 "},
+  };
+  for (const auto& [constraints, missed] : cases)
+    EXPECT_EQ(missed_resources(constraints), missed) << constraints;
+}
+
 TEST(PacemakerQuorum, FollowsWhatTheClusterReports) {
   const auto tolerated = [](std::string_view dc, bool second_online, std::string_view policy = "stop") {
     const auto text = fmt::format(R"(a
