@@ -4,9 +4,10 @@ from watching import Watching, main, printed
 
 
 class Cockroachdb(Watching):
-    def node_says(self, number, live, offset):
+    def node_says(self, number, live, offset, tripped=0):
         self.shell(f"mkdir -p {number}/_status; echo '{{}}' >{number}/health")
-        self.write(f"{number}/_status/vars", f'node_id {number}\nliveness_livenodes {live}\nclock_offset_meannanos {offset}\nranges_unavailable{{store="1"}} 0\n')
+        self.write(f"{number}/_status/vars", f'node_id {number}\nliveness_livenodes {live}\nclock_offset_meannanos {offset}\nranges_unavailable{{store="1"}} 0\n'
+                   f'kv_replica_circuit_breaker_num_tripped_replicas{{store="1"}} {tripped}\n')
 
     def test_a_node_is_cut_off_and_its_clock_drifts(self):
         addresses = []
@@ -16,6 +17,9 @@ class Cockroachdb(Watching):
         daemon = self.watch(printed("cockroachdb", addresses).replace("15s", "1s"))
         daemon.shows("q_members_unseen", 0, 0, 0)
         daemon.is_quiet()
+        self.node_says("3", 3, 0, tripped=1)
+        daemon.raises("CircuitBreakerTripped", addresses[2])
+        daemon.shows("q_cockroachdb_unavailable_ranges", 0, 0, 0)
         self.node_says("3", 1, 3e8)
         daemon.raises("ClockNearMaxOffset", addresses[2])
         daemon.raises("ViewsDiffer")

@@ -26,8 +26,8 @@ constexpr MetricFamily kCockroachOffset{"quorumwatch_cockroachdb_clock_offset_ra
 constexpr MetricFamily kCockroachUnavailable{
     metric::kCockroachdbUnavailableRanges,
     MetricType::gauge,
-    "Lower bound on the number of ranges that have no quorum or cannot acquire a lease: the highest of three "
-    "counts that the node reports.",
+    "Lower bound on the number of ranges that have no quorum or cannot acquire a lease: the highest of the "
+    "counts that the node reports. Tripped circuit breakers count only while a node is not live.",
     "member",
     {.when = journal::FaultWhen::not_zero,
      .kind = journal::Kind::quorum,
@@ -35,6 +35,8 @@ constexpr MetricFamily kCockroachUnavailable{
      .alert = "QuorumwatchRangesUnavailable",
      .what = "ranges_unavailable",
      .text = "node has ranges without a quorum or a leaseholder"}};
+constexpr MetricFamily kCockroachTripped{"quorumwatch_cockroachdb_tripped_replicas", MetricType::gauge,
+                                         "Replicas on the node whose circuit breaker is tripped.", "member"};
 constexpr MetricFamily kCockroachUnder{
     "quorumwatch_cockroachdb_under_replicated_ranges", MetricType::gauge,
     "Ranges that the node is responsible for and that have too few live replicas.", "member"};
@@ -43,8 +45,8 @@ constexpr MetricFamily kCockroachLeaseless{
     "Ranges whose Raft leader is this node and that have no leaseholder. An idle range does not need one.",
     "member"};
 constexpr const MetricFamily* kCockroachFamilies[] = {
-    &kCockroachLive,      &kCockroachOffset, &kCockroachUnavailable, &kCockroachUnder,
-    &kCockroachLeaseless, &kMemberServing,   &kMembersDown,          &kMembersUnseen};
+    &kCockroachLive, &kCockroachOffset, &kCockroachUnavailable, &kCockroachUnder,  &kCockroachLeaseless,
+    &kMemberServing, &kMembersDown,     &kMembersUnseen,        &kCockroachTripped};
 
 /// Keeps the conversion of a reported number to an integer defined.
 constexpr double kMostLiveNodes = 1e6;
@@ -94,6 +96,9 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     }
     std::set<std::string> nodes;
     for (const auto& member : options_.access.members) nodes.emplace(same_.stands_for(member.print()));
+    const bool all_live = std::ranges::all_of(answers, [&](const Said& one) {
+      return one.said.vars.live_nodes >= std::max(most, static_cast<double>(nodes.size()));
+    });
     for (const auto& [member, asked, said] : answers) {
       const auto& vars = said.vars;
       const auto out = Readings(facts).of("member", member);
@@ -112,9 +117,11 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
       if (vars.clock_offset_nanoseconds)
         out.add(kCockroachOffset,
                 std::abs(*vars.clock_offset_nanoseconds) / 1e9 / seconds(options_.max_offset));
-      // ranges_unavailable is 0 where the node that would count a range is gone.
-      out.add(kCockroachUnavailable,
-              std::max({vars.unavailable, vars.tripped, std::min(vars.slow_leases, std::optional(1.0))}));
+      // ranges_unavailable is 0 where the node that would count a range is gone. While none is gone, a
+      // tripped breaker proves nothing: a leftover replica of a merged range trips it too.
+      out.add(kCockroachUnavailable, std::max({vars.unavailable, all_live ? std::nullopt : vars.tripped,
+                                               std::min(vars.slow_leases, std::optional(1.0))}));
+      out.add(kCockroachTripped, vars.tripped);
       out.add(kCockroachUnder, vars.under_replicated);
       out.add(kCockroachLeaseless, vars.without_lease);
     }
@@ -163,7 +170,8 @@ extern const ProbeKind kCockroachdb;
 const ProbeKind kCockroachdb{
     .system = "cockroachdb",
     .summary =
-        "CockroachDB, through each node's HTTP endpoint; tested only against a recorded reply from 19.2.2, "
+        "CockroachDB (experimental), through each node's HTTP endpoint; tested only against a recorded reply "
+        "from 19.2.2, "
         "not against a running server",
     .asks = "GET /health?ready=1 and /_status/vars on every node. No permissions are required.",
     .metrics = kCockroachFamilies,

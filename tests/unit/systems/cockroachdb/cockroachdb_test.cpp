@@ -48,6 +48,15 @@ TEST(Cockroachdb, AStalledLivenessRangeIsNotTheDeathOfAll) {
   EXPECT_EQ(two.value("quorumwatch_cockroachdb_unavailable_ranges"), 1);
 }
 
+TEST(Cockroachdb, ATrippedBreakerIsAnUnavailableRangeOnlyWhileANodeIsDown) {
+  constexpr auto kTripped = R"(kv_replica_circuit_breaker_num_tripped_replicas{store="1"} 1)";
+  const TextCluster healthy(kCockroachdb, {roach(1, 3, "200 OK", kTripped), roach(2, 3), roach(3, 3)});
+  EXPECT_EQ(healthy.value("quorumwatch_cockroachdb_unavailable_ranges"), 0);
+  EXPECT_EQ(healthy.value("quorumwatch_cockroachdb_tripped_replicas"), 1);
+  const TextCluster degraded(kCockroachdb, {roach(1, 2, "200 OK", kTripped), roach(2, 2), {}});
+  EXPECT_EQ(degraded.value("quorumwatch_cockroachdb_unavailable_ranges"), 1);
+}
+
 TEST(Cockroachdb, ThePublicServiceIsABalancerAndAReplacedNodeIsNone) {
   TextCluster one(kCockroachdb, {roach(1, 3)});
   one.member(0) = roach(2, 3);
