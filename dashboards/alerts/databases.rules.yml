@@ -154,6 +154,20 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: at least {{ $value }} range(s) have no quorum or no leaseholder.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
+      # A leftover replica of a merged range trips its breaker in a healthy cluster.
+      - alert: QuorumwatchCircuitBreakerTripped
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_cockroachdb_tripped_replicas) > 0
+          unless on (system, target) quorumwatch_cockroachdb_unavailable_ranges > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: CockroachDB replica circuit breaker is tripped.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} replica(s) on {{ $labels.member }} have a tripped circuit breaker,
+            although all nodes are live and no range is reported as unavailable.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped
+
       # The warning threshold of the clock profile, applied to the node's own, more precise measurement. A live migration takes less than 2
       # minutes.
       - alert: QuorumwatchClockNearMaxOffset

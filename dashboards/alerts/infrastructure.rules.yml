@@ -27,6 +27,17 @@ groups:
             started elsewhere.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
+      # As long as a resource gets to fail over: the default fencing timeout, and 1 minute to start.
+      - alert: QuorumwatchCloneStopped
+        expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_clone_instances) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Pacemaker clone is not running on any node.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: the cloned resource {{ $labels.scope }} is enabled but has no working instance.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
+
       # Nodes that start one at a time briefly have no quorum. Only a warning, because a partition with quorum keeps running.
       - alert: QuorumwatchPartitionWithoutQuorum
         expr: min without (instance, node, pod) (quorumwatch_pacemaker_quorate) == 0

@@ -170,6 +170,25 @@ tests:
               description: "cockroachdb broken: at least 4 range(s) have no quorum or no leaseholder."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable"
               summary: "CockroachDB ranges are unavailable."
+  - name: QuorumwatchCircuitBreakerTripped
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_cockroachdb_tripped_replicas{system="cockroachdb",member="n1",target="leftover"}', values: "1x20"}
+      - {series: 'quorumwatch_cockroachdb_unavailable_ranges{system="cockroachdb",member="n1",target="leftover"}', values: "0x20"}
+      - {series: 'quorumwatch_cockroachdb_tripped_replicas{system="cockroachdb",member="n1",target="outage"}', values: "1x20"}
+      - {series: 'quorumwatch_cockroachdb_unavailable_ranges{system="cockroachdb",member="n2",target="outage"}', values: "4x20"}
+      - {series: 'quorumwatch_cockroachdb_tripped_replicas{system="cockroachdb",member="n1",target="fine"}', values: "0x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchCircuitBreakerTripped
+        eval_time: 4m
+      - alertname: QuorumwatchCircuitBreakerTripped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "warning", target: "leftover", system: "cockroachdb", member: "n1"}
+            exp_annotations:
+              description: "cockroachdb leftover: 1 replica(s) on n1 have a tripped circuit breaker, although all nodes are live and no range is reported as unavailable."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped"
+              summary: "CockroachDB replica circuit breaker is tripped."
   - name: QuorumwatchClockNearMaxOffset
     interval: 1m
     input_series:

@@ -32,6 +32,24 @@ tests:
               description: "pacemaker broken: 1 node(s) are lost and have not been fenced. Their resources will not be started elsewhere."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean"
               summary: "Pacemaker node is unclean (lost and not fenced)."
+  - name: QuorumwatchCloneStopped
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_pacemaker_clone_instances{system="pacemaker",member="n1",target="ha",scope="haproxy"}', values: "0x20"}
+      - {series: 'quorumwatch_pacemaker_clone_instances{system="pacemaker",member="n2",target="ha",scope="haproxy"}', values: "0x20"}
+      - {series: 'quorumwatch_pacemaker_clone_instances{system="pacemaker",member="n1",target="ha",scope="ping"}', values: "0x20"}
+      - {series: 'quorumwatch_pacemaker_clone_instances{system="pacemaker",member="n2",target="ha",scope="ping"}', values: "1x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchCloneStopped
+        eval_time: 1m
+      - alertname: QuorumwatchCloneStopped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "critical", target: "ha", system: "pacemaker", scope: "haproxy"}
+            exp_annotations:
+              description: "pacemaker ha: the cloned resource haproxy is enabled but has no working instance."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped"
+              summary: "Pacemaker clone is not running on any node."
   - name: QuorumwatchPartitionWithoutQuorum
     interval: 1m
     input_series:

@@ -113,11 +113,13 @@ export const databases = (rule: Find): Board => ({
         lines(
           {
             title: "Unavailable ranges", unit: "short",
-            is: "Ranges without a quorum or a leaseholder, as counted by each node.",
+            is: "Ranges without a quorum or a leaseholder, and replicas with a tripped circuit breaker, as counted by each node.",
             absent: "there is no such target.",
             alerts: [rule("RangesUnavailable")],
+            runbooks: [rule("CircuitBreakerTripped")],
           },
           [worst(of("quorumwatch_cockroachdb_unavailable_ranges"), "member"), "{{target}} {{member}}"],
+          [worst(of("quorumwatch_cockroachdb_tripped_replicas"), "member"), "{{target}} {{member}} tripped"],
         ),
         lines(
           {

@@ -32,6 +32,15 @@ export const infrastructure = (rule: Find): Board => ({
           [worst(of("quorumwatch_pacemaker_unclean_nodes")), "{{target}} unclean"],
           [worst(of("quorumwatch_pacemaker_maintenance_nodes")), "{{target}} maintenance"],
         ),
+        lines(
+          {
+            title: "Clone instances", unit: "short",
+            is: "Working instances of each cloned resource that is enabled and not promotable.",
+            absent: "there is no such target, or it has no clones.",
+            runbooks: [rule("CloneStopped")],
+          },
+          [worst(of("quorumwatch_pacemaker_clone_instances"), "scope"), "{{target}} {{scope}}"],
+        ),
       ],
     },
     {
