@@ -14,6 +14,8 @@ namespace {
 
 constexpr Nanoseconds kRatioHolds = std::chrono::minutes(5);
 constexpr std::uint64_t kFewestAnswers = 20;
+/// A connection that has not failed by then is established.
+constexpr Nanoseconds kConnectRetries = std::chrono::seconds(30);
 constexpr std::array<std::string_view, 4> kExpectLabels{"automatic", "all_up", "one_up", "ignore"};
 
 /// False after a reload, and if a server or a weight has changed.
@@ -38,7 +40,15 @@ void BackendHistory::judge(const ProxyBackend& backend, std::vector<Reading>& ou
   std::ranges::copy_if(backend.servers, std::back_inserter(usable), &BackendServer::is_usable);
   weigh_load(backend, now);
   weigh_failures(usable, now);
-  weigh_outage(usable, now);
+  const auto is_out_by_plan = [](const BackendServer& one) {
+    return one.backup || one.health == ServerHealth::disabled;
+  };
+  // During maintenance, a backup server may answer every request with an error page.
+  if (std::ranges::all_of(backend.servers, is_out_by_plan)) {
+    outage_ = {};
+  } else {
+    weigh_outage(usable, now);
+  }
   const auto add = [&](const MetricFamily& family, const Ratio& ratio, std::string detail) {
     if (ratio.value && now - ratio.taken < kRatioHolds)
       out.push_back(backend_reading(family, backend, *ratio.value, std::move(detail)));
@@ -135,7 +145,11 @@ void BackendHistory::weigh_outage(const Servers& servers, SteadyTime now) {
     undecided += servers[i].undecided;
   }
   const bool succeeded = answers > failures + undecided;
-  if (!succeeded && failures < kFewestAnswers) return;
+  if (!succeeded && failures < kFewestAnswers) {
+    if (outage_.value == 1 && answers > 2 * failures && now - outage_.taken > kConnectRetries)
+      outage_.value = 0;
+    return;
+  }
   // Many open sessions beside the failures are long-lived ones that work.
   const bool all_failed = !succeeded && failures >= answers - answers / 4;
   outage_ = {servers, now, all_failed ? 1 : 0, {}};

@@ -81,6 +81,23 @@ TEST_F(ProxyBackends, AnOutageOfAllRequestsNeedsRecentTraffic) {
   EXPECT_FALSE(all_failing());
 }
 
+TEST_F(ProxyBackends, LongLivedSessionsEndAnOutage) {
+  look({served(0, 0)});
+  look({served(20, 20)});
+  look({served(70, 20, 50)}, std::chrono::seconds(30));
+  EXPECT_EQ(all_failing(), 1) << "the connections may still fail";
+  look({served(70, 20, 50)});
+  EXPECT_EQ(all_failing(), 0);
+}
+
+TEST_F(ProxyBackends, AMaintenancePageIsNoOutage) {
+  auto page = backup();
+  look({{Health::disabled}, page});
+  page.answers = page.failures = 100;
+  look({{Health::disabled}, page});
+  EXPECT_FALSE(all_failing());
+}
+
 TEST_F(ProxyBackends, OpenTcpSessionsCountOnlyIfTheyAreMany) {
   look({served(0, 0)});
   look({served(33, 30, 3)});
