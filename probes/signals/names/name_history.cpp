@@ -73,11 +73,12 @@ void NameHistory::observe(const WatchedName& name, const std::vector<NameAnswer>
     latest = std::max(latest, answer.asked.sent);
   }
   if (!polls_.empty() && polls_.front().at == latest) return;
-  std::erase_if(servers_, [&answers](const auto& one) {
-    return std::ranges::count(answers, one.first, &NameAnswer::member) == 0;
-  });
   polls_.push_front(summarise(latest));
   if (polls_.size() > kRememberedPolls) polls_.pop_back();
+  // One lost query must not restart the time for which a server has been stale.
+  std::erase_if(servers_, [this](const auto& one) {
+    return polls_.size() == kRememberedPolls && one.second.last_answer < polls_.back().at;
+  });
 }
 
 NameHistory::Poll NameHistory::summarise(SteadyTime at) const {
@@ -197,6 +198,7 @@ void NameHistory::add_server(const Answer& answer, const std::string& flaw, Stea
   };
   auto& server = servers_[answer.member];
   const auto at = answer.asked.sent;
+  server.last_answer = at;
   if (flaw.empty()) {
     server.wrong_since.reset();
     add(kDnsBehind, 0);

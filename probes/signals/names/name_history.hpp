@@ -37,6 +37,7 @@ class NameHistory {
     std::optional<SteadyTime> wrong_since;
     std::optional<SteadyTime> last_stale;
     std::uint64_t stale = 0;
+    SteadyTime last_answer;
   };
 
   Poll summarise(SteadyTime at) const;

@@ -81,6 +81,13 @@ TEST_F(DnsServers, AnOldAnswerCountsOnlyAsLongAsItIsProved) {
   EXPECT_EQ(seen_("dns_stale_answers_total"), 1);
 }
 
+TEST_F(DnsServers, ALostQueryDoesNotRestartTheStaleTime) {
+  look({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
+  look({gives("zone", {"10.0.0.2"})});
+  look({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
+  EXPECT_EQ(behind(), 60);
+}
+
 TEST_F(DnsServers, PartsOfOneSetAreRight) {
   look({gives("zone", {"10.0.0.1", "10.0.0.2"}), gives("r", {"10.0.0.2", "10.0.0.3"})});
   EXPECT_EQ(behind(), 0);
