@@ -38,11 +38,12 @@ Result<void> check_flags(unsigned flags, unsigned answers) {
 void read_soa(DnsReader data, const std::string& zone, const std::string& name, AddressReply& into) {
   // After a CNAME, the record may be that of another zone.
   if (name != zone && !name.ends_with("." + zone)) return;
-  data.name();  // the primary server
+  const auto primary = data.name();
   data.name();  // the administrator's mailbox
   const auto serial = data.uint32();
   if (data.broken()) return;
-  into.zone = sanitize(zone, 255);
+  // Two providers of one zone have unrelated serials.
+  into.zone = sanitize(zone + " " + primary, 511);
   into.serial = serial;
 }
 
