@@ -13,6 +13,8 @@ import time
 import zlib
 
 PROGRAMS = ("chromium-headless-shell", "chromium")
+# Chromium aborts its requests whenever an address of this machine changes, as when another test starts a lab.
+_NETWORK_CHANGED = "net::ERR_NETWORK_CHANGED"
 PATIENCE = 20
 
 
@@ -152,7 +154,7 @@ class Browser:
         method, parameters = message.get("method"), message.get("params", {})
         if method == "Log.entryAdded":
             entry = parameters["entry"]
-            if entry["level"] in ("error", "warning"):
+            if entry["level"] in ("error", "warning") and _NETWORK_CHANGED not in entry["text"]:
                 self.complaints.append(f"{entry['source']}: {entry['text']}")
         elif method == "Runtime.exceptionThrown":
             self.complaints.append(json.dumps(parameters["exceptionDetails"])[:500])
@@ -164,9 +166,12 @@ class Browser:
     def open(self, url):
         self.events.clear()
         result = self.call("Page.navigate", url=url)
+        deadline = time.monotonic() + PATIENCE
+        while result.get("errorText") == _NETWORK_CHANGED and time.monotonic() < deadline:
+            self.events.clear()
+            result = self.call("Page.navigate", url=url)
         if result.get("errorText"):
             raise RuntimeError(f"{url}: {result['errorText']}")
-        deadline = time.monotonic() + PATIENCE
         while "Page.loadEventFired" not in self.events:
             if self.receive(deadline) is None:
                 raise TimeoutError(f"{url}: not loaded")
