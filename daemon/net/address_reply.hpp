@@ -28,7 +28,7 @@ struct AddressReply {
   std::optional<Nanoseconds> shortest_ttl, longest_ttl;
   std::optional<Nanoseconds> address_ttl;
   bool exists = true;  ///< false: NXDOMAIN
-  /// The reply to an SOA query: the zone that contains the name, and its serial.
+  /// The reply to an SOA query: the zone that contains the name with its primary server, and the serial.
   std::string zone;
   std::optional<std::uint32_t> serial;
 };
