@@ -12,7 +12,7 @@ constexpr const char* kDeadLetterMarks =
     R"((?i:(dlq|dead.?letters?)[._:-].*)|.*(DLQ|Dlq|DeadLetters?(Queue)?|\.XQ))";
 constexpr const char* kDelayWords = "(?i).*(retry|retries|delay|wait|defer|later|backoff|schedul).*";
 constexpr const char* kGeneratedNames =
-    R"((?i)amq\.gen-.*|.*reply.*|.*[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}.*)";
+    R"((?i)amq\.gen-.*|reply[._-].*|.*[._-]reply|[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12})";
 /// A work queue rarely gives its consumers less time than this.
 constexpr std::uint64_t kLongestObviousDelayMs = 300'000;
 
@@ -88,10 +88,10 @@ std::optional<RabbitmqUses::Use> RabbitmqUses::use_as_delay(const wire::Rabbitmq
       (is_parked(*target) || dead_letter_names_.wants(target->name) || leads_to(*target, *target)))
     return std::nullopt;
   constexpr Use kDelay{.use = QueueUse::delaying, .basis = UseBasis::settings};
-  if (delay_names_.wants(queue.name)) return kDelay;
   // Without a TTL on the queue, each message may have one.
   const bool feeds_consumer = target != nullptr && listing.is_consumed(*target);
   if (!queue.ttl && !feeds_consumer) return std::nullopt;
+  if (delay_names_.wants(queue.name)) return kDelay;
   const bool circle = target != nullptr && leads_to(*target, queue) && (feeds_consumer || !target->ttl);
   if (circle || (feeds_consumer && queue.ttl && *queue.ttl <= kLongestObviousDelayMs)) return kDelay;
   return Use{.use = QueueUse::work, .basis = UseBasis::settings};
@@ -129,7 +129,11 @@ std::vector<RabbitmqUses::Use> RabbitmqUses::find(const std::vector<wire::Rabbit
   out.reserve(queues.size());
   std::set<const std::vector<std::string>*> ways;
   for (const auto& queue : queues) {
-    if (out.emplace_back(use_of(queue, listing)) == Use()) ways.insert(&targets_of(queue));
+    const auto& use = out.emplace_back(use_of(queue, listing));
+    // Reading a message from a retry queue by hand does not make its target a dead-letter queue.
+    const bool retries = queue.ttl && delay_names_.wants(queue.name);
+    if (use.use == QueueUse::work && (use == Use() || listing.is_consumed(queue)) && !retries)
+      ways.insert(&targets_of(queue));
   }
   for (const auto* targets : ways) dead_.insert(targets->begin(), targets->end());
   for (std::size_t i = 0; i < queues.size(); ++i) {

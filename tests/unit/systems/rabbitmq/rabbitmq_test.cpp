@@ -200,6 +200,25 @@ TEST_F(RabbitmqPurposes, ADisposableQueueIsAReplyQueueOrInDoubt) {
   EXPECT_EQ(purposes(), "reply? reply? work?");
 }
 
+TEST_F(RabbitmqPurposes, PartOfANameDoesNotSilenceAWorkQueue) {
+  add("email_scheduler", "unbound");
+  add("send-reply-emails").expires = true;
+  add("jobs.1b4e28ba-2fa1-11d2-883f-0016d3cca427").expires = true;
+  EXPECT_EQ(purposes(), "work work? work?");
+}
+
+TEST_F(RabbitmqPurposes, AnExpiringWorkQueueHasADeadLetterQueueToo) {
+  add("remembered", "graveyard").expires = true;
+  add("graveyard");
+  EXPECT_EQ(purposes(), "work? dead_letters?");
+}
+
+TEST_F(RabbitmqPurposes, ReadingARetryQueueLeavesItsTargetAWorkQueue) {
+  add("retry", "orders", 9000).done = 1;
+  add("orders");
+  EXPECT_EQ(purposes(), "work work");
+}
+
 TEST_F(RabbitmqPurposes, ADeadLetterQueueIsRecognizedOnAnotherPageThanItsSource) {
   add("graveyard");
   purposes(false);
