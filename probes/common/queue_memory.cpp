@@ -14,6 +14,8 @@ namespace {
 constexpr std::size_t kMostRememberedQueues = 40'000;
 /// Beyond this number, changes are stored only once a minute.
 constexpr std::size_t kQueuesStoredAtOnce = 1000;
+/// A consumer that stays this long is no operator, even if it never empties the queue.
+constexpr std::uint32_t kConsumerStaysSeconds = 300;
 constexpr std::uint32_t kStuckAfterSeconds = 30, kMinuteSeconds = 60, kForgetAfterSeconds = 7 * 86'400;
 
 std::uint64_t queue_key(std::string_view topic, std::string_view group) {
@@ -74,9 +76,12 @@ Task<void> QueueMemory::annotate(Facts& facts, WallTime now) {
   co_await load(now);
   const auto at = whole_unix_seconds(now);
   for (auto& backlog : facts.backlogs) {
+    const auto key = queue_key(backlog.topic, backlog.group);
+    // Consumers need time to reconnect, so an outage of the queue is not their stall.
+    if (const auto known = queues_.find(key); backlog.state == QueueState::down && known != queues_.end())
+      known->second.unmoved_since = 0;
     // Each client has a reply queue with a new name.
     if (backlog.state != QueueState::up || backlog.use == QueueUse::reply) continue;
-    const auto key = queue_key(backlog.topic, backlog.group);
     if (queues_.size() < kMostRememberedQueues || queues_.contains(key)) update(queues_[key], backlog, at);
   }
   if (!facts.backlogs.empty()) forget_unseen(at);
@@ -91,7 +96,13 @@ Task<void> QueueMemory::annotate(Facts& facts, WallTime now) {
 void QueueMemory::update(Queue& queue, Backlog& backlog, std::uint32_t now) {
   const auto stored = [&queue] { return std::tuple(queue.consumed, queue.grown, queue.stuck); };
   const auto before = stored();
-  queue.consumed = queue.consumed || shows_consumer(backlog);
+  if (backlog.consumers.value_or(0) == 0 || queue.consumer_since > now) {
+    queue.consumer_since = 0;
+  } else if (queue.consumer_since == 0) {
+    queue.consumer_since = now;
+  }
+  queue.consumed = queue.consumed || shows_consumer(backlog) ||
+                   (queue.consumer_since != 0 && now - queue.consumer_since >= kConsumerStaysSeconds);
   queue.grown = !queue.consumed && (queue.grown || (queue.measured && backlog.waiting > queue.waiting));
   const bool moved = backlog.done != queue.done || (queue.measured && backlog.waiting < queue.waiting);
   if (backlog.waiting == 0 || !backlog.done) {

@@ -24,8 +24,9 @@ class QueueMemory {
   struct Queue {
     std::uint64_t waiting = 0, done = 0;
     std::uint32_t seen = 0;
-    std::uint32_t unmoved_since = 0;  ///< 0: nothing waits
-    bool measured = false;            ///< by this process, so that `waiting` is valid
+    std::uint32_t unmoved_since = 0;   ///< 0: nothing waits
+    std::uint32_t consumer_since = 0;  ///< 0: none is connected
+    bool measured = false;             ///< by this process, so that `waiting` is valid
     bool consumed = false, grown = false;
     bool stuck = false;  ///< unmoved for long enough to be stored
   };

@@ -66,6 +66,24 @@ TEST_F(QueueMemoryTest, ABacklogKeepsItsAgeUnlessSomethingWasAcknowledgedMeanwhi
   EXPECT_EQ(annotated(later, stuck).unmoved, Nanoseconds{});
 }
 
+TEST_F(QueueMemoryTest, AConsumerThatStaysCountsThoughItIsAlwaysBehind) {
+  auto memory = start();
+  const Backlog events{
+      .topic = "payment.failed", .use = QueueUse::dead_letters, .waiting = 9, .consumers = 1};
+  for (int minute = 0; minute < 5; ++minute) EXPECT_EQ(annotated(memory, events).had_consumer, false);
+  EXPECT_EQ(annotated(memory, events).had_consumer, true);
+}
+
+TEST_F(QueueMemoryTest, AnOutageOfTheQueueIsNoStall) {
+  auto memory = start();
+  const Backlog up{.topic = "jobs", .waiting = 5, .done = 70};
+  auto down = up;
+  down.state = QueueState::down;
+  annotated(memory, up);
+  annotated(memory, down);
+  EXPECT_EQ(annotated(memory, up).unmoved, Nanoseconds{});
+}
+
 TEST_F(QueueMemoryTest, ReplayingDeadLettersDoesNotMakeAConsumer) {
   auto memory = start();
   Backlog errors{.topic = "error", .use = QueueUse::dead_letters, .waiting = 9, .consumers = 1, .done = 4};
