@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "config/cause_fields.hpp"
 #include "config/document.hpp"
 #include "config/file_fields.hpp"
 #include "config/files.hpp"
@@ -48,6 +49,7 @@ class FileReader {
     if (node == nullptr)
       return reading_.problems.add({}, "", "the file is empty; write 'targets: []' to run without targets");
     Reader root(reading_, node, "");
+    read_hosts(root, config_.causes);
     root.object("defaults", kDefaultsDoc,
                 [this](Fields& fields) { read_defaults(static_cast<Reader&>(fields)); });
     if (!root.has("targets")) root.missing("targets");
@@ -56,6 +58,7 @@ class FileReader {
     reflector_fields(root, config_.reflector);
     rules_fields(root, config_.rules);
     check_scrape_labels();
+    causes_fields(root, config_.causes);
     journal_fields(root, config_.journal);
     recording_fields(root, config_.recording);
     placement_fields(root, config_.placement);
@@ -68,7 +71,8 @@ class FileReader {
     defaults_fields(fields, defaults);
     const Period period = read_period(fields, defaults);
     default_thresholds_ = default_threshold_fields(fields);
-    config_.default_tuning = share({.labels = {}, .thresholds = default_thresholds_, .consumers = {}});
+    config_.default_tuning = share(
+        {.labels = {}, .thresholds = default_thresholds_, .consumers = {}, .hosts = config_.causes.hosts});
     // Wrong defaults are one problem; the targets are then checked against ours.
     if (reading_.problems.count() != before) return;
     config_.default_interval = period.interval;
@@ -92,6 +96,7 @@ class FileReader {
                         .plan = {},
                         .fingerprint = 0};
     auto tuning = tuning_fields(fields, default_thresholds_);
+    tuning.hosts = config_.causes.hosts;
     note_labels(fields, tuning);
     target.common.labels.insert(tuning.labels.begin(), tuning.labels.end());
     target.common.tuning = share(std::move(tuning));

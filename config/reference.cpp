@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 
+#include "config/cause_fields.hpp"
 #include "config/config.hpp"
 #include "config/file_fields.hpp"
 #include "config/tls.hpp"
@@ -163,6 +164,9 @@ std::string print_reference(std::span<const Kind> kinds) {
   reflector_fields(describer, reflector);
   RulesOptions rules;
   rules_fields(describer, rules);
+  CausesOptions causes;
+  causes_fields(describer, causes);
+  out += fmt::format("| `hosts` | mapping of lists | | {} |\n", cell(kHostsDoc));
   JournalOptions journal;
   journal_fields(describer, journal);
   RecordingOptions recording;

@@ -167,7 +167,8 @@ Tuning tuning_fields(Fields& fields, const Thresholds& defaults) {
 }
 
 TuningPtr share(Tuning tuning) {
-  if (tuning.labels.empty() && tuning.thresholds.empty() && tuning.consumers.empty()) return nullptr;
+  if (tuning.labels.empty() && tuning.thresholds.empty() && tuning.consumers.empty() && !tuning.hosts)
+    return nullptr;
   return std::make_shared<const Tuning>(std::move(tuning));
 }
 
