@@ -8,6 +8,7 @@
 
 #include "daemon/model/fact_members.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "probes/own_host.hpp"
 #include "probes/signals/tuning_samples.hpp"
 
 namespace qw::probes {
@@ -158,6 +159,8 @@ Task<Round> Target::measure(SteadyTime deadline) {
   auto first = co_await probe_->ask(Question(), first_deadline);
   if (first) {
     first->traits.consumers.tuning = round.tuning;
+    if (detects_own_host_)
+      first->traits.own_host = find_own_host(*first, own_names(round.started), round.tuning.get());
     judgement_.derive(*first);
     judgement_.observe(*first);
     reachability_.observe(*first, round.started);

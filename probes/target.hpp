@@ -44,6 +44,8 @@ class Target {
   const TargetId& id() const { return id_; }
   /// Applies these thresholds and labels from the next probe round on.
   void set_tuning(TuningPtr tuning) { tuning_ = std::move(tuning); }
+  /// Sets Traits::own_host from the next probe round on. A replay keeps the recorded value instead.
+  void detect_own_host() { detects_own_host_ = true; }
 
  private:
   static constexpr unsigned kMaxLooks = 8;
@@ -71,6 +73,7 @@ class Target {
   Samples samples_;
   TuningPtr tuning_;
   std::uint64_t rounds_ = 0;
+  bool detects_own_host_ = false;
   bool exchanged_ = false;  ///< and no round has succeeded since
   // Of the last round.
   SteadyTime started_;

@@ -381,6 +381,7 @@ status::View App::Impl::view() const {
   out.conditions = chronicle.watch().conditions();
   out.events = chronicle.journal().recent();
   out.placement = targets.placement();
+  out.causes = targets.causes();
   return out;
 }
 

@@ -97,6 +97,14 @@ bool Chronicle::on_round(const Round& round) {
   return news;
 }
 
+bool Chronicle::on_causes(const causes::Causes& all) {
+  auto events = causes_.on_causes(all, clock_.wall());
+  if (events.empty()) return false;
+  record(std::move(events));
+  tell_news_();
+  return true;
+}
+
 std::optional<std::map<std::string, SteadyTime>> Chronicle::absences(const TargetId& target) const {
   if (early_) return std::nullopt;
   const auto now = clock_.wall();
@@ -137,6 +145,8 @@ void Chronicle::on_past(const journal::Journal::Past& past) {
   for (const auto& event : past.open) {
     if (event.kind == Kind::alert) {
       left_open_.push_back(event);
+    } else if (event.kind == Kind::cause) {
+      causes_.restore(event);
     } else if (event.kind == Kind::delivery) {
       deliveries.push_back(event);
     } else if (targets_.contains(event.target)) {
@@ -223,6 +233,7 @@ Task<void> Chronicle::watch_deliveries() {
     if (early_ && clock_.steady() - started_ > kPatience) on_past({});
     look_at_deliveries();
     settle_alerts();
+    if (clock_.steady() >= settle_at_) record(causes_.settle(clock_.wall()));
   }
 }
 

@@ -11,6 +11,7 @@
 #include "config/config.hpp"
 #include "daemon/export/journal_metrics.hpp"
 #include "daemon/journal/alert_watch.hpp"
+#include "daemon/journal/cause_watch.hpp"
 #include "daemon/journal/delivery_watch.hpp"
 #include "daemon/journal/journal.hpp"
 #include "daemon/journal/watch.hpp"
@@ -48,6 +49,8 @@ class Chronicle {
 
   /// Whether something began, ended or happened in it.
   bool on_round(const Round& round);
+  /// Whether one of them began or ended.
+  bool on_causes(const causes::Causes& all);
   /// As probes::EarlierAbsences.
   std::optional<std::map<std::string, SteadyTime>> absences(const TargetId& target) const;
   /// `why`: for the end of what was wrong with it.
@@ -88,6 +91,7 @@ class Chronicle {
   journal::Journal journal_;
   journal::Watch watch_;
   journal::AlertWatch alerts_;
+  journal::CauseWatch causes_;
   journal::DeliveryWatch delivery_;
   std::set<TargetId> targets_;
   std::string version_;

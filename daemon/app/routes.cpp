@@ -7,6 +7,7 @@
 #include "daemon/app/runbook_now.hpp"
 #include "daemon/app/target_plan.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/export/api_causes.hpp"
 #include "daemon/export/query_json.hpp"
 #include "daemon/export/runbooks.hpp"
 #include "daemon/rules/links.hpp"
@@ -106,6 +107,10 @@ constexpr Route kRoutes[] = {
     {"/api/v1/targets", kGet,
      "The latest probe round of each target as JSON: facts, samples and failure reasons.",
      [](Responders& by, ServerRequest request) { return by.site.targets(std::move(request)); }},
+    {"/api/v1/causes", kGet, "The current causes as JSON, with their evidence and the affected targets.",
+     [](Responders& by, ServerRequest) {
+       return at_once(net::json_reply(200, exporting::causes_json(by.targets.causes())));
+     }},
     {"/api/v1/journal", kGet,
      "Journal events as JSON. Parameters: `since`, `until`, `target`, `kind`, `limit`.",
      [](Responders& by, ServerRequest request) { return by.chronicle.answer(std::move(request)); }},
@@ -242,6 +247,9 @@ Unknown numbers are `null` or absent. Epochs, positions and offsets are strings,
 | `facts` | Data reported by the members: `claims`, `memberships`, `positions`, `groups`, `topics`, `offsets`, `round_trips`, `trains`, `clocks`, `readings`, `warnings`, and `unanswered` with a `reason` each |
 | `consumers`, `peers` | Status of each consumer group and of the network path to each node, worst first. `cause` is a readable explanation. For stalled Kafka partitions, `stalled_owners` lists each consumer's `client_id`, `host` and `partitions`. |
 | `samples` | The target's series in `/metrics`: `name`, `labels`, `value` |
+
+**`/api/v1/causes`**: `data.causes`, each with `cause`, `host`, `member` (for `process_unresponsive`), `since`, `summary`, `evidence` (a list of
+observations) and `affected`: for each `system` and `target`, the `members` at fault and their `dependents`.
 
 **`/api/v1/journal`**: `data.events`, each with `at`, `kind`, `change` (`began`, `ended`, `happened`), `severity`, `system`, `target`, `subject` (a member,
 group or alert), `what` (a stable identifier), `text` and `evidence` (pairs of a metric and its value).

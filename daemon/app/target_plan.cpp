@@ -38,11 +38,12 @@ Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& 
   if (!probe) return std::unexpected(probe.error());
   auto made = std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock, earlier);
   made->set_tuning(target.common.tuning);
+  made->detect_own_host();
   return made;
 }
 
 replay::Tunings tunings_of(const config::Config& config) {
-  replay::Tunings out{.by_target = {}, .others = config.default_tuning};
+  replay::Tunings out{.by_target = {}, .others = config.default_tuning, .explain = config.causes.explain};
   for (const auto& target : config.targets) out.by_target.emplace(id_of(target), target.common.tuning);
   return out;
 }

@@ -64,6 +64,7 @@ std::vector<Error> WatchedTargets::replace(const config::Config& config) {
 void WatchedTargets::adopt(config::Config& config, std::shared_ptr<members::Targets> found) {
   const bool first = config_ == nullptr;
   config_ = &config;
+  finder_.set_explain(config.causes.explain);
   ports_ = port_systems(config);
   std::map<TargetId, Labels> labels;
   for (const auto& target : config.targets) {
@@ -195,7 +196,14 @@ void WatchedTargets::on_round(RoundPtr round, SteadyTime /*due*/) {
   const auto published = round;
   parts_.store.publish(std::move(round));
   const bool news = parts_.chronicle.on_round(*published);
+  publish_causes(finder_.on_round(*published));
   parts_.rules.on_round(*published, news);
+}
+
+void WatchedTargets::publish_causes(const causes::Finder::Update& update) {
+  if (!update.series) return;
+  parts_.store.publish(update.series);
+  if (update.changed && parts_.chronicle.on_causes(finder_.causes())) parts_.rules.on_causes(*update.series);
 }
 
 void WatchedTargets::on_removed(const TargetId& id) {
@@ -203,6 +211,7 @@ void WatchedTargets::on_removed(const TargetId& id) {
   unready_.erase(id);
   answering_.erase(id);
   changes_.forget(id);
+  publish_causes(finder_.forget(id));
   leaving_.erase(id);
   parts_.chronicle.on_removed(
       id, moved ? "another daemon now probes the target" : "the target is no longer monitored");

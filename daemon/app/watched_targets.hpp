@@ -10,6 +10,7 @@
 #include "daemon/app/change_log.hpp"
 #include "daemon/app/chronicle.hpp"
 #include "daemon/app/placement_service.hpp"
+#include "daemon/causes/finder.hpp"
 #include "daemon/evaluation/rule_service.hpp"
 #include "daemon/export/member_metrics.hpp"
 #include "daemon/export/placement_metrics.hpp"
@@ -69,6 +70,7 @@ class WatchedTargets final : public schedule::Observer {
   /// Brings the metrics up to date.
   void refresh();
   const placement::Standings& placement() const { return placement_.placement().standings(); }
+  const causes::Causes& causes() const { return finder_.causes(); }
   /// What other daemons ask about the placement.
   const PlacementService& placing() const { return placement_; }
 
@@ -78,6 +80,7 @@ class WatchedTargets final : public schedule::Observer {
   Result<void> on_members(const TargetId& id, const config::FoundPlan& plan, std::uint64_t fingerprint);
   void on_member_news(const members::News& news);
   std::string hand_over(const TargetId& target) const;
+  void publish_causes(const causes::Finder::Update& update);
   void on_move(const placement::Move& move, std::optional<rules::SavedState> alerts);
 
   void on_start(const TargetId& id, Nanoseconds late) override;
@@ -102,6 +105,7 @@ class WatchedTargets final : public schedule::Observer {
   /// Who is on no list any more, until the target's rounds leave them out.
   std::map<TargetId, std::vector<std::string>> leaving_;
   ChangeLog changes_;
+  causes::Finder finder_;
   std::map<TargetId, SteadyTime> unready_;  ///< targets whose first round is waited for, and how long
   std::set<TargetId> answering_;            ///< targets whose last round was answered
   PlacementService placement_;

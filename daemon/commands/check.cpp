@@ -53,6 +53,14 @@ void tell_watchdog(const config::AlertingOptions& alerting) {
             << " always fires. Route it to a dead man's switch, or set alerting.watchdog: false.\n";
 }
 
+/// Causes need the evidence of several targets, and folding matters only where alerts are sent.
+void suggest_explain(const config::Config& config) {
+  if (config.causes.explain || config.targets.size() < 2 || config.alerting.alertmanagers.empty()) return;
+  std::cout
+      << "note: set `causes: {explain: true}` to get one alert for a failed host instead of one for each "
+         "symptom.\n";
+}
+
 /// The files that members are found in. One that is not there yet may come; one that is wrong is a problem.
 bool check_members(const config::Config& config) {
   const auto checked = members::check_files(config);
@@ -99,6 +107,7 @@ int check_command(const Flags& flags) {
     std::cerr << warning.print() << '\n';
   }
   tell_watchdog(inputs.config.alerting);
+  suggest_explain(inputs.config);
   std::cout << fmt::format(
       "{}: good, {} targets{}\n", flags.config_file.empty() ? flags.web_config_file : flags.config_file,
       inputs.config.targets.size(), flags.config_file.empty() ? "" : describe_rules(inputs));

@@ -8,6 +8,7 @@
 
 #include "daemon/app/target_plan.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/causes/finder.hpp"
 #include "daemon/commands/fail_on.hpp"
 #include "daemon/commands/find_members.hpp"
 #include "daemon/commands/inputs.hpp"
@@ -77,6 +78,14 @@ std::string silent_ones(const std::vector<Round>& rounds) {
                      count > kMost ? fmt::format(" and {} more", count - kMost) : "");
 }
 
+/// Last, so that it is still on the screen.
+void print_causes(const causes::Causes& all, std::ostream& out) {
+  for (const auto& cause : all) {
+    out << "\nCause: " << cause.summary << '\n';
+    for (const auto& observation : cause.evidence) out << "  " << observation << '\n';
+  }
+}
+
 /// Prints the problems that reach the severity of --fail-on, and returns whether there are any.
 bool report_failures(const std::vector<Round>& rounds, std::string_view fail_on, std::ostream& err) {
   const auto least = journal::severity(fail_on);
@@ -117,6 +126,7 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
     if (many && !notes.empty()) out << '\n';
     out << print_notes(notes, color);
     if (many && !silent.empty()) out << '\n' << silent << '\n';
+    print_causes(causes::find_in(*rounds), out);
   }
   out.flush();
   if (report_failures(*rounds, flags.fail_on, err)) return 3;

@@ -12,6 +12,7 @@
 #include "config/config.hpp"
 #include "daemon/app/target_plan.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/causes/cause_series.hpp"
 #include "daemon/commands/system_pages.hpp"
 #include "daemon/export/journal_metrics.hpp"
 #include "daemon/export/member_metrics.hpp"
@@ -140,7 +141,7 @@ std::string label_values() {
 |---|---|
 | `status` | {}. See the `QuorumwatchConsumerLagging` runbook. `poison`: a message is redelivered repeatedly. `failing`: messages are dropped or moved to an error queue. `unattended`: the queue has no consumer and may not need one. `abandoned`: an old message stays unacknowledged. `parked`: the queue intentionally has no consumers. |
 | `reason` | For a failed probe: {}. See the `QuorumwatchTargetDown` runbook. |
-| `cause` | For an election: `planned` (leadership transfer or switchover), `unplanned`, `unknown` (either of the two), `failed` (an epoch without a leader) |
+| `cause` | For an election: `planned` (leadership transfer or switchover), `unplanned`, `unknown` (either of the two), `failed` (an epoch without a leader). For a cause: see [Causes](causes.md). |
 | `scope` | A shard (named by its slots), a partition or a lock. Only series about such a part of a target have this label. |
 | `window` | The period in which elections are counted: `1m` or `15m` |
 | `port_class` | The system of the target that is probed on this port, or `other`. |
@@ -171,6 +172,7 @@ std::vector<MetricFamily> all_families() {
   };
   add(probes::target_families());
   add(signals::signal_families());
+  add(causes::families());
   for (const auto* kind : probes::probe_kinds()) add(kind->metrics);
   // Several kinds may have the same one.
   std::set<std::string_view> seen;
@@ -187,6 +189,9 @@ std::string print_metrics() {
                "`system` and `target`. Metrics without the `quorumwatch` prefix are exported only if the "
                "target sets `compatibility`.",
                values(signals::signal_families()));
+  out += table("Causes",
+               "See [Causes](causes.md). These metrics have no `system` or `target` label unless listed.",
+               values(causes::families()));
   for (const auto* kind : probes::probe_kinds()) {
     out += table(fmt::format("Only {}", kind->system), "Metrics specific to this system.",
                  values(kind->metrics));

@@ -58,6 +58,19 @@ void print_fired(const std::vector<Fired>& now, const std::optional<std::vector<
   if (gone.size() > 0) out << '\n' << gone.print(false);
 }
 
+void print_cause_events(const std::vector<journal::Event>& events, std::ostream& out) {
+  TextTable table({"CAUSE", "FROM", "TO", "SUMMARY"});
+  for (auto began = events.begin(); began != events.end(); ++began) {
+    if (began->change != journal::Change::began) continue;
+    const auto ended = std::find_if(began + 1, events.end(), [&](const journal::Event& event) {
+      return event.what == began->what && event.subject == began->subject;
+    });
+    table.add({began->what, time_of(began->at),
+               ended == events.end() ? std::string("ongoing") : time_of(ended->at), began->text});
+  }
+  if (table.size() > 0) out << '\n' << table.print(false);
+}
+
 void print_unrecorded(const replay::Unrecorded& unrecorded, std::ostream& out) {
   if (unrecorded.empty()) return;
   out << "\nThese alerts cannot be replayed, because they read metrics that are not recorded:";
@@ -156,7 +169,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     err << fmt::format("quorumwatch: {}\n", played.error().message());
     return 1;
   }
-  const auto& [span, fired, unrecorded, outcome] = *played;
+  const auto& [span, fired, unrecorded, outcome, cause_events] = *played;
   if (outcome.skipped > 0) {
     err << fmt::format("quorumwatch: {} line{} of the recording cannot be read: {}\n", outcome.skipped,
                        outcome.skipped == 1 ? "" : "s", outcome.problem);
@@ -190,6 +203,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     if (now.empty()) out << "No alert fires.\n";
     print_fired(now, then, span, out);
     print_sums(now, span, out);
+    print_cause_events(cause_events, out);
   }
   print_unrecorded(unrecorded, out);
   out.flush();

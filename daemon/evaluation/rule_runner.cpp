@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemon/model/metric_names.hpp"
 #include "daemon/rules/history.hpp"
 #include "daemon/rules/pace.hpp"
 
@@ -154,9 +155,16 @@ void RuleRunner::on_round(const Round& round, bool news) {
   const auto heard = target.hear(round, now());
   if (heard.changed) health_ = nullptr;
   if (heard.names) target.groups = engine_.groups_of(round.target, *heard.names);
-  if (!news && !heard.news) return;
+  if (news || heard.news) hurry(target.groups);
+}
+
+void RuleRunner::on_causes(const Round& series) {
+  hurry(engine_.groups_of(series.target, {std::string(metric::kCause)}));
+}
+
+void RuleRunner::hurry(const std::vector<std::size_t>& groups) {
   const auto now = parts_.clock.steady();
-  for (const auto i : target.groups) {
+  for (const auto i : groups) {
     auto& due = due_[i];
     const auto wanted = due.last ? std::max(now, *due.last + std::max(kLeastGap, kRests * due.took)) : now;
     if (wanted >= due.at) continue;

@@ -50,6 +50,8 @@ class RuleRunner {
                  std::vector<TargetId> elsewhere = {});
   /// `news`: something began or ended in it, besides that the target or a member stopped or began to answer.
   void on_round(const Round& round, bool news = false);
+  /// A cause began or ended, and `series` are the metrics that say so.
+  void on_causes(const Round& series);
   void on_removed(const TargetId& target);
   /// This daemon asks the target from now on, with the alerts that another one had; nothing: none are known.
   /// Takes effect before the next evaluation, as the following does.
@@ -96,6 +98,7 @@ class RuleRunner {
     std::vector<TargetId> elsewhere;
   };
 
+  void hurry(const std::vector<std::size_t>& groups);
   void hand_over(HandOver what);
   void apply_hand_overs();
   void apply_configuration();

@@ -45,6 +45,7 @@ class RuleService {
   Task<void> stop();
 
   void on_round(const Round& round, bool news) { runner_.on_round(round, news); }
+  void on_causes(const Round& series) { runner_.on_causes(series); }
   void on_removed(const TargetId& target) { runner_.on_removed(target); }
   /// As RuleRunner's.
   void take(const TargetId& target, std::optional<rules::SavedState> alerts) {

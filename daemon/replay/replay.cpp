@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <list>
 
+#include "daemon/causes/finder.hpp"
+#include "daemon/journal/cause_watch.hpp"
 #include "daemon/journal/journal_files.hpp"
 #include "daemon/replay/families.hpp"
 #include "daemon/replay/rule_thread.hpp"
@@ -26,6 +28,17 @@ Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<r
     tried.emplace_back(std::move(groups), settings);
   }
   SignalPlayer signals(tunings);
+  causes::Finder finder;
+  finder.set_explain(tunings.explain);
+  journal::CauseWatch cause_watch;
+  const auto find_causes = [&](const Round& round) {
+    const auto update = finder.on_round(round);
+    if (!update.series) return;
+    for (auto& set : tried) set.hear(update.series);
+    if (!update.changed) return;
+    for (auto& event : cause_watch.on_causes(finder.causes(), round.at + (round.finished - round.started)))
+      out.causes.push_back(std::move(event));
+  };
   auto& span = out.span;
   WallTime run_began;
   const auto take = [&](recording::Recorded recorded) {
@@ -40,6 +53,7 @@ Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<r
     ++span.rounds;
     span.targets.insert(round->target);
     if (on_round) on_round(*round);
+    find_causes(*round);
     for (auto& set : tried) set.hear(round);
   };
   recording::Reader reader({.find_family = find_family, .take = take});

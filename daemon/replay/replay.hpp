@@ -27,6 +27,7 @@ struct Outcome {
   std::vector<std::vector<Fired>> fired;  ///< by each set of rules, in their order
   Unrecorded unrecorded = {};             ///< of all sets
   recording::Reader::Outcome read;
+  std::vector<journal::Event> causes = {};  ///< their beginnings and ends, in order of time
 };
 
 /// Reads a recording (recording/files.hpp). Blocks.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/model/metric_names.hpp"
 #include "daemon/rules/history.hpp"
 #include "daemon/rules/pace.hpp"
 
@@ -55,19 +56,30 @@ void RulePlayer::hear(const RoundPtr& round) {
   if (std::exchange(restarts_, false) || now - heard_ > kGap) restart(now);
   heard_ = std::max(heard_, now);
   evaluate_due(heard_ - 1);
+  if (round->derived) return hear_causes(round);
   auto& target = targets_.try_emplace(round->target, round->target).first->second;
   store_.publish(round);
   store_.publish(target.counters.count(*round));
   const auto heard = target.seen.hear(*round, now);
   if (heard.changed) health_ = nullptr;
   if (heard.names) target.groups = engine_.groups_of(round->target, *heard.names);
-  if (has_changes(*round) || heard.news) {
-    for (const auto group : target.groups) {
-      auto& due = due_[group];
-      due.at = std::min(due.at, std::max(heard_, due.last + rules::kLeastGapMillis));
-    }
-  }
+  if (has_changes(*round) || heard.news) hurry(target.groups);
   evaluate_due(heard_);
+}
+
+void RulePlayer::hear_causes(const RoundPtr& series) {
+  store_.publish(series);
+  const auto count = static_cast<std::size_t>(std::ranges::count_if(
+      series->samples, [](const Sample& sample) { return sample.series->family->name == metric::kCause; }));
+  if (std::exchange(causes_, count) != count)
+    hurry(engine_.groups_of(series->target, {std::string(metric::kCause)}));
+}
+
+void RulePlayer::hurry(const std::vector<std::size_t>& groups) {
+  for (const auto group : groups) {
+    auto& due = due_[group];
+    due.at = std::min(due.at, std::max(heard_, due.last + rules::kLeastGapMillis));
+  }
 }
 
 /// Whether the daemon would have journalled something for this round.

@@ -20,7 +20,8 @@ class RulePlayer {
  public:
   RulePlayer(std::vector<rules::RuleGroup> groups, rules::GroupSettings settings);
 
-  /// In order of time. What is due before the round ends is evaluated without it.
+  /// In order of time. What is due before the round ends is evaluated without it. A derived round holds the
+  /// series of the causes, and precedes the probe round that led to it.
   void hear(const RoundPtr& round);
   /// What became of alerts since the last call.
   std::vector<journal::Event> take_events() { return std::exchange(events_, {}); }
@@ -41,6 +42,8 @@ class RulePlayer {
   };
 
   void restart(rules::Millis now);
+  void hear_causes(const RoundPtr& series);
+  void hurry(const std::vector<std::size_t>& groups);
   void evaluate_due(rules::Millis now);
   bool has_changes(const Round& round);
   void evaluate(std::size_t group, rules::Millis at);
@@ -55,6 +58,7 @@ class RulePlayer {
   std::vector<Due> due_;  ///< of each group
   std::map<TargetId, Target> targets_;
   journal::Watch changes_;
+  std::size_t causes_ = 0;                           ///< series of quorumwatch_cause
   std::shared_ptr<const rules::DataHealth> health_;  ///< null: it changed
   rules::Millis since_ = 0, heard_ = 0;
   std::uint64_t rounds_ = 0;  ///< that rules have written

@@ -9,7 +9,8 @@ namespace qw::replay {
 /// not recorded, so one recording can be replayed with different values.
 struct Tunings {
   std::map<TargetId, TuningPtr> by_target;
-  TuningPtr others;  ///< for recorded targets that are not in the configuration
+  TuningPtr others;      ///< for recorded targets that are not in the configuration
+  bool explain = false;  ///< `causes.explain`
 
   TuningPtr of(const TargetId& id) const {
     const auto found = by_target.find(id);

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "daemon/causes/cause_series.hpp"
 #include "daemon/model/probe_counters.hpp"
 #include "daemon/rules/selectors.hpp"
 #include "probes/target.hpp"
@@ -21,6 +22,7 @@ Names recorded_metrics() {
   };
   for (const auto* family : {&kProbeRounds, &kProbeRoundFailures, &kProbeMembersUnanswered}) add(family);
   for (const auto* family : probes::round_families()) add(family);
+  for (const auto* family : causes::families()) add(family);
   return names;
 }
 

@@ -79,6 +79,11 @@ bool is_of(const ActiveAlert& alert, const promql::Source::Series& series) {
   });
 }
 
+bool is_optional_metric(std::string_view name) {
+  return name.starts_with(metric::kThresholdPrefix) || name.starts_with(metric::kCause) ||
+         name == metric::kExplained || name == "ALERTS";
+}
+
 bool same_bits(double a, double b) {
   return std::bit_cast<std::uint64_t>(a) == std::bit_cast<std::uint64_t>(b);
 }
@@ -227,10 +232,10 @@ SeriesThere ActiveGroup::series_there(const Rule& rule, const ActiveAlert& alert
   std::size_t there = 0;
   const promql::Times now{.start = query_time(), .end = query_time(), .step = 0};
   auto asks = promql::asks_of(*rule.expr, now, settings_.promql);
-  // A threshold that is not configured has no series, which does not mean that data is missing.
+  // Thresholds, causes and other alerts usually have no series, which does not mean that data is missing.
   std::erase_if(asks, [](const promql::Ask& ask) {
     return std::ranges::any_of(ask.matchers, [](const store::Matcher& matcher) {
-      return matcher.label == kNameLabel && matcher.value.starts_with(metric::kThresholdPrefix);
+      return matcher.label == kNameLabel && is_optional_metric(matcher.value);
     });
   });
   for (const auto& ask : asks) {

@@ -1,0 +1,44 @@
+#pragma once
+#include <map>
+#include <span>
+
+#include "daemon/causes/cause.hpp"
+#include "daemon/causes/cause_series.hpp"
+#include "daemon/causes/target_state.hpp"
+
+namespace qw::causes {
+
+/// Finds causes in the probe rounds of all targets. The rounds also supply the time.
+class Finder {
+ public:
+  struct Update {
+    bool changed = false;       ///< causes() differs from before
+    RoundPtr series = nullptr;  ///< a derived round to publish; null if the previous one still holds
+  };
+
+  /// `causes.explain`: whether the series that fold symptoms are exported.
+  void set_explain(bool explain);
+  /// In order of time.
+  Update on_round(const Round& round);
+  /// The target is no longer probed.
+  Update forget(const TargetId& target);
+
+  const Causes& causes() const { return causes_; }
+
+ private:
+  Update search();
+
+  std::map<TargetId, TargetState> targets_;
+  Causes causes_;
+  CauseSeries series_;
+  bool explain_ = false;
+  SteadyTime now_, searched_;
+  std::size_t members_ = 0;  ///< at the last search
+  bool news_ = false;        ///< since the last search
+  bool trouble_ = false;     ///< at the last search
+};
+
+/// The causes that a single round of each target supports, for `quorumwatch once`.
+Causes find_in(std::span<const Round> rounds);
+
+}  // namespace qw::causes

@@ -1,0 +1,381 @@
+// What is claimed, and above all what is not. tests/e2e/causes_test.py replays the faults of real servers.
+#include "daemon/causes/finder.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <set>
+
+#include "daemon/model/metric_names.hpp"
+#include "daemon/model/tuning.hpp"
+
+namespace qw::causes {
+namespace {
+
+using std::chrono::seconds;
+using testing::Contains;
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::Not;
+
+constexpr MetricFamily gauge(std::string_view name) {
+  return {.name = name, .type = MetricType::gauge, .help = "", .labels = ""};
+}
+constexpr auto kUp = gauge(metric::kMemberUp), kState = gauge(metric::kClockState),
+               kOutlier = gauge(metric::kClockOutlier), kOwnOutlier = gauge(metric::kClockOwnOutlier),
+               kOffset = gauge(metric::kClockOffsetSeconds), kLoss = gauge(metric::kRttLossRatio),
+               kConfirmed = gauge(metric::kRttLossConfirmed),
+               kRejects = gauge(metric::kCertificateRefusedSeconds);
+
+/// The clusters "one" (port 1) and "two" (port 2) on the hosts a, b and c, led by a.
+class Estate : public testing::Test {
+ protected:
+  Estate() { finder_.set_explain(true); }
+
+  void add_member(const std::string& member, Round& round, Samples& samples) {
+    const auto failure = failures_.find(member);
+    samples.add(kUp, failure == failures_.end() ? 1 : 0, {{"member", member}});
+    if (failure != failures_.end()) {
+      round.facts.unanswered.push_back({.member = member, .asked = {}, .error = Error(failure->second, "")});
+      return;
+    }
+    const auto leader = clusters_.at(round.target.name).front();
+    auto& claim = round.facts.claims.emplace_back();
+    claim.member = member;
+    claim.claim = member == leader ? Claim::leader : Claim::not_leader;
+    claim.follows = leader;
+    auto& position = round.facts.positions.emplace_back();
+    position.member = member;
+    position.role = member == leader ? Role::leader : Role::replica;
+    position.link = links_down_.contains(member) ? Link::down : Link::up;
+    claim.hears_leader = position.link == Link::up;
+    more_(member, round, samples);
+  }
+
+  Round round_of(const std::string& name) {
+    Round round;
+    round.target = {.system = "toy", .name = name};
+    round.started = now_;
+    round.finished = now_ + seconds(1);
+    round.tuning = tuning_;
+    round.facts.traits.own_host = own_host_;
+    Samples samples("toy", name);
+    for (const auto& member : clusters_.at(name)) add_member(member, round, samples);
+    round.samples = samples.take();
+    round.layout = samples.layout();
+    return round;
+  }
+
+  void probe(const std::string& name) {
+    if (auto series = finder_.on_round(round_of(name)).series) series_ = std::move(series);
+    now_ += seconds(2);
+  }
+  void run(int rounds) {
+    for (int i = 0; i < rounds; ++i) {
+      for (const auto& [name, members] : clusters_) probe(name);
+    }
+  }
+  void fail_host(const std::string& host, ErrorKind kind = ErrorKind::timeout) {
+    failures_[host + ":1"] = failures_[host + ":2"] = kind;
+  }
+
+  std::vector<std::string> found() const {
+    std::vector<std::string> out;
+    for (const auto& cause : finder_.causes())
+      out.push_back(std::string(name(cause.kind)) + " " + (cause.member.empty() ? cause.host : cause.member));
+    return out;
+  }
+  /// The explained members, and the names of the targets that are explained as a whole.
+  std::set<std::string> explained() const {
+    std::set<std::string> out;
+    for (const auto& [series, value] : series_->samples) {
+      const auto member = series->labels.get("member");
+      if (series->family->name == metric::kExplained)
+        out.emplace(member.empty() ? series->labels.get("target") : member);
+    }
+    return out;
+  }
+
+  std::map<std::string, std::vector<std::string>> clusters_{{"one", {"a:1", "b:1", "c:1"}},
+                                                            {"two", {"a:2", "b:2", "c:2"}}};
+  std::map<std::string, ErrorKind> failures_;
+  std::set<std::string> links_down_;
+  std::function<void(const std::string&, Round&, Samples&)> more_ = [](const auto&, auto&, auto&) {};
+  std::string own_host_;
+  TuningPtr tuning_;
+  SteadyTime now_{std::chrono::hours(1)};
+  Finder finder_;
+  RoundPtr series_;
+};
+
+TEST_F(Estate, ASilentHostIsACauseFromTheSecondRound) {
+  run(2);
+  fail_host("c");
+  run(1);
+  EXPECT_THAT(found(), IsEmpty());
+  run(1);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+  EXPECT_THAT(explained(), ElementsAre("c:1", "c:2", "one", "two"));
+}
+
+TEST_F(Estate, TheReplicasOfAnUnreachableLeaderAreExplained) {
+  run(2);
+  fail_host("a");
+  links_down_ = {"b:1", "c:1"};
+  run(2);
+  ASSERT_THAT(found(), ElementsAre("host_unreachable a"));
+  EXPECT_EQ(finder_.causes()[0].summary, "Host a is down or cut off.");
+  EXPECT_THAT(finder_.causes()[0].affected[0].dependents, ElementsAre("b:1", "c:1"));
+}
+
+TEST_F(Estate, PeersThatStillHearTheHostAreBelievedOnlyAfterTheirOwnTimeout) {
+  run(2);
+  fail_host("a");
+  run(5);
+  EXPECT_EQ(finder_.causes().at(0).summary, "Host a is unreachable.");
+  run(25);
+  EXPECT_EQ(finder_.causes().at(0).summary,
+            "Host a is unreachable from quorumwatch, but its peers still reach it.");
+}
+
+TEST_F(Estate, ARefusalOrARejectionProvesThatTheHostIsUp) {
+  for (const auto kind : {ErrorKind::refused, ErrorKind::rejected, ErrorKind::protocol}) {
+    failures_ = {{"c:1", ErrorKind::timeout}, {"c:2", kind}};
+    run(8);
+    EXPECT_THAT(found(), IsEmpty()) << name(kind);
+  }
+}
+
+TEST_F(Estate, OneEndpointIsNoEvidenceAboutItsHost) {
+  clusters_["two"] = {"a:1", "b:1", "c:1"};
+  fail_host("c");
+  run(4);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, ATargetWithAnotherFaultIsNotExplainedAsAWhole) {
+  fail_host("c");
+  failures_["b:1"] = ErrorKind::rejected;
+  run(4);
+  EXPECT_THAT(explained(), ElementsAre("c:1", "c:2", "two"));
+}
+
+TEST_F(Estate, TwoFaultsAreTwoCauses) {
+  run(1);
+  fail_host("c");
+  failures_["b:1"] = ErrorKind::refused;
+  run(3);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c")) << "the rest of b may be about to follow";
+  run(3);
+  ASSERT_THAT(found(), ElementsAre("host_unreachable c", "process_unresponsive b:1"));
+  EXPECT_EQ(finder_.causes()[1].summary, "The toy process at b:1 is not running, but its host b responds.");
+}
+
+TEST_F(Estate, AnIsolatedMonitorBlamesNoHostBeforeOrAfter) {
+  own_host_ = "a";
+  run(2);
+  fail_host("b");
+  fail_host("c");
+  std::set<std::string> ever;
+  for (int i = 0; i < 12; ++i) {
+    if (i == 6) failures_.clear();
+    probe(i % 2 == 0 ? "one" : "two");
+    for (const auto& cause : found()) ever.insert(cause);
+  }
+  EXPECT_THAT(ever, ElementsAre("monitor_isolated a"));
+}
+
+TEST_F(Estate, ASingleSilentClusterDoesNotIsolateTheMonitor) {
+  clusters_.erase("two");
+  for (const auto* host : {"a", "b", "c"}) fail_host(host);
+  run(4);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, AnOldReplyOfASlowTargetDoesNotDelayTheCause) {
+  clusters_["slow"] = {"a:3", "b:3", "c:3"};
+  run(1);
+  clusters_.erase("slow");
+  fail_host("c");
+  run(5);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+}
+
+TEST_F(Estate, ARepeatedClockReadingIsNoSignOfLife) {
+  clusters_["ntp"] = {"a:3", "b:3", "c:3"};
+  more_ = [read_at = now_](const std::string& member, Round& round, Samples&) {
+    if (round.target.name != "ntp") return;
+    auto& reading = round.facts.clocks.emplace_back();
+    reading.member = member;
+    reading.asked.sent = read_at;
+  };
+  run(1);
+  fail_host("c");
+  run(2);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+}
+
+TEST_F(Estate, LoopbackAndForwardedPortsAreNotJoined) {
+  for (const std::string host : {"127.0.0.1", "proxy"}) {
+    clusters_ = {{"one", {host + ":1", host + ":2", host + ":3"}}};
+    failures_ = {{host + ":3", ErrorKind::refused}};
+    run(12);
+    EXPECT_THAT(found(), IsEmpty()) << host;
+  }
+}
+
+TEST_F(Estate, HostsJoinsTheAddressesOfOneMachine) {
+  clusters_["two"].back() = "c.example:2";
+  failures_ = {{"c:1", ErrorKind::timeout}, {"c.example:2", ErrorKind::unreachable}};
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  Tuning tuning;
+  tuning.hosts = std::make_shared<const HostNames>(HostNames{{"c", "db-3"}, {"c.example", "db-3"}});
+  tuning_ = std::make_shared<const Tuning>(tuning);
+  run(2);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable db-3"));
+}
+
+TEST_F(Estate, APartitionNeedsTwoClusters) {
+  links_down_ = {"c:1"};
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  links_down_.insert("c:2");
+  run(2);
+  EXPECT_THAT(found(), ElementsAre("host_partitioned c"));
+}
+
+TEST_F(Estate, ALeaderThatAllReplicasHaveLostIsPartitioned) {
+  links_down_ = {"b:1", "c:1", "b:2", "c:2"};
+  run(2);
+  EXPECT_THAT(found(), ElementsAre("host_partitioned a"));
+}
+
+TEST_F(Estate, OfTwoHostsNeitherIsPartitioned) {
+  for (auto& [name, members] : clusters_) members.pop_back();
+  links_down_ = {"b:1", "b:2"};
+  run(4);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, ARebootedHostHasTwoMinutesToRejoin) {
+  fail_host("c");
+  run(3);
+  failures_.clear();
+  links_down_ = {"c:1", "c:2"};
+  run(25);
+  EXPECT_THAT(found(), IsEmpty());
+  run(10);
+  EXPECT_THAT(found(), ElementsAre("host_partitioned c"));
+}
+
+TEST_F(Estate, ABadPathNeedsCurrentLossAndACleanPath) {
+  std::set<std::string> losing{"b:2", "c:2"}, confirmed = losing;
+  own_host_ = "a";
+  more_ = [&](const std::string& member, Round& round, Samples& samples) {
+    if (!member.ends_with(":2")) return;
+    auto& train = round.facts.trains.emplace_back();
+    train.member = member;
+    train.sent = 10;
+    train.received = losing.contains(member) ? 6 : 10;
+    samples.add(kLoss, confirmed.contains(member) ? 0.4 : 0, {{"member", member}});
+    samples.add(kConfirmed, confirmed.contains(member) ? 1 : 0, {{"member", member}});
+  };
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  losing = confirmed = {"b:2"};
+  failures_["b:1"] = ErrorKind::timeout;
+  run(4);
+  EXPECT_THAT(found(), ElementsAre("bad_path b"));
+  EXPECT_THAT(explained(), testing::IsSupersetOf({"a:1", "b:1", "one"}));
+  losing.clear();
+  failures_.clear();
+  run(5);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+void add_clock(Samples& samples, const std::string& member, double offset, bool outlier) {
+  samples.add(kState, offset != 0 ? 1 : 0, {{"member", member}, {"state", "proved_skewed"}});
+  samples.add(kOffset, offset, {{"member", member}, {"source", "all"}});
+  samples.add(kOutlier, outlier ? 1 : 0, {{"member", member}});
+}
+
+TEST_F(Estate, ASkewedClockNeedsAMajorityAndExplainsARejectedCertificate) {
+  bool outlier = false;
+  more_ = [&](const std::string& member, Round&, Samples& samples) {
+    if (member == "b:1") add_clock(samples, member, -299.9, outlier);
+    if (member == "b:2") samples.add(kRejects, 1, {{"member", member}});
+  };
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  outlier = true;
+  run(2);
+  EXPECT_THAT(finder_.causes().at(0).summary,
+              testing::MatchesRegex("The clock of host b is 5 min.* behind."));
+  EXPECT_THAT(explained(), ElementsAre("b:1", "b:2", "one", "two"));
+}
+
+TEST_F(Estate, TheDaemonsOwnClockIsBlamedOnItsHostOrOnNone) {
+  more_ = [](const std::string& member, Round&, Samples& samples) {
+    const bool own = member.starts_with("a");
+    add_clock(samples, member, own ? 0 : -300, own);
+    if (own) samples.add(kOwnOutlier, 1);
+  };
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  own_host_ = "a";
+  run(1);
+  EXPECT_THAT(finder_.causes().at(0).summary, testing::MatchesRegex("The clock of host a is 5 min.* ahead."));
+  EXPECT_THAT(explained(), ElementsAre("a:1", "a:2", "b:1", "b:2", "c:1", "c:2", "one", "two"));
+}
+
+TEST_F(Estate, SymptomsStayFoldedForTwoMinutes) {
+  fail_host("c");
+  run(3);
+  failures_.clear();
+  run(28);
+  EXPECT_THAT(found(), IsEmpty());
+  EXPECT_THAT(explained(), Contains("c:1"));
+  run(4);
+  EXPECT_THAT(explained(), IsEmpty());
+}
+
+TEST_F(Estate, AFlappingHostFoldsNothingUntilItsOwnAlertIsDue) {
+  for (int outage = 0; outage < 3; ++outage) {
+    failures_.clear();
+    run(35);
+    fail_host("c");
+    run(5);
+    EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+    EXPECT_EQ(explained().empty(), outage == 2);
+  }
+  run(75);
+  EXPECT_THAT(explained(), Contains("c:1"));
+}
+
+TEST_F(Estate, WithoutExplainThereAreCausesButNothingIsFolded) {
+  fail_host("c");
+  run(3);
+  EXPECT_THAT(explained(), Not(IsEmpty()));
+  finder_.set_explain(false);
+  run(1);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+  EXPECT_THAT(explained(), IsEmpty());
+}
+
+TEST_F(Estate, ARemovedTargetIsNoLongerEvidence) {
+  fail_host("c");
+  run(3);
+  EXPECT_TRUE(finder_.forget({.system = "toy", .name = "two"}).changed);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, OnceNeedsOnlyOneRound) {
+  fail_host("c");
+  const std::vector<Round> rounds{round_of("one"), round_of("two")};
+  EXPECT_EQ(find_in(rounds).at(0).summary, "Host c is unreachable.");
+}
+
+}  // namespace
+}  // namespace qw::causes

@@ -1,0 +1,30 @@
+#include "probes/own_host.hpp"
+
+#include <gtest/gtest.h>
+
+#include "daemon/model/tuning.hpp"
+
+namespace qw::probes {
+namespace {
+
+std::string own_host_among(std::initializer_list<const char*> members, const Tuning* tuning = nullptr) {
+  Facts facts;
+  for (const auto* member : members) facts.round_trips.emplace_back().member = member;
+  return find_own_host(facts, {.addresses = {"10.0.0.2"}, .host_name = "db-2"}, tuning);
+}
+
+TEST(OwnHost, IsFoundByAddressOrByAnUnambiguousName) {
+  EXPECT_EQ(own_host_among({"10.0.0.1:1", "10.0.0.2:1"}), "10.0.0.2");
+  EXPECT_EQ(own_host_among({"db-20.example:1", "db-2.example:1"}), "db-2.example");
+  EXPECT_EQ(own_host_among({"db-2.eu.example:1", "db-2.us.example:1"}), "");
+  EXPECT_EQ(own_host_among({"10.0.0.20:1", "/run/socket"}), "");
+}
+
+TEST(OwnHost, IsFoundThroughHosts) {
+  Tuning tuning;
+  tuning.hosts = std::make_shared<const HostNames>(HostNames{{"10.0.0.2", "two"}, {"alias", "two"}});
+  EXPECT_EQ(own_host_among({"other:1", "alias:1"}, &tuning), "alias");
+}
+
+}  // namespace
+}  // namespace qw::probes
