@@ -188,6 +188,7 @@ void NameHistory::report(SteadyTime now, std::vector<Reading>& readings, std::ve
   add_conflict(readings);
   add_ttl(readings);
   readings.push_back({&kDnsBudget, {{"name", name_.name}}, seconds(name_.failover_budget)});
+  if (led_since_) readings.push_back({&kDnsFailoverAge, {{"name", name_.name}}, seconds(now - *led_since_)});
   readings.push_back({&kDnsAnswers, {{"name", name_.name}}, static_cast<double>(different.size())});
 }
 

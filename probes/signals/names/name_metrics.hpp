@@ -24,6 +24,9 @@ inline constexpr MetricFamily kDnsTtl{
     "name"};
 inline constexpr MetricFamily kDnsBudget{"quorumwatch_dns_failover_budget_seconds", MetricType::gauge,
                                          "The configured `failover_budget`.", "name"};
+inline constexpr MetricFamily kDnsFailoverAge{
+    "quorumwatch_dns_failover_age_seconds", MetricType::gauge,
+    "Time since the leader of the target in `follows` changed. Absent until a change is observed.", "name"};
 inline constexpr MetricFamily kDnsAnswers{"quorumwatch_dns_different_answers", MetricType::gauge,
                                           "Number of distinct address sets that the resolvers return.",
                                           "name"};
@@ -64,7 +67,8 @@ inline constexpr MetricFamily kDnsConflict{
      .label = "name",
      .text = "authoritative servers disagree"}};
 
-inline constexpr const MetricFamily* kNameFamilies[] = {&kDnsBehind, &kDnsTtl,     &kDnsBudget,  &kDnsAnswers,
-                                                        &kDnsStale,  &kDnsMissing, &kDnsConflict};
+inline constexpr const MetricFamily* kNameFamilies[] = {&kDnsBehind,   &kDnsTtl,        &kDnsBudget,
+                                                        &kDnsAnswers,  &kDnsStale,      &kDnsMissing,
+                                                        &kDnsConflict, &kDnsFailoverAge};
 
 }  // namespace qw::signals

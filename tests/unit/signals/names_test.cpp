@@ -120,6 +120,7 @@ TEST_F(DnsServers, AllMayAgreeOnTheOldLeader) {
   const NameRecord old_ipv6{NameRecordType::ipv6, "fd00::1"};
   follow("n1", {"10.0.0.1"});
   look({gives("zone", {"10.0.0.1"}), gives("r", {"10.0.0.1"})});
+  EXPECT_FALSE(seen_("dns_failover_age_seconds", "name", "db"));
   follow("n2", {"10.0.0.2"}, {{NameRecordType::ipv4, "10.0.0.1", true}, old_ipv6});
   pass();
   EXPECT_FALSE(behind()) << "the server was not queried since";
@@ -129,6 +130,7 @@ TEST_F(DnsServers, AllMayAgreeOnTheOldLeader) {
   half.records.push_back(old_ipv6);
   look({half});
   EXPECT_EQ(behind(), 60);
+  EXPECT_NEAR(seen_("dns_failover_age_seconds", "name", "db").value_or(0), 60, 1);
   follow("", {});
   pass();
   EXPECT_FALSE(behind());
