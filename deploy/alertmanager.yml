@@ -3,7 +3,7 @@
 route:
   # Alerts that match no route below, including all warnings.
   receiver: tickets
-  group_by: [alertname, system, target]
+  group_by: [alertname, system, target, host]
   group_wait: 10s
   group_interval: 5m
   repeat_interval: 4h
@@ -28,6 +28,7 @@ route:
       group_interval: 15s
 
 # Some systems raise an alert of their own beside the general one. Notify only about the general one.
+# With `causes: {explain: true}`, the rules do this themselves.
 inhibit_rules:
   - source_matchers: ['alertname="QuorumwatchSplitBrain"']
     target_matchers: ['alertname=~"Quorumwatch(GroupSplit|MetadataSplit)"']

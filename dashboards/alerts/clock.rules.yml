@@ -3,8 +3,24 @@
 groups:
   - name: quorumwatch-clock
     rules:
+      # First in the group and without `for`, so that it fires before the critical alerts that it replaces (docs/causes.md). The cause
+      # itself takes two probe rounds.
+      - alert: QuorumwatchHostClockSkewed
+        expr: max without (instance, node, pod) (quorumwatch_cause{cause="clock_skewed"})
+        labels: {severity: critical}
+        annotations:
+          summary: A host's clock disagrees with the majority of hosts.
+          description: >-
+            {{ with printf "quorumwatch_cause_info{cause='clock_skewed',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ end }}
+            Leases, timestamps and TLS on that host are unreliable. Affected targets:
+            {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='clock_skewed',host=%q})" $labels.host
+            | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
       - alert: QuorumwatchClockSkewed
-        expr: quorumwatch_clock_state{state="proved_skewed"} == 1
+        expr: >-
+          quorumwatch_clock_state{state="proved_skewed"} == 1
+          unless on (instance, system, target, member) (quorumwatch_explained{cause="clock_skewed"}
+          and on (host) ALERTS{alertname="QuorumwatchHostClockSkewed", alertstate="firing", severity="critical"})
         for: 10s
         labels: {severity: critical}
         annotations:
@@ -15,7 +31,10 @@ groups:
             error bound.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
       - alert: QuorumwatchClocksApart
-        expr: quorumwatch_clock_skew_state{state="proved_skewed"} == 1
+        expr: >-
+          quorumwatch_clock_skew_state{state="proved_skewed"} == 1
+          unless on (instance, system, target) (quorumwatch_explained{cause="clock_skewed", member=""}
+          and on (host) ALERTS{alertname="QuorumwatchHostClockSkewed", alertstate="firing", severity="critical"})
         for: 10s
         labels: {severity: critical}
         annotations:
@@ -24,7 +43,9 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the clocks of two members are confirmed to differ by more than the clock profile allows.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
       - alert: QuorumwatchClockOutlier
-        expr: quorumwatch_clock_outlier == 1
+        expr: >-
+          quorumwatch_clock_outlier == 1
+          unless on (instance, system, target, member) quorumwatch_explained{cause="clock_skewed"}
         for: 30s
         labels: {severity: warning}
         annotations:
@@ -34,7 +55,9 @@ groups:
             the members.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
       - alert: QuorumwatchOwnClockOutlier
-        expr: quorumwatch_clock_own_outlier == 1
+        expr: >-
+          quorumwatch_clock_own_outlier == 1
+          unless on (instance, system, target) quorumwatch_explained{cause="clock_skewed", member=""}
         for: 30s
         labels: {severity: warning}
         annotations:
@@ -45,7 +68,11 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
       # A long `for` and only a warning, because nothing is known to be wrong.
       - alert: QuorumwatchClockUnproved
-        expr: quorumwatch_clock_state{state="cannot_prove"} == 1
+        expr: >-
+          quorumwatch_clock_state{state="cannot_prove"} == 1
+          unless on (instance, system, target, member) quorumwatch_explained{cause="bad_path"}
+          unless on (instance, system, target, member) (quorumwatch_member_up == 0
+          and on (instance) quorumwatch_causes_explain)
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -62,6 +89,9 @@ groups:
           max_over_time(quorumwatch_clock_last_step_seconds[10m])
           < ignoring (member, profile, severity) group_left () quorumwatch_clock_limit_seconds{severity="warning"} / 4
           )
+          unless on (instance, system, target, member) max_over_time(quorumwatch_explained{cause="clock_skewed"}[10m])
+        # Leaves time to find a skewed host clock as the cause.
+        for: 30s
         labels: {severity: warning}
         annotations:
           summary: A member's clock was stepped (time jump).

@@ -34,6 +34,11 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has active members but has
             committed{{ else }}consumers are connected but have acknowledged{{ end }} nothing on {{ $labels.topic }} for several minutes,
             despite a backlog.
+          cause: >-
+            {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
+            $labels.system $labels.target | query | sortByLabel "alertname" }}
+            {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
+            {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       - alert: QuorumwatchConsumerBlocked
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
@@ -72,6 +77,11 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
             behind on {{ $labels.topic }}.
+          cause: >-
+            {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
+            $labels.system $labels.target | query | sortByLabel "alertname" }}
+            {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
+            {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
       # Has no default: only a team knows which lag is worth a page.
       - alert: QuorumwatchConsumerLagLong
@@ -83,6 +93,11 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
             behind on {{ $labels.topic }}.
+          cause: >-
+            {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
+            $labels.system $labels.target | query | sortByLabel "alertname" }}
+            {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
+            {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
       # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
       - alert: QuorumwatchRetentionOvertakes
@@ -106,6 +121,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, {{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
             {{ $value | humanize }} messages of {{ $labels.topic }} were deleted before group {{ $labels.consumer_group }} consumed them.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
       - alert: QuorumwatchTopicTruncated
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="truncated"}) == 1
@@ -138,6 +156,9 @@ groups:
           summary: Kafka partitions are offline (no leader).
           description: >-
             kafka {{ $labels.target }}: {{ $value }} partition(s) have no live leader and cannot be read or written.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
       - alert: QuorumwatchPartitionsUnderMinIsr
         expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_min_isr) > 0

@@ -2,9 +2,58 @@
 groups:
   - name: quorumwatch-daemon
     rules:
+      # The alerts for causes come first, so that the rules below see them fire in the same evaluation (docs/causes.md).
+      # This one must fire before the critical alerts that it replaces: after 30 s, ahead of QuorumwatchTargetDown, or earlier if a
+      # member on the daemon's own host is about to raise QuorumwatchNoLeader or QuorumwatchQuorumLost. It keeps firing while that member rejoins.
+      - alert: QuorumwatchMonitorIsolated
+        expr: >-
+          quorumwatch_cause{cause="monitor_isolated"} and on (instance) (
+          quorumwatch_cause{cause="monitor_isolated"} offset 30s
+          or (quorumwatch_leader_absent_seconds > 0) > quorumwatch_leader_absent_limit_seconds - 10
+          or quorumwatch_quorum_failures_tolerated offset 15s < 0)
+        keep_firing_for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: quorumwatch cannot reach any other host.
+          description: >-
+            {{ with printf "quorumwatch_cause_info{cause='monitor_isolated',host=%q,instance=%q}" $labels.host $labels.instance | query }}{{ . | first | label "reason" }}{{ end }}
+            Their state is unknown to this daemon. Affected targets:
+            {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='monitor_isolated',host=%q,instance=%q})" $labels.host $labels.instance
+            | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
+      # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself. 5 minutes allow for a reboot.
+      - alert: QuorumwatchHostUnreachable
+        expr: max without (instance, node, pod) (quorumwatch_cause{cause="host_unreachable"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A host is unreachable.
+          description: >-
+            {{ with printf "quorumwatch_cause_info{cause='host_unreachable',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ end }}
+            None of its endpoints has responded for 5 minutes. Affected targets:
+            {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='host_unreachable',host=%q})" $labels.host
+            | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
+      # Critical, because clients that still reach the host get stale data or write to a former leader.
+      - alert: QuorumwatchHostPartitioned
+        expr: max without (instance, node, pod) (quorumwatch_cause{cause="host_partitioned"})
+        for: 1m
+        keep_firing_for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A host is cut off from its peers (network partition).
+          description: >-
+            {{ with printf "quorumwatch_cause_info{cause='host_partitioned',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ end }}
+            Its members may serve stale data. Affected targets:
+            {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='host_partitioned',host=%q})" $labels.host
+            | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
       # The alert is the same whichever daemon probes the target (placement: one_node).
       - alert: QuorumwatchTargetDown
-        expr: min without (instance, node, pod) (quorumwatch_probe_success) == 0
+        expr: >-
+          min without (instance, node, pod) (quorumwatch_probe_success
+          unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -12,6 +61,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: every probe has failed for more than 1 minute. Other alerts for this target cannot be
             evaluated until a member responds.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
       # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
       # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
@@ -24,7 +76,9 @@ groups:
           sum without (reason) (increase(quorumwatch_member_probe_failures_total[5m]))
           / increase(quorumwatch_member_probes_total[5m]) > 0.25
           and last_over_time(quorumwatch_member_up[2m])
-          unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0)
+          unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0
+          unless on (instance, system, target, member, host) quorumwatch_explained{cause=~"host_unreachable|bad_path"}
+          unless on (instance, system, target, member) quorumwatch_explained{cause="monitor_isolated"})
           unless on (system, target) max_over_time(quorumwatch_probe_success[5m]) == 0
         for: 5m
         labels: {severity: warning}
@@ -35,6 +89,9 @@ groups:
             {{- with printf "topk(1, increase(quorumwatch_member_probe_failures_total{system=%q,target=%q,member=%q}[5m]))"
             $labels.system $labels.target $labels.member | query }} (reason: {{ . | first | label "reason" }}){{ end }}.
             The target's status page shows the full error.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
       - alert: QuorumwatchMonitoringIncomplete
         expr: max without (instance, node, pod) (quorumwatch_target_incomplete) > 0

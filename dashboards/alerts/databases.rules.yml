@@ -4,7 +4,10 @@ groups:
     rules:
       # A starting node syncs within seconds. A Mnesia partition never heals by itself.
       - alert: QuorumwatchMetadataSplit
-        expr: max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
+        expr: >-
+          max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split
+          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchSplitBrain", alertstate="firing", severity="critical"}
+          and on (instance) quorumwatch_causes_explain)) == 1
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -17,7 +20,8 @@ groups:
       # One alert per network partition, although both sides see it.
       - alert: QuorumwatchViewsDiffer
         expr: >-
-          max without (instance, node, pod, member) (quorumwatch_members_unseen) > 0
+          max without (instance, node, pod, member) (quorumwatch_members_unseen
+          unless on (instance, system, target) quorumwatch_explained{cause=~"host_partitioned|bad_path|monitor_isolated", member=""}) > 0
           unless on (system, target) quorumwatch_rabbitmq_metadata_split == 1
           unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
           unless on (system, target) quorumwatch_pacemaker_quorate == 0
@@ -46,7 +50,11 @@ groups:
       # Draining and joining take less than 5 minutes. A Galera donor counts as serving.
       - alert: QuorumwatchMemberNotServing
         expr: >-
-          min without (instance, node, pod) (quorumwatch_member_serving) == 0
+          min without (instance, node, pod) (quorumwatch_member_serving
+          unless on (instance, system, target, member) quorumwatch_explained{cause=~"host_partitioned|bad_path"}
+          unless on (instance, system, target) quorumwatch_explained{cause="monitor_isolated", member=""}
+          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
+          and on (instance) quorumwatch_causes_explain)) == 0
           unless on (system, target, member) quorumwatch_replication_link_up{system="zookeeper"} == 0
         for: 5m
         labels: {severity: warning}
@@ -59,8 +67,14 @@ groups:
 
       # Galera takes 5 s to detect a network partition, and a few more to form a new view.
       - alert: QuorumwatchNoMajority
-        expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
-        for: 30s
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_mysql_primary_components
+          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
+          and on (instance) quorumwatch_causes_explain)
+          unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) == 0
+        # Longer than that of QuorumwatchQuorumLost, which must fire first.
+        for: 45s
         labels: {severity: critical}
         annotations:
           summary: MySQL cluster has lost quorum (no primary component).
@@ -71,7 +85,10 @@ groups:
 
       # Members briefly report different views at every membership change.
       - alert: QuorumwatchGroupSplit
-        expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_mysql_primary_components
+          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchSplitBrain", alertstate="firing", severity="critical"}
+          and on (instance) quorumwatch_causes_explain)) > 1
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -145,7 +162,12 @@ groups:
 
       # A lease moves within 10 s.
       - alert: QuorumwatchRangesUnavailable
-        expr: max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
+        expr: >-
+          max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges
+          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
+          and on (instance) quorumwatch_causes_explain)
+          unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) > 0
         for: 2m
         labels: {severity: critical}
         annotations:

@@ -40,7 +40,12 @@ groups:
 
       # Nodes that start one at a time briefly have no quorum. Only a warning, because a partition with quorum keeps running.
       - alert: QuorumwatchPartitionWithoutQuorum
-        expr: min without (instance, node, pod) (quorumwatch_pacemaker_quorate) == 0
+        expr: >-
+          min without (instance, node, pod) (quorumwatch_pacemaker_quorate
+          unless on (instance, system, target, member) quorumwatch_explained{cause="host_partitioned"}
+          unless on (instance, system, target) quorumwatch_explained{cause="monitor_isolated", member=""}
+          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
+          and on (instance) quorumwatch_causes_explain)) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -166,6 +171,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been returning a stale address for {{ $labels.name }} for
             {{ $value | humanizeDuration }}.
+          cause: >-
+            {{ with printf "quorumwatch_dns_failover_age_seconds{system=%q,target=%q,name=%q} < %f + 120" $labels.system $labels.target
+            $labels.name $value | query }}The target that the name follows failed over {{ . | first | value | humanizeDuration }} ago.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
 
       # For servers whose SOA serials do not show which one is stale. Zone transfers take less than 10 minutes.
@@ -237,13 +245,22 @@ groups:
 
       # A member whose clock is behind accepts the certificate eventually, so that case fires only if the wait exceeds 15 minutes.
       - alert: QuorumwatchCertificateRefused
-        expr: max without (instance, node, pod) (quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or quorumwatch_certificate_refused_seconds > 900)
+        expr: >-
+          max without (instance, node, pod) ((quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or
+          quorumwatch_certificate_refused_seconds > 900)
+          unless on (instance, system, target, member) (quorumwatch_explained{cause="clock_skewed"}
+          and on (host) ALERTS{alertname="QuorumwatchHostClockSkewed", alertstate="firing", severity="critical"}))
+        # Leaves time for QuorumwatchHostClockSkewed to fire first.
+        for: 15s
         labels: {severity: critical}
         annotations:
           summary: Clock skew makes a member reject a valid TLS certificate.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: a certificate that is valid by the quorumwatch host's clock is {{ $labels.reason }}
             by the clock of {{ $labels.member }}. The member's next TLS handshake will fail.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
 
       # Allows time to reload the members one at a time.

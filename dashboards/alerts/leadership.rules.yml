@@ -13,6 +13,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to accept writes
             independently of each other, and neither is fenced. Writes accepted by one of them will be lost.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
       # Only Prometheus can raise this alert, because it needs the series of several daemons. Each of the leaders must be hidden from some
@@ -35,6 +38,9 @@ groups:
             | query | sortByLabel "instance" }} {{ .Labels.member }} is the leader as seen from
             {{ or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "" }}.{{ end }} Only one leader's writes will survive the end of the
             partition.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
 
       # A daemon on the minority side of a partition cannot see whether the leader was replaced. 5 s is one more probe round. A leader whose
@@ -52,6 +58,9 @@ groups:
             {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
             {{ $labels.member }} accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a
             new leader, these writes will be lost. Check them from another host.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
       # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
@@ -81,7 +90,9 @@ groups:
       # A stale Raft leader cannot commit, so only the clients connected to it are affected. 30 s is 15 times etcd's longest grace period
       # (two election timeouts of 1 s).
       - alert: QuorumwatchStaleLeader
-        expr: quorumwatch_split_brain{kind="fenced"} == 1
+        expr: >-
+          quorumwatch_split_brain{kind="fenced"} == 1
+          unless on (instance, system, target) quorumwatch_explained{cause="host_partitioned", member=""}
         for: 30s
         labels: {severity: warning}
         annotations:
@@ -95,8 +106,10 @@ groups:
       # s covers the slowest default, Redis Sentinel's 30 s.
       - alert: QuorumwatchNoLeader
         expr: >-
-          quorumwatch_leader_absent_seconds > quorumwatch_leader_absent_limit_seconds
-          or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds)
+          (quorumwatch_leader_absent_seconds > quorumwatch_leader_absent_limit_seconds
+          or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds))
+          unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
         labels: {severity: critical}
         annotations:
           summary: Cluster has no leader.
@@ -113,6 +126,9 @@ groups:
             {{- else }}Before you promote a member, make sure that the old leader has stopped.{{ end }}
             {{- else }}there has been no known leader for {{ $value | humanizeDuration }}, so
             {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.{{ end }}
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
       # Above 10 per minute, leadership changes faster than clients can follow.
@@ -124,6 +140,11 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} leader elections in the last
             minute. Check the members' network and disk latency first.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            {{- with printf "bottomk(1, quorumwatch_election_timeout_margin_ratio{system=%q,target=%q} < 1)" $labels.system $labels.target | query -}}
+            The round-trip time to {{ . | first | label "member" }} is too long for the election timeout.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
       # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
@@ -132,12 +153,18 @@ groups:
         expr: >-
           sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
           + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
+          unless on (instance, system, target) max_over_time(quorumwatch_explained{cause!~"clock_skewed|process_unresponsive", member=""}[15m])
         labels: {severity: warning}
         annotations:
           summary: Cluster has repeated unplanned leader elections.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} unplanned
             leader elections in the last 15 minutes.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            {{- with printf "bottomk(1, quorumwatch_election_timeout_margin_ratio{system=%q,target=%q} < 1)" $labels.system $labels.target | query -}}
+            The round-trip time to {{ . | first | label "member" }} is too long for the election timeout.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
       # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
@@ -152,7 +179,10 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
 
       - alert: QuorumwatchQuorumLost
-        expr: quorumwatch_quorum_failures_tolerated < 0
+        expr: >-
+          quorumwatch_quorum_failures_tolerated < 0
+          unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -167,6 +197,9 @@ groups:
             the cluster cannot
             {{- else }}fewer than a majority of the voters are up and can reach each other. The cluster cannot{{ end }}
             {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
       # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one,
@@ -174,6 +207,7 @@ groups:
       - alert: QuorumwatchQuorumAtRisk
         expr: >-
           quorumwatch_quorum_failures_tolerated == 0 and (quorumwatch_quorum_members > 2 or quorumwatch_quorum_expected_members > 2)
+          unless on (instance, system, target) quorumwatch_explained{cause!="clock_skewed", member=""}
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -184,7 +218,9 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
       - alert: QuorumwatchLeaderViewsDisagree
-        expr: quorumwatch_leader_views > 1
+        expr: >-
+          quorumwatch_leader_views > 1
+          unless on (instance, system, target) quorumwatch_explained{cause=~"host_partitioned|bad_path|monitor_isolated", member=""}
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -252,7 +288,10 @@ groups:
 
       # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
       - alert: QuorumwatchGossipViewsDiffer
-        expr: max without (member) (quorumwatch_gossip_disputed_members) > 0
+        expr: >-
+          max without (member) (quorumwatch_gossip_disputed_members) > 0
+          unless on (instance, system, target) quorumwatch_explained{cause=~"host_partitioned|bad_path|monitor_isolated", member=""}
+          unless on (system, target) (ALERTS{alertname="QuorumwatchViewsDiffer"} and on () quorumwatch_causes_explain)
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -271,6 +310,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader but does not hold the lock
             {{ $labels.scope }}. Stop this instance, because its work may be done twice.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
       # Locks usually have a TTL of 15 to 30 s, so after 1 minute every holder has lost its lock.
@@ -287,6 +329,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: no lock has been readable for more than 1 minute because of timeouts or server
             errors. Holders probably cannot renew their locks.{{ if eq $labels.system "kubernetes" }} Check the API servers' etcd.{{ end }}
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
       # Only a warning, because a wrong name looks the same as an application that is down.
@@ -325,4 +370,7 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
             failed in the last 15 minutes.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails

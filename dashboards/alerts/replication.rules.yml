@@ -5,7 +5,9 @@ groups:
   - name: quorumwatch-replication
     rules:
       - alert: QuorumwatchReplicationLinkDown
-        expr: min without (instance, node, pod) (quorumwatch_replication_link_up) == 0
+        expr: >-
+          min without (instance, node, pod) (quorumwatch_replication_link_up
+          unless on (instance, system, target, member) quorumwatch_explained{cause!="clock_skewed"}) == 0
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -22,8 +24,9 @@ groups:
       # A quorumwatch_threshold_* series exists only if `thresholds` sets it. Otherwise the default applies.
       - alert: QuorumwatchReplicationLag
         expr: >-
-          max without (instance, node, pod) (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
+          max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
           or (quorumwatch_replication_lag_seconds > 30 unless quorumwatch_threshold_replication_lag_seconds))
+          unless on (instance, system, target, member) quorumwatch_explained{cause!="clock_skewed"})
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -34,8 +37,12 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       - alert: QuorumwatchReplicationLagLong
         expr: >-
-          max without (instance, node, pod) (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
+          max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
           or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
+          unless on (instance, system, target, member) (quorumwatch_explained{cause="host_partitioned"}
+          and on (host) ALERTS{alertname="QuorumwatchHostPartitioned", alertstate="firing", severity="critical"})
+          unless on (instance, system, target, member) (quorumwatch_explained{cause="monitor_isolated"}
+          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"}))
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -54,6 +61,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written
             only to the older of two leaders. Save these writes now, because they are lost when that member starts to follow the new leader.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
       # PostgreSQL commits with synchronous_commit=local never wait, however few standbys there are.
@@ -67,6 +77,9 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for
             {{ if eq $labels.system "mysql" }}a semi-synchronous replica, or for the binary log's disk. The status page shows which.
             {{- else }}synchronous standbys that are missing or not responding.{{ end }}
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
       # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
       - alert: QuorumwatchSemiSyncFallback

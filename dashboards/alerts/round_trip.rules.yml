@@ -4,17 +4,27 @@ groups:
   - name: quorumwatch-round-trip
     rules:
       - alert: QuorumwatchPacketLoss
-        expr: quorumwatch_rtt_loss_confirmed{direction="any"} == 1
+        expr: >-
+          quorumwatch_rtt_loss_confirmed{direction="any"} == 1
+          unless on (instance, system, target, member) quorumwatch_explained{cause=~"host_unreachable|monitor_isolated"}
         labels: {severity: warning}
         annotations:
           summary: Packet loss on the network path to a member.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: packet loss of about 1% or more is confirmed to or from {{ $labels.member }}
             ({{ $labels.method }}). quorumwatch_rtt_loss_direction_ratio shows the direction.
+          effects: >-
+            {{ range printf "quorumwatch_member_up{instance=%q,system=%q,target=%q,member=%q}" $labels.instance $labels.system $labels.target $labels.member | query }}
+            {{- range printf "sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!='planned',instance=%q}[15m])) >= 1 and on (system, target) quorumwatch_cause_info{cause='bad_path',host=%q}"
+            $labels.instance .Labels.host | query | sortByLabel "target" -}}
+            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
       # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
       - alert: QuorumwatchHeavyPacketLoss
-        expr: quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
+        expr: >-
+          quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
+          unless on (instance, system, target, member) (quorumwatch_explained{cause="monitor_isolated"}
+          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -22,11 +32,18 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the packets to {{ $labels.member }} are lost
             ({{ $labels.method }}, at least 100 packets in the last minute).
+          effects: >-
+            {{ range printf "quorumwatch_member_up{instance=%q,system=%q,target=%q,member=%q}" $labels.instance $labels.system $labels.target $labels.member | query }}
+            {{- range printf "sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!='planned',instance=%q}[15m])) >= 1 and on (system, target) quorumwatch_cause_info{cause='bad_path',host=%q}"
+            $labels.instance .Labels.host | query | sortByLabel "target" -}}
+            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
       # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
       # election.
       - alert: QuorumwatchElectionMarginLow
-        expr: quorumwatch_election_timeout_margin_ratio < 1.5
+        expr: >-
+          quorumwatch_election_timeout_margin_ratio < 1.5
+          unless on (instance, system, target, member) max_over_time(quorumwatch_explained{cause="bad_path"}[5m])
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -36,7 +53,9 @@ groups:
             minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
       - alert: QuorumwatchHeartbeatMarginLow
-        expr: quorumwatch_heartbeat_margin_ratio < 1
+        expr: >-
+          quorumwatch_heartbeat_margin_ratio < 1
+          unless on (instance, system, target, member) max_over_time(quorumwatch_explained{cause="bad_path"}[5m])
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -71,6 +71,9 @@ _ROUND_TRIPS = _CLOCKS - {"host"} | {"zookeeper", "kafka", "cockroachdb", "appli
 # The systems that can raise the remaining alerts on signals, for the manual. Their runbooks need no section per system.
 _WITHOUT_SECTIONS = {
     **dict.fromkeys(("ClockSkewed", "ClockUnproved", "ClockStepped"), _CLOCKS),
+    "HostClockSkewed": _CLOCKS - {"host"},
+    "HostPartitioned": _LEADERS | {"cassandra", "cockroachdb"},
+    **dict.fromkeys(("HostUnreachable", "MonitorIsolated"), _ROUND_TRIPS | {"dns", "certificates"}),
     **dict.fromkeys(("ClocksApart", "ClockOutlier", "OwnClockOutlier"), _CLOCKS - {"host"}),
     **dict.fromkeys(("PacketLoss", "HeavyPacketLoss", "MethodDegraded"), {"nodes"}),
     **dict.fromkeys(("LeaderWithoutLock", "LeaderStalled"), {"application"}),

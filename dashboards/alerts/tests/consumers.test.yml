@@ -44,6 +44,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
+              cause: ""
               description: "kafka broken: group shop has active members but has committed nothing on orders for several minutes, despite a backlog."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
               summary: "Consumer group is connected but not making progress."
@@ -105,6 +106,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
+              cause: ""
               description: "kafka broken: shop is 11m 40s behind on orders."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
               summary: "Consumer lag exceeds the warning threshold."
@@ -138,6 +140,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
+              cause: ""
               description: "kafka broken: in the last 15 minutes, about 10 messages of orders were deleted before group shop consumed them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."
@@ -168,6 +171,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "kafka broken: 2 partition(s) have no live leader and cannot be read or written."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless"
               summary: "Kafka partitions are offline (no leader)."
@@ -228,6 +232,7 @@ tests:
         exp_alerts: &moves
           - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "moves", topic: "orders"}
             exp_annotations:
+              cause: ""
               description: "kafka moves: shop is 11m 40s behind on orders."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
               summary: "Consumer lag exceeds the warning threshold."
@@ -269,6 +274,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "g", severity: "warning", system: "kafka", target: "strict", team: "a", topic: "t"}
             exp_annotations:
+              cause: ""
               description: "kafka strict: g is 45s behind on t."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
               summary: "Consumer lag exceeds the warning threshold."
@@ -285,6 +291,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "g", severity: "critical", system: "kafka", target: "strict", team: "a", topic: "t"}
             exp_annotations:
+              cause: ""
               description: "kafka strict: g is 2m 30s behind on t."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
               summary: "Consumer lag exceeds the critical threshold."
@@ -335,6 +342,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "bus", system: "nats", consumer_group: "workers", topic: "jobs"}
             exp_annotations:
+              cause: ""
               description: "nats bus: in the last 15 minutes, at least 10 messages of jobs were deleted before group workers consumed them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."

@@ -14,6 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: every probe has failed for more than 1 minute. Other alerts for this target cannot be evaluated until a member responds."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
               summary: "All members of the target are unreachable."
@@ -53,11 +54,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: 10.0.0.2:2379 failed 100% of its probes in the last 5 minutes (reason: refused). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
           - exp_labels: {severity: "warning", system: "etcd", target: "once a minute", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
+              cause: ""
               description: "etcd once a minute: 10.0.0.2:2379 failed 100% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
@@ -66,11 +69,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: 10.0.0.2:2379 failed 100% of its probes in the last 5 minutes (reason: refused). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
           - exp_labels: {severity: "warning", system: "etcd", target: "once a minute", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
+              cause: ""
               description: "etcd once a minute: 10.0.0.2:2379 failed 100% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
@@ -90,6 +95,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "flaky", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
+              cause: ""
               description: "etcd flaky: 10.0.0.2:2379 failed 50% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
@@ -98,6 +104,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "flaky", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
+              cause: ""
               description: "etcd flaky: 10.0.0.2:2379 failed 50% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."
@@ -106,6 +113,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "flaky", member: "10.0.0.2:2379", host: "10.0.0.2"}
             exp_annotations:
+              cause: ""
               description: "etcd flaky: 10.0.0.2:2379 failed 50% of its probes in the last 5 minutes (reason: timeout). The target's status page shows the full error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
               summary: "A member of the target is unreachable."

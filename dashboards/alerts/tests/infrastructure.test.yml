@@ -165,6 +165,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "dns", member: "n1", name: "db.example"}
             exp_annotations:
+              cause: ""
               description: "dns broken: n1 has been returning a stale address for db.example for 1m 30s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
               summary: "DNS name still resolves to the old address."
@@ -329,6 +330,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", reason: "expired"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: a certificate that is valid by the quorumwatch host's clock is expired by the clock of n1. The member's next TLS handshake will fail."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
               summary: "Clock skew makes a member reject a valid TLS certificate."

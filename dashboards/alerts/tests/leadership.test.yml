@@ -14,6 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: {kind: "unfenced", severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: two members are proven to accept writes independently of each other, and neither is fenced. Writes accepted by one of them will be lost."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
               summary: "Two leaders are accepting writes at the same time (split brain)."
@@ -59,6 +60,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: there has been no known leader for 1m 0s, so writes fail."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
               summary: "Cluster has no leader."
@@ -74,6 +76,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken", window: "1m"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: 12 leader elections in the last minute. Check the members' network and disk latency first."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
               summary: "Cluster has more than 10 leader elections per minute."
@@ -95,11 +98,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: about 4 unplanned leader elections in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               summary: "Cluster has repeated unplanned leader elections."
           - exp_labels: {severity: "warning", system: "nats", target: "flapping"}
             exp_annotations:
+              cause: ""
               description: "nats flapping: about 3 unplanned leader elections in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               summary: "Cluster has repeated unplanned leader elections."
@@ -130,6 +135,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "etcd broken: fewer than a majority of the voters are up and can reach each other. The cluster cannot commit writes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost"
               summary: "Cluster has lost quorum."
@@ -314,6 +320,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a", scope: "jobs"}
             exp_annotations:
+              cause: ""
               description: "application broken: a reports that it is the leader but does not hold the lock jobs. Stop this instance, because its work may be done twice."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
               summary: "An instance is acting as leader without holding its lock."
@@ -366,6 +373,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "kubernetes"}
             exp_annotations:
+              cause: ""
               description: "kubernetes broken: no lock has been readable for more than 1 minute because of timeouts or server errors. Holders probably cannot renew their locks. Check the API servers' etcd."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable"
               summary: "Lock reads are failing or timing out."
@@ -417,6 +425,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "consul"}
             exp_annotations:
+              cause: ""
               description: "consul broken: 50% of the attempts to acquire and release a lock failed in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
               summary: "Lock canary cannot acquire locks in time."
@@ -433,6 +442,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "consul", target: "t", scope: "quick"}
             exp_annotations:
+              cause: ""
               description: "consul t quick: there has been no known leader for 30s, so the leader's work is not being done."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
               summary: "Cluster has no leader."

@@ -18,16 +18,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: redis, target: scraped, member: "m1:6379", instance: "m1:10979"}
             exp_annotations:
+              cause: ""
               summary: &isolated A leader accepts writes while it is cut off from the majority.
               description: "redis scraped: as seen from m1, m1:6379 accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a new leader, these writes will be lost. Check them from another host."
               runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
           - exp_labels: {severity: critical, system: redis, target: pod, member: "m1:6379", instance: "10.4.0.7:10979", node: worker-1}
             exp_annotations:
+              cause: ""
               summary: *isolated
               description: "redis pod: as seen from worker-1, m1:6379 accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a new leader, these writes will be lost. Check them from another host."
               runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
           - exp_labels: {severity: critical, system: redis, target: standalone, member: "m1:6379"}
             exp_annotations:
+              cause: ""
               summary: *isolated
               description: "redis standalone: as seen from db-1, m1:6379 accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a new leader, these writes will be lost. Check them from another host."
               runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
@@ -58,6 +61,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: redis, target: split}
             exp_annotations:
+              cause: ""
               summary: Daemons on different sides of a partition see different leaders (split brain).
               description: "redis split: 2 members are leaders at the same time, and none is fenced. m1:6379 is the leader as seen from m1. m2:6379 is the leader as seen from m2. Only one leader's writes will survive the end of the partition."
               runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
@@ -84,16 +88,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: postgres, target: cut, instance: "m2:10979"}
             exp_annotations:
+              cause: ""
               summary: Cluster has no leader.
               description: "postgres cut: as seen from m2, there has been no known leader for 1m 0s. No response from m1:5432. Another daemon reports that m1:5432 is the leader, so do not promote another member."
               runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
           - exp_labels: {severity: critical, system: etcd, target: alone, instance: "m1:10979"}
             exp_annotations:
+              cause: ""
               summary: Cluster has no leader.
               description: "etcd alone: as seen from m1, there has been no known leader for 1m 0s. No response from m2:2379, m3:2379. Before you promote a member, make sure that the old leader has stopped."
               runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
           - exp_labels: {severity: critical, system: etcd, target: leaderless, instance: "m2:10979"}
             exp_annotations:
+              cause: ""
               summary: Cluster has no leader.
               description: "etcd leaderless: there has been no known leader for 1m 0s, so writes fail."
               runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
@@ -102,6 +109,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: redis, target: cut, instance: "m1:10979"}
             exp_annotations:
+              cause: ""
               summary: Cluster has lost quorum.
               description: "redis cut: as seen from m1, fewer than a majority of the voters are up and can reach each other. No response from m2:26379, m3:26379. Unless they are running and have a majority, the cluster cannot fail over."
               runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost

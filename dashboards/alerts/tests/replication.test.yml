@@ -59,6 +59,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "redis", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "redis broken: 4kiB were written only to the older of two leaders. Save these writes now, because they are lost when that member starts to follow the new leader."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
               summary: "A former leader has writes that the new leader does not have."
@@ -74,6 +75,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:5432", severity: "critical", system: "postgres", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "postgres broken: 3 commit(s) on db1:5432 are waiting for synchronous standbys that are missing or not responding."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
               summary: "Commits on the database primary are hanging."
@@ -154,6 +156,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:3306", severity: "critical", system: "mysql", target: "broken"}
             exp_annotations:
+              cause: ""
               description: "mysql broken: 3 commit(s) on db1:3306 are waiting for a semi-synchronous replica, or for the binary log's disk. The status page shows which."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
               summary: "Commits on the database primary are hanging."

@@ -14,6 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: {direction: "any", member: "n2", method: "stamp", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
+              effects: ""
               description: "nodes broken: packet loss of about 1% or more is confirmed to or from n2 (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
               summary: "Packet loss on the network path to a member."
@@ -34,6 +35,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "stamp", severity: "critical", system: "nodes", target: "broken"}
             exp_annotations:
+              effects: ""
               description: "nodes broken: 50% of the packets to n2 are lost (stamp, at least 100 packets in the last minute)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
               summary: "Packet loss to a member exceeds 20%."

@@ -1,0 +1,295 @@
+# Causes: their alerts, what is folded under them, and what alerts say about them. tests/e2e/causes_test.py does the same with real faults.
+rule_files:
+  - ../daemon.rules.yml
+  - ../clock.rules.yml
+  - ../leadership.rules.yml
+  - ../databases.rules.yml
+  - ../replication.rules.yml
+  - ../infrastructure.rules.yml
+  - ../consumers.rules.yml
+  - ../round_trip.rules.yml
+evaluation_interval: 15s
+group_eval_order: [quorumwatch-daemon, quorumwatch-clock, quorumwatch-leadership]
+tests:
+  - name: an unreachable host is one alert for each team, whichever daemons see it
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h",team="x",instance="1"}', values: "1x40"}
+      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h",team="x",instance="2"}', values: "1x40"}
+      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h",team="y",instance="1"}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="host_unreachable",host="h",reason="Host h is down or cut off."}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="redis",target="b",cause="host_unreachable",host="h",reason="Host h is down or cut off."}', values: "1x40"}
+    promql_expr_test:
+      - expr: count by (alertname, team) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+    alert_rule_test:
+      - alertname: QuorumwatchHostUnreachable
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, cause: host_unreachable, host: h, team: x}
+            exp_annotations:
+              description: "Host h is down or cut off. None of its endpoints has responded for 5 minutes. Affected targets: etcd a, redis b."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable"
+              summary: "A host is unreachable."
+          - exp_labels: {severity: warning, cause: host_unreachable, host: h, team: y}
+            exp_annotations:
+              description: "Host h is down or cut off. None of its endpoints has responded for 5 minutes. Affected targets: etcd a, redis b."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable"
+              summary: "A host is unreachable."
+  - name: a partition folds symptoms, but neither damage nor another member
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause{cause="host_partitioned",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="host_partitioned",host="h",reason="Host h is cut off."}', values: "1x40"}
+      - {series: 'quorumwatch_explained{system="etcd",target="a",cause="host_partitioned",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_explained{system="etcd",target="a",member="h:1",cause="host_partitioned",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x40"}
+      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="other:1"}', values: "0x40"}
+      - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "0x5 700x35"}
+      - {series: 'quorumwatch_leader_views{system="etcd",target="a"}', values: "2x40"}
+      - {series: 'quorumwatch_split_brain_diverged_bytes{system="etcd",target="a",member="h:1"}', values: "1x40"}
+    promql_expr_test:
+      - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchHostPartitioned"}', value: 1}
+          - {labels: '{alertname="QuorumwatchDivergedWrites",member="h:1"}', value: 1}
+          - {labels: '{alertname="QuorumwatchReplicationLinkDown",member="other:1"}', value: 1}
+    alert_rule_test:
+      - alertname: QuorumwatchHostPartitioned
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, cause: host_partitioned, host: h}
+            exp_annotations:
+              description: "Host h is cut off. Its members may serve stale data. Affected targets: etcd a."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned"
+              summary: "A host is cut off from its peers (network partition)."
+  - name: an isolated monitor folds its own conclusions only
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause{cause="monitor_isolated",instance="1"}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",instance="1",cause="monitor_isolated",reason="No other host responds."}', values: "1x40"}
+      - {series: 'quorumwatch_explained{system="etcd",target="a",cause="monitor_isolated",instance="1"}', values: "1x40"}
+      - {series: 'quorumwatch_probe_success{system="etcd",target="a",instance="1"}', values: "0x40"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="etcd",target="a",instance="1"}', values: "-1x40"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="etcd",target="a",instance="2"}', values: "-1x40"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchMonitorIsolated",instance="1"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",instance="2"}', value: 1}
+    alert_rule_test:
+      - alertname: QuorumwatchMonitorIsolated
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, cause: monitor_isolated, instance: "1"}
+            exp_annotations:
+              description: "No other host responds. Their state is unknown to this daemon. Affected targets: etcd a."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated"
+              summary: "quorumwatch cannot reach any other host."
+  - name: a short loss of the network pages nobody
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause{cause="monitor_isolated",instance="1"}', values: "1 1 stale"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15s
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 45s
+        exp_samples: []
+  - name: a wrong clock is one alert
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause{cause="clock_skewed",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_explained{system="etcd",target="a",member="h:1",cause="clock_skewed",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="h:1",state="proved_skewed"}', values: "1x40"}
+      - {series: 'quorumwatch_certificate_refused_seconds{system="etcd",target="a",member="h:1",reason="expired"}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="clock_skewed",host="h",reason="The clock of host h is 5 min ahead."}', values: "1x40"}
+    promql_expr_test:
+      - expr: count by (alertname, host) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchHostClockSkewed",host="h"}', value: 1}
+    alert_rule_test:
+      - alertname: QuorumwatchHostClockSkewed
+        eval_time: 0m
+        exp_alerts:
+          - exp_labels: {severity: critical, cause: clock_skewed, host: h}
+            exp_annotations:
+              description: "The clock of host h is 5 min ahead. Leases, timestamps and TLS on that host are unreliable. Affected targets: etcd a."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed"
+              summary: "A host's clock disagrees with the majority of hosts."
+  - name: critical symptoms page while the alert of their cause is not firing
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_explained{system="etcd",target="a",member="h:1",cause="clock_skewed",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="h:1",state="proved_skewed"}', values: "1x40"}
+      - {series: 'quorumwatch_certificate_refused_seconds{system="etcd",target="a",member="h:1",reason="expired"}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="clock_skewed",host="h",reason="The clock of host h is 5 min ahead."}', values: "1x40"}
+      - {series: 'quorumwatch_explained{system="etcd",target="a",cause="monitor_isolated",instance="1"}', values: "1x40"}
+      - {series: 'quorumwatch_probe_success{system="etcd",target="a",instance="1"}', values: "0x40"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchClockSkewed",target="a"}', value: 1}
+          - {labels: '{alertname="QuorumwatchCertificateRefused",target="a"}', value: 1}
+          - {labels: '{alertname="QuorumwatchTargetDown",target="a"}', value: 1}
+  - name: synonyms fold under the general alert with causes.explain
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_causes_explain{instance="1"}', values: "1x40"}
+      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="folded",instance="1"}', values: "0x40"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="mysql",target="folded",instance="1"}', values: "-1x40"}
+      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="without_explain",instance="2"}', values: "0x40"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="mysql",target="without_explain",instance="2"}', values: "-1x40"}
+      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="split",instance="1"}', values: "2x40"}
+      - {series: 'quorumwatch_split_brain{system="mysql",target="split",instance="1",kind="unfenced"}', values: "1x40"}
+      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="alone",instance="1"}', values: "2x40"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="folded"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="without_explain"}', value: 1}
+          - {labels: '{alertname="QuorumwatchSplitBrain",target="split"}', value: 1}
+          - {labels: '{alertname="QuorumwatchGroupSplit",target="alone"}', value: 1}
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="folded"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="without_explain"}', value: 1}
+          - {labels: '{alertname="QuorumwatchNoMajority",target="without_explain"}', value: 1}
+          - {labels: '{alertname="QuorumwatchSplitBrain",target="split"}', value: 1}
+          - {labels: '{alertname="QuorumwatchGroupSplit",target="alone"}', value: 1}
+  - name: the clock of an unreachable member is not reported
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_causes_explain', values: "1x80"}
+      - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="dead",state="cannot_prove"}', values: "1x80"}
+      - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="alive",state="cannot_prove"}', values: "1x80"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="a",member="dead"}', values: "0x80"}
+    promql_expr_test:
+      - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchClockUnproved",member="alive"}', value: 1}
+  - name: damage names its cause, and a wrong clock is none
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_leader_absent_seconds{system="etcd",target="a"}', values: "60x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="host_unreachable",host="h",reason="Host h is down or cut off."}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="clock_skewed",host="g",reason="The clock is wrong."}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="b",cause="host_unreachable",host="i",reason="Host i is unreachable."}', values: "1x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchNoLeader
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: etcd, target: a}
+            exp_annotations:
+              cause: "Host h is down or cut off. "
+              description: "etcd a: there has been no known leader for 1m 0s, so writes fail."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
+              summary: "Cluster has no leader."
+  - name: elections name a bad path and the election timeout
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_leader_elections_recent{system="etcd",target="a",window="1m"}', values: "12x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="bad_path",host="h",reason="The network path to h is slow."}', values: "1x40"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="a",member="h:1"}', values: "0.2x40"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="a",member="g:1"}', values: "5x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchElectionStorm
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: etcd, target: a, window: 1m}
+            exp_annotations:
+              cause: "The network path to h is slow. The round-trip time to h:1 is too long for the election timeout."
+              description: "etcd a: 12 leader elections in the last minute. Check the members' network and disk latency first."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
+              summary: "Cluster has more than 10 leader elections per minute."
+  - name: lock timeouts name a slow path
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_lock_canary_failures_total{system="etcd",target="a"}', values: "0+1x40"}
+      - {series: 'quorumwatch_lock_canary_attempts_total{system="etcd",target="a"}', values: "0+2x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="bad_path",host="h",reason="The network path to h is slow."}', values: "1x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchLockCanaryFails
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: etcd, target: a}
+            exp_annotations:
+              cause: "The network path to h is slow. "
+              description: "etcd a: 50% of the attempts to acquire and release a lock failed in the last 15 minutes."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
+              summary: "Lock canary cannot acquire locks in time."
+  - name: a rejected certificate names the wrong clock
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_certificate_refused_seconds{system="etcd",target="a",member="h:1",reason="expired"}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="clock_skewed",host="h",reason="The clock of host h is 5 min ahead."}', values: "1x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchCertificateRefused
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: etcd, target: a, member: "h:1", reason: expired}
+            exp_annotations:
+              cause: "The clock of host h is 5 min ahead. "
+              description: "etcd a: a certificate that is valid by the quorumwatch host's clock is expired by the clock of h:1. The member's next TLS handshake will fail."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
+              summary: "Clock skew makes a member reject a valid TLS certificate."
+  - name: consumer lag names missing leaders and the rebalances of its own group
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="a",consumer_group="g",topic="t"}', values: "700x40"}
+      - {series: 'quorumwatch_kafka_partitions_leaderless{system="kafka",target="a"}', values: "1x40"}
+      - {series: 'quorumwatch_consumer_rebalances_total{system="kafka",target="a",consumer_group="g"}', values: "0+1x40"}
+      - {series: 'quorumwatch_consumer_rebalances_total{system="kafka",target="a",consumer_group="other"}', values: "0+1x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchConsumerLagging
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: kafka, target: a, consumer_group: g, topic: t}
+            exp_annotations:
+              cause: "The cluster has partitions without a leader. The consumer group keeps rebalancing. "
+              description: "kafka a: g is 11m 40s behind on t."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
+              summary: "Consumer lag exceeds the warning threshold."
+  - name: packet loss lists the elections behind the path
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_rtt_loss_confirmed{system="nodes",target="mesh",member="h",direction="any",method="stamp"}', values: "1x40"}
+      - {series: 'quorumwatch_member_up{system="nodes",target="mesh",member="h",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="bad_path",host="h",reason="The network path to h is slow."}', values: "1x40"}
+      - {series: 'quorumwatch_leader_elections_total{system="etcd",target="a",cause="unplanned"}', values: "0x10 4x70"}
+      - {series: 'quorumwatch_leader_elections_total{system="etcd",target="elsewhere",cause="unplanned"}', values: "0x10 4x70"}
+    alert_rule_test:
+      - alertname: QuorumwatchPacketLoss
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: nodes, target: mesh, member: h, direction: any, method: stamp}
+            exp_annotations:
+              effects: "etcd a has a member behind this path and had about 4 elections in 15 minutes. "
+              description: "nodes mesh: packet loss of about 1% or more is confirmed to or from h (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
+              summary: "Packet loss on the network path to a member."
+  - name: a stale DNS answer names the failover
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_dns_behind_seconds{system="dns",target="a",name="db",member="r"}', values: "100x40"}
+      - {series: 'quorumwatch_dns_failover_budget_seconds{system="dns",target="a",name="db"}', values: "30x40"}
+      - {series: 'quorumwatch_dns_failover_age_seconds{system="dns",target="a",name="db"}', values: "100x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchDnsBehind
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: dns, target: a, name: db, member: r}
+            exp_annotations:
+              cause: "The target that the name follows failed over 1m 40s ago."
+              description: "dns a: r has been returning a stale address for db for 1m 40s."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
+              summary: "DNS name still resolves to the old address."
