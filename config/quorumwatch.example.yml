@@ -88,6 +88,13 @@ targets:
     methods: [stamp, icmp]
     # zones: {10.0.0.1: rack-a, 10.0.0.2: rack-b, 10.0.0.3: rack-c}
 
+# One alert for a failed host instead of one for each symptom.
+causes: {explain: true}
+
+# Joins several addresses or names into one machine. Without an entry, each address is a machine of its own.
+# hosts:
+#   db-1: [10.0.2.1, db-1.internal]
+
 # Answers round-trip packets from the other nodes. Port 862 requires CAP_NET_BIND_SERVICE. Allow only those nodes in the firewall.
 reflector:
   listen: ["0.0.0.0:862", "[::]:862"]

@@ -99,6 +99,7 @@ class Writer {
     out_ = kHead;
     for (const auto& problem : view.problems) add_comment("", "INCOMPLETE: " + problem + ".", out_);
     if (!view.problems.empty()) out_ += '\n';
+    out_ += "# One alert for a failed host instead of one for each symptom.\ncauses: {explain: true}\n\n";
     out_ += "targets:\n  # This host: clock and TCP retransmissions.\n";
     out_ += fmt::format("  - system: host\n    name: {}\n", scalar(safe_name(view.name, "this-host")));
     for (auto& finding : findings) add(finding);

@@ -30,8 +30,8 @@ STOPS = {
     "link-delay": ("mesh-1", "nodes/mesh", "the round-trip time to node-2 is 40 ms", "QuorumwatchRoundTripSlow, 5 min"),
     "link-asymmetric": ("mesh-1", "nodes/mesh", "the clock's error bound grows, with no false skew", "QuorumwatchRoundTripSlow, 5 min"),
     "cpu-starved-peer": ("mesh-1", "nodes/mesh", "the peer replies late; round-trip time is unchanged", "QuorumwatchRoundTripSlow, 5 min"),
-    "clock-skew": ("quorumwatch", "clocks/time", "an offset of +750 ms, and which clock is the outlier", "QuorumwatchClockSkewed, 10 s"),
-    "clock-step": ("quorumwatch", "clocks/time", "which clock was stepped by 30 s", "QuorumwatchClockStepped, immediately"),
+    "clock-skew": ("quorumwatch", "clocks/time", "an offset of +750 ms, and which clock is the outlier", "QuorumwatchHostClockSkewed, seconds"),
+    "clock-step": ("quorumwatch", "clocks/time", "which clock was stepped by 30 s", "QuorumwatchHostClockSkewed, seconds"),
 }
 
 
