@@ -38,7 +38,9 @@ def _parser(arguments):
     def verb(name, text):
         return what.add_parser(name, help=text)
 
-    up = verb("up", "start a cluster and wait until it works").add_subparsers(dest="system", required=True)
+    start_cluster = verb("up", "start a cluster and wait until it works")
+    start_cluster.add_argument("--share", metavar="HOST,...", help="run the servers on these existing hosts, one on each")
+    up = start_cluster.add_subparsers(dest="system", required=True)
     for system in systems.NAMES:
         options = up.add_parser(system)
         if system in arguments:

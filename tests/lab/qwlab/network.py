@@ -22,6 +22,7 @@ class Network:
         self.bridge = f"qw{lab_id}"
         self.prefix = None
         self.hosts = {}
+        self.to_share = []  # The next nodes are other names for these hosts.
         self._next = {"node": 1, "watcher": 100}
         self._cuts = {}
 
@@ -43,6 +44,9 @@ class Network:
 
     def add_host(self, name, kind="node"):
         """Makes a namespace with an address of its own; returns the address."""
+        if kind == "node" and self.to_share:
+            self.hosts[name] = self.hosts[self.to_share.pop(0)]
+            return self.hosts[name]["address"]
         number = self._next[kind]
         if (kind == "node" and number > 99) or number > 199:
             raise LabError(f"{name}: the lab's subnet is full")

@@ -13,6 +13,7 @@ def carry_out(keeper, request):
 
 
 def _up(keeper, options):
+    keeper.network.to_share = [_host_of(keeper, host) for host in options.share.split(",")] if options.share else []
     return {"started": systems.module(options.system).up(keeper, options)}
 
 
