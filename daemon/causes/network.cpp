@@ -17,7 +17,9 @@ constexpr double kSevereRttSeconds = 0.4;
 
 bool is_rejoining(const Hosts& hosts, const TargetState& target) {
   return std::ranges::any_of(target.members, [&](const MemberState& member) {
-    return member.host == target.lone_host && member.last_down && hosts.now - *member.last_down < kRejoining;
+    // When the daemon's own host rejoins, it is the other hosts that seem to return.
+    const bool concerned = member.host == target.lone_host || target.lone_host == hosts.own;
+    return concerned && member.last_down && hosts.now - *member.last_down < kRejoining;
   });
 }
 
