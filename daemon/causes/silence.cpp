@@ -141,12 +141,14 @@ std::optional<Cause> unresponsive(const Hosts& hosts, const Endpoints& neighbour
 void find_isolated_monitor(const Hosts& hosts, Causes& out) {
   Cause cause{.kind = Kind::monitor_isolated, .host = std::string(hosts.own)};
   std::vector<std::string_view> silent_hosts;
+  SteadyTime all_silent_since;
   for (const auto& [name, endpoints] : hosts.by_name) {
     if (name == hosts.own) continue;
     const auto silent = silence_of(hosts, endpoints);
     if (!silent.empty()) {
       silent_hosts.push_back(name);
       cause.since = std::max(cause.since, silent.front().member->silent.began);
+      all_silent_since = std::max(all_silent_since, silent.front().member->silent.since);
     } else if (std::ranges::any_of(endpoints, [&](const Endpoint& one) {
                  return one.member->proves_host_alive() && hosts.now - one.member->probed <= kReplyIsRecent;
                })) {
@@ -154,6 +156,13 @@ void find_isolated_monitor(const Hosts& hosts, Causes& out) {
     }
   }
   if (silent_hosts.size() < 2) return;
+  // With a long interval or timeout no reply is recent, but one from after the silence began still counts.
+  for (const auto& [name, endpoints] : hosts.by_name) {
+    if (name != hosts.own && std::ranges::any_of(endpoints, [&](const Endpoint& one) {
+          return one.member->proves_host_alive() && one.member->probed >= all_silent_since;
+        }))
+      return;
+  }
   const auto is_out_of_reach = [&](const MemberState& member) {
     return member.silent && (hosts.own.empty() || member.host != hosts.own);
   };
