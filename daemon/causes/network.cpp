@@ -19,7 +19,7 @@ bool is_rejoining(const Hosts& hosts, const TargetState& target) {
   return std::ranges::any_of(target.members, [&](const MemberState& member) {
     // When the daemon's own host rejoins, it is the other hosts that seem to return.
     const bool concerned = member.host == target.lone_host || target.lone_host == hosts.own;
-    return concerned && member.last_down && hosts.now - *member.last_down < kRejoining;
+    return concerned && (member.joining || (member.last_down && hosts.now - *member.last_down < kRejoining));
   });
 }
 

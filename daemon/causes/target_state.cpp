@@ -59,6 +59,7 @@ void list_members(TargetState& target, const Round& round) {
     const auto* known = target.find(name);
     auto& member = members.emplace_back(known != nullptr ? *known : MemberState());
     member.name = name;
+    if (known == nullptr) member.joining = !target.members.empty();
     const auto host = machine_of(round.tuning.get(), name);
     member.host = is_loopback_name(host) ? "" : host;
   }
@@ -185,6 +186,7 @@ void extend_streaks(MemberState& member, const Round& round, bool own_clock_wron
   member.silent.note(silent, round);
   member.down.note(silent || member.failure == ErrorKind::refused, round);
   if (member.down) member.last_down = round.finished;
+  member.joining = member.joining && member.in_trouble();
   if (!member.failure) member.led = member.standing.leads;
   member.wrong_clock.note(member.clock.skewed && member.clock.outlier && !own_clock_wrong, round);
   // A starved peer drops packets itself. It does not make the wire slow: its delay is measured separately.

@@ -47,8 +47,9 @@ struct MemberState {
   std::string name;
   std::string host;  ///< empty if its address does not identify a machine
   bool may_lead = false;
-  bool pinged = false;  ///< it is a peer of packet trains rather than a server
-  bool led = false;     ///< when it last responded
+  bool pinged = false;   ///< it is a peer of packet trains rather than a server
+  bool joining = false;  ///< it was added to a running target and has not been healthy yet
+  bool led = false;      ///< when it last responded
 
   SteadyTime probed;  ///< before the round if that repeats an earlier reading, as for NTP servers
   std::optional<ErrorKind> failure;
