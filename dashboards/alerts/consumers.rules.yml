@@ -61,7 +61,7 @@ groups:
             {{ $labels.topic }} more slowly than messages are produced.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
       # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
-      # A queue whose status raises an alert is not reported twice. A configured threshold applies in both cases.
+      # With `causes.explain`, a queue whose status raises an alert is not reported twice. A configured threshold applies in both cases.
       - alert: QuorumwatchConsumerLagging
         expr: >-
           max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
@@ -69,7 +69,9 @@ groups:
           unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
           and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
           unless on (system, target, consumer_group, topic)
-          quorumwatch_consumer_status{system!="kafka", status=~"stopped|stalled|poison|unattended|abandoned"} == 1))
+          (ALERTS{system!="kafka", alertstate="firing",
+          alertname=~"Quorumwatch(ConsumerStopped|ConsumerStalled|ConsumerPoisoned|QueueUnattended|MessagesAbandoned)"}
+          and on () quorumwatch_causes_explain)))
         for: 5m
         labels: {severity: warning}
         annotations:
