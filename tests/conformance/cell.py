@@ -27,8 +27,8 @@ class Cell:
     fresh: str = ""  # of a daemon that started during the fault, without stored state
 
     def messages(self):
-        """The warnings and errors of all probe rounds."""
-        found = re.findall(r"(?m)^(?:warning .*?\btext|(?:unanswered|round) .*?\breason)=(\S+)", self.watched)
+        """The warnings, errors and details of all probe rounds."""
+        found = re.findall(r"(?m)^(?:warning .*?\btext|reading .*?\bdetail|(?:unanswered|round) .*?\breason)=(\S+)", self.watched)
         return sorted({urllib.parse.unquote(text) for text in found})
 
     def save(self, directory=RECORDINGS):

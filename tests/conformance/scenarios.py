@@ -38,7 +38,7 @@ def _is_true_verdict(alert, cell):
 
 
 def _reports_blindness(alert, _):
-    return alert.name in ("TargetDown", "MemberUnanswered", "MonitoringIncomplete")
+    return alert.name in ("TargetDown", "MemberUnanswered", "MonitoringIncomplete", "CertificateInvalid")
 
 
 SCENARIOS = {
