@@ -270,6 +270,32 @@ TEST_F(Estate, ARebootedHostHasTwoMinutesToRejoin) {
   EXPECT_THAT(found(), ElementsAre("host_partitioned c"));
 }
 
+TEST_F(Estate, ANewHostIsNotPartitionedDuringItsFirstSync) {
+  run(2);
+  clusters_["one"].back() = "d:1";
+  clusters_["two"].back() = "d:2";
+  links_down_ = {"d:1", "d:2"};
+  run(100);
+  EXPECT_THAT(found(), IsEmpty());
+  links_down_.clear();
+  run(1);
+  links_down_ = {"d:1", "d:2"};
+  run(3);
+  EXPECT_THAT(found(), ElementsAre("host_partitioned d"));
+}
+
+TEST_F(Estate, SlowRoundsDoNotIsolateTheMonitor) {
+  run(2);
+  fail_host("b");
+  fail_host("c");
+  run(3);
+  auto slow = round_of("one");
+  slow.started += seconds(20);
+  slow.finished += seconds(30);
+  finder_.on_round(slow);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable b", "host_unreachable c"));
+}
+
 TEST_F(Estate, ABadPathNeedsCurrentLossAndACleanPath) {
   std::set<std::string> losing{"b:2", "c:2"}, confirmed = losing;
   own_host_ = "a";
