@@ -329,12 +329,13 @@ tests:
               description: "kafka strict: group g rebalanced about 6 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
               summary: "Consumer group is rebalancing too often."
-  - name: A stopped queue does not also raise QuorumwatchConsumerLagging, and its losses are a lower bound
+  - name: With causes.explain a stopped queue does not also raise QuorumwatchConsumerLagging, and its losses are a lower bound
     interval: 1m
     input_series:
       - {series: 'quorumwatch_consumer_lag_seconds{system="nats",target="bus",consumer_group="workers",topic="jobs"}', values: "900x20"}
       - {series: 'quorumwatch_consumer_status{system="nats",target="bus",consumer_group="workers",topic="jobs",status="stopped"}', values: "1x20"}
       - {series: 'quorumwatch_consumer_lost_messages_total{system="nats",target="bus",consumer_group="workers",topic="jobs"}', values: "0x10 10x10"}
+      - {series: 'quorumwatch_causes_explain', values: "1x20"}
     alert_rule_test:
       - {alertname: QuorumwatchConsumerLagging, eval_time: 20m, exp_alerts: []}
       - alertname: QuorumwatchMessagesLost
