@@ -12,8 +12,24 @@ spec:
   groups:
     - name: quorumwatch-clock
       rules:
+        # First in the group and without `for`, so that it fires before the critical alerts that it replaces (docs/causes.md). The cause
+        # itself takes two probe rounds.
+        - alert: QuorumwatchHostClockSkewed
+          expr: max without (instance, node, pod) (quorumwatch_cause{cause="clock_skewed"})
+          labels: {severity: critical}
+          annotations:
+            summary: A host's clock disagrees with the majority of hosts.
+            description: >-
+              {{ with printf "quorumwatch_cause_info{cause='clock_skewed',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ end }}
+              Leases, timestamps and TLS on that host are unreliable. Affected targets:
+              {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='clock_skewed',host=%q})" $labels.host
+              | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
         - alert: QuorumwatchClockSkewed
-          expr: quorumwatch_clock_state{state="proved_skewed"} == 1
+          expr: >-
+            quorumwatch_clock_state{state="proved_skewed"} == 1
+            unless on (instance, system, target, member) (quorumwatch_explained{cause="clock_skewed"}
+            and on (host) ALERTS{alertname="QuorumwatchHostClockSkewed", alertstate="firing", severity="critical"})
           for: 10s
           labels: {severity: critical}
           annotations:
@@ -24,7 +40,10 @@ spec:
               error bound.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
         - alert: QuorumwatchClocksApart
-          expr: quorumwatch_clock_skew_state{state="proved_skewed"} == 1
+          expr: >-
+            quorumwatch_clock_skew_state{state="proved_skewed"} == 1
+            unless on (instance, system, target) (quorumwatch_explained{cause="clock_skewed", member=""}
+            and on (host) ALERTS{alertname="QuorumwatchHostClockSkewed", alertstate="firing", severity="critical"})
           for: 10s
           labels: {severity: critical}
           annotations:
@@ -33,7 +52,9 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the clocks of two members are confirmed to differ by more than the clock profile allows.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
         - alert: QuorumwatchClockOutlier
-          expr: quorumwatch_clock_outlier == 1
+          expr: >-
+            quorumwatch_clock_outlier == 1
+            unless on (instance, system, target, member) quorumwatch_explained{cause="clock_skewed"}
           for: 30s
           labels: {severity: warning}
           annotations:
@@ -43,7 +64,9 @@ spec:
               the members.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
         - alert: QuorumwatchOwnClockOutlier
-          expr: quorumwatch_clock_own_outlier == 1
+          expr: >-
+            quorumwatch_clock_own_outlier == 1
+            unless on (instance, system, target) quorumwatch_explained{cause="clock_skewed", member=""}
           for: 30s
           labels: {severity: warning}
           annotations:
@@ -54,7 +77,11 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
         # A long `for` and only a warning, because nothing is known to be wrong.
         - alert: QuorumwatchClockUnproved
-          expr: quorumwatch_clock_state{state="cannot_prove"} == 1
+          expr: >-
+            quorumwatch_clock_state{state="cannot_prove"} == 1
+            unless on (instance, system, target, member) quorumwatch_explained{cause="bad_path"}
+            unless on (instance, system, target, member) (quorumwatch_member_up == 0
+            and on (instance) quorumwatch_causes_explain)
           for: 15m
           labels: {severity: warning}
           annotations:
@@ -71,6 +98,9 @@ spec:
             max_over_time(quorumwatch_clock_last_step_seconds[10m])
             < ignoring (member, profile, severity) group_left () quorumwatch_clock_limit_seconds{severity="warning"} / 4
             )
+            unless on (instance, system, target, member) max_over_time(quorumwatch_explained{cause="clock_skewed"}[10m])
+          # Leaves time to find a skewed host clock as the cause.
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: A member's clock was stepped (time jump).
@@ -134,6 +164,11 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has active members but has
               committed{{ else }}consumers are connected but have acknowledged{{ end }} nothing on {{ $labels.topic }} for several minutes,
               despite a backlog.
+            cause: >-
+              {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
+              $labels.system $labels.target | query | sortByLabel "alertname" }}
+              {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
+              {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
         - alert: QuorumwatchConsumerBlocked
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
@@ -156,13 +191,17 @@ spec:
               {{ $labels.topic }} more slowly than messages are produced.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
         # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
-        # A configured threshold applies to such a job too.
+        # With `causes.explain`, a queue whose status raises an alert is not reported twice. A configured threshold applies in both cases.
         - alert: QuorumwatchConsumerLagging
           expr: >-
             max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
             or (quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
             unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
-            and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)))
+            and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
+            unless on (system, target, consumer_group, topic)
+            (ALERTS{system!="kafka", alertstate="firing",
+            alertname=~"Quorumwatch(ConsumerStopped|ConsumerStalled|ConsumerPoisoned|QueueUnattended|MessagesAbandoned)"}
+            and on () quorumwatch_causes_explain)))
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -170,6 +209,11 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
               behind on {{ $labels.topic }}.
+            cause: >-
+              {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
+              $labels.system $labels.target | query | sortByLabel "alertname" }}
+              {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
+              {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
         # Has no default: only a team knows which lag is worth a page.
         - alert: QuorumwatchConsumerLagLong
@@ -181,6 +225,11 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
               behind on {{ $labels.topic }}.
+            cause: >-
+              {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
+              $labels.system $labels.target | query | sortByLabel "alertname" }}
+              {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
+              {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
         # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
         - alert: QuorumwatchRetentionOvertakes
@@ -202,8 +251,11 @@ spec:
           annotations:
             summary: Messages were deleted before they were consumed.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, about {{ $value | humanize }} messages of {{ $labels.topic }}
-              were deleted before group {{ $labels.consumer_group }} consumed them.
+              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, {{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
+              {{ $value | humanize }} messages of {{ $labels.topic }} were deleted before group {{ $labels.consumer_group }} consumed them.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
         - alert: QuorumwatchTopicTruncated
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="truncated"}) == 1
@@ -236,6 +288,9 @@ spec:
             summary: Kafka partitions are offline (no leader).
             description: >-
               kafka {{ $labels.target }}: {{ $value }} partition(s) have no live leader and cannot be read or written.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
         - alert: QuorumwatchPartitionsUnderMinIsr
           expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_min_isr) > 0
@@ -288,9 +343,58 @@ spec:
   groups:
     - name: quorumwatch-daemon
       rules:
+        # The alerts for causes come first, so that the rules below see them fire in the same evaluation (docs/causes.md).
+        # This one must fire before the critical alerts that it replaces: after 30 s, ahead of QuorumwatchTargetDown, or earlier if a
+        # member on the daemon's own host is about to raise QuorumwatchNoLeader or QuorumwatchQuorumLost. It keeps firing while that member rejoins.
+        - alert: QuorumwatchMonitorIsolated
+          expr: >-
+            quorumwatch_cause{cause="monitor_isolated"} and on (instance) (
+            quorumwatch_cause{cause="monitor_isolated"} offset 30s
+            or (quorumwatch_leader_absent_seconds > 0) > quorumwatch_leader_absent_limit_seconds - 10
+            or quorumwatch_quorum_failures_tolerated offset 15s < 0)
+          keep_firing_for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: quorumwatch cannot reach any other host.
+            description: >-
+              {{ with printf "quorumwatch_cause_info{cause='monitor_isolated',host=%q,instance=%q}" $labels.host $labels.instance | query }}{{ . | first | label "reason" }}{{ end }}
+              Their state is unknown to this daemon. Affected targets:
+              {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='monitor_isolated',host=%q,instance=%q})" $labels.host $labels.instance
+              | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
+        # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself. 5 minutes allow for a reboot.
+        - alert: QuorumwatchHostUnreachable
+          expr: max without (instance, node, pod) (quorumwatch_cause{cause="host_unreachable"})
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A host is unreachable.
+            description: >-
+              {{ with printf "quorumwatch_cause_info{cause='host_unreachable',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ end }}
+              None of its endpoints has responded for 5 minutes. Affected targets:
+              {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='host_unreachable',host=%q})" $labels.host
+              | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
+        # Critical, because clients that still reach the host get stale data or write to a former leader.
+        - alert: QuorumwatchHostPartitioned
+          expr: max without (instance, node, pod) (quorumwatch_cause{cause="host_partitioned"})
+          for: 1m
+          keep_firing_for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: A host is cut off from its peers (network partition).
+            description: >-
+              {{ with printf "quorumwatch_cause_info{cause='host_partitioned',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ end }}
+              Its members may serve stale data. Affected targets:
+              {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='host_partitioned',host=%q})" $labels.host
+              | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
         # The alert is the same whichever daemon probes the target (placement: one_node).
         - alert: QuorumwatchTargetDown
-          expr: min without (instance, node, pod) (quorumwatch_probe_success) == 0
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_probe_success
+            unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) == 0
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -298,6 +402,9 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: every probe has failed for more than 1 minute. Other alerts for this target cannot be
               evaluated until a member responds.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
         # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
         # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
@@ -310,7 +417,9 @@ spec:
             sum without (reason) (increase(quorumwatch_member_probe_failures_total[5m]))
             / increase(quorumwatch_member_probes_total[5m]) > 0.25
             and last_over_time(quorumwatch_member_up[2m])
-            unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0)
+            unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0
+            unless on (instance, system, target, member, host) quorumwatch_explained{cause=~"host_unreachable|bad_path"}
+            unless on (instance, system, target, member) quorumwatch_explained{cause="monitor_isolated"})
             unless on (system, target) max_over_time(quorumwatch_probe_success[5m]) == 0
           for: 5m
           labels: {severity: warning}
@@ -321,6 +430,9 @@ spec:
               {{- with printf "topk(1, increase(quorumwatch_member_probe_failures_total{system=%q,target=%q,member=%q}[5m]))"
               $labels.system $labels.target $labels.member | query }} (reason: {{ . | first | label "reason" }}){{ end }}.
               The target's status page shows the full error.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
         - alert: QuorumwatchMonitoringIncomplete
           expr: max without (instance, node, pod) (quorumwatch_target_incomplete) > 0
@@ -465,7 +577,10 @@ spec:
       rules:
         # A starting node syncs within seconds. A Mnesia partition never heals by itself.
         - alert: QuorumwatchMetadataSplit
-          expr: max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split) == 1
+          expr: >-
+            max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split
+            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchSplitBrain", alertstate="firing", severity="critical"}
+            and on (instance) quorumwatch_causes_explain)) == 1
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -478,7 +593,8 @@ spec:
         # One alert per network partition, although both sides see it.
         - alert: QuorumwatchViewsDiffer
           expr: >-
-            max without (instance, node, pod, member) (quorumwatch_members_unseen) > 0
+            max without (instance, node, pod, member) (quorumwatch_members_unseen
+            unless on (instance, system, target) quorumwatch_explained{cause=~"host_partitioned|bad_path|monitor_isolated", member=""}) > 0
             unless on (system, target) quorumwatch_rabbitmq_metadata_split == 1
             unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
             unless on (system, target) quorumwatch_pacemaker_quorate == 0
@@ -507,7 +623,11 @@ spec:
         # Draining and joining take less than 5 minutes. A Galera donor counts as serving.
         - alert: QuorumwatchMemberNotServing
           expr: >-
-            min without (instance, node, pod) (quorumwatch_member_serving) == 0
+            min without (instance, node, pod) (quorumwatch_member_serving
+            unless on (instance, system, target, member) quorumwatch_explained{cause=~"host_partitioned|bad_path"}
+            unless on (instance, system, target) quorumwatch_explained{cause="monitor_isolated", member=""}
+            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
+            and on (instance) quorumwatch_causes_explain)) == 0
             unless on (system, target, member) quorumwatch_replication_link_up{system="zookeeper"} == 0
           for: 5m
           labels: {severity: warning}
@@ -520,8 +640,14 @@ spec:
 
         # Galera takes 5 s to detect a network partition, and a few more to form a new view.
         - alert: QuorumwatchNoMajority
-          expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) == 0
-          for: 30s
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_mysql_primary_components
+            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
+            and on (instance) quorumwatch_causes_explain)
+            unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) == 0
+          # Longer than that of QuorumwatchQuorumLost, which must fire first.
+          for: 45s
           labels: {severity: critical}
           annotations:
             summary: MySQL cluster has lost quorum (no primary component).
@@ -532,7 +658,10 @@ spec:
 
         # Members briefly report different views at every membership change.
         - alert: QuorumwatchGroupSplit
-          expr: max without (instance, node, pod) (quorumwatch_mysql_primary_components) > 1
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_mysql_primary_components
+            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchSplitBrain", alertstate="firing", severity="critical"}
+            and on (instance) quorumwatch_causes_explain)) > 1
           for: 30s
           labels: {severity: critical}
           annotations:
@@ -606,7 +735,12 @@ spec:
 
         # A lease moves within 10 s.
         - alert: QuorumwatchRangesUnavailable
-          expr: max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges) > 0
+          expr: >-
+            max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges
+            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
+            and on (instance) quorumwatch_causes_explain)
+            unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) > 0
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -614,6 +748,20 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: at least {{ $value }} range(s) have no quorum or no leaseholder.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
+
+        # A leftover replica of a merged range trips its breaker in a healthy cluster.
+        - alert: QuorumwatchCircuitBreakerTripped
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_cockroachdb_tripped_replicas) > 0
+            unless on (system, target) quorumwatch_cockroachdb_unavailable_ranges > 0
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: CockroachDB replica circuit breaker is tripped.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} replica(s) on {{ $labels.member }} have a tripped circuit breaker,
+              although all nodes are live and no range is reported as unavailable.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped
 
         # The warning threshold of the clock profile, applied to the node's own, more precise measurement. A live migration takes less than 2
         # minutes.
@@ -664,9 +812,25 @@ spec:
               started elsewhere.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
+        # As long as a resource gets to fail over: the default fencing timeout, and 1 minute to start.
+        - alert: QuorumwatchCloneStopped
+          expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_clone_instances) == 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: Pacemaker clone is not running on any node.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: the cloned resource {{ $labels.scope }} is enabled but has no working instance.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
+
         # Nodes that start one at a time briefly have no quorum. Only a warning, because a partition with quorum keeps running.
         - alert: QuorumwatchPartitionWithoutQuorum
-          expr: min without (instance, node, pod) (quorumwatch_pacemaker_quorate) == 0
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_pacemaker_quorate
+            unless on (instance, system, target, member) quorumwatch_explained{cause="host_partitioned"}
+            unless on (instance, system, target) quorumwatch_explained{cause="monitor_isolated", member=""}
+            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
+            and on (instance) quorumwatch_causes_explain)) == 0
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -698,24 +862,42 @@ spec:
               neither monitored nor failed over.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
-        # Does not fire if all servers are disabled or the backend has never been used. QuorumwatchNoLeader covers one_up.
+        # Does not fire if all servers are disabled or the backend has never been used. QuorumwatchNoLeader covers one_up without a server.
+        # The value is 0 without a usable server, and 1 if the usable ones fail every request.
         - alert: QuorumwatchBackendDown
           expr: >-
             max without (instance, node, pod) (quorumwatch_backend_usable_servers) == 0
             and on (system, target, member, backend) quorumwatch_backend_expected_servers{expect!="one_up"} > 0
+            or max without (instance, node, pod) (quorumwatch_backend_all_requests_failing) == 1
           for: 45s
           labels: {severity: critical}
           annotations:
-            summary: Load balancer backend has no usable server.
+            summary: Load balancer backend cannot serve requests.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }} has no usable server.
+              {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }}
+              {{ if eq $value 0.0 }}has no usable server{{ else }}fails every request{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
+
+        # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
+        - alert: QuorumwatchBackendOnBackup
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_backend_on_backup) == 1
+            unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: Load balancer backend has only backup servers left.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: no regular server of backend {{ $labels.backend }} on {{ $labels.member }} is usable,
+              so its backup servers receive all requests.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup
 
         # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
         - alert: QuorumwatchBackendDegraded
           expr: >-
             max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0) < max without (instance, node, pod, expect) (
             quorumwatch_backend_expected_servers{expect="all_up"} or quorumwatch_backend_expected_servers / 2)
+            unless on (system, target, member, backend) (quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1)
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -739,7 +921,9 @@ spec:
 
         # The proxy keeps sending requests to the server, so the fault does not clear by itself.
         - alert: QuorumwatchBackendFailing
-          expr: max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
+            unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
           for: 2m
           labels: {severity: warning}
           annotations:
@@ -749,18 +933,47 @@ spec:
               fails {{ $value | humanizePercentage }} of its requests.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
+        # Servers are queried every 30 s, so one answer between the deletion and the creation of a record does not fire.
+        - alert: QuorumwatchDnsNameMissing
+          expr: max without (instance, node, pod) (quorumwatch_dns_name_missing) == 1
+          for: 45s
+          labels: {severity: critical}
+          annotations:
+            summary: DNS name does not resolve.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: no resolver returns an address for {{ $labels.name }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
+
         # No `for`, because the value is already a proven duration.
         - alert: QuorumwatchDnsBehind
           expr: >-
             max without (instance, node, pod) (quorumwatch_dns_behind_seconds)
             > on (system, target, name) group_left () max by (system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
+            unless on (system, target, name) quorumwatch_dns_name_missing == 1
           labels: {severity: critical}
           annotations:
             summary: DNS name still resolves to the old address.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been returning a stale address for {{ $labels.name }} for
               {{ $value | humanizeDuration }}.
+            cause: >-
+              {{ with printf "quorumwatch_dns_failover_age_seconds{system=%q,target=%q,name=%q} < %f + 120" $labels.system $labels.target
+              $labels.name $value | query }}The target that the name follows failed over {{ . | first | value | humanizeDuration }} ago.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
+
+        # For servers whose SOA serials do not show which one is stale. Zone transfers take less than 10 minutes.
+        - alert: QuorumwatchDnsServersDisagree
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_dns_authoritative_conflict) == 1
+            unless on (system, target, name) (quorumwatch_dns_behind_seconds > 0 or quorumwatch_dns_name_missing == 1)
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: Authoritative DNS servers return different answers.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: the authoritative servers return answers for {{ $labels.name }} that have nothing
+              in common.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsServersDisagree
 
         # Warns before a failover is affected.
         - alert: QuorumwatchDnsTtlTooLong
@@ -788,6 +1001,19 @@ spec:
               {{ $value | humanizeDuration }} of validity left.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 
+        # QuorumwatchCertificateExpires covers expired certificates. Members are checked every minute.
+        - alert: QuorumwatchCertificateInvalid
+          expr: max without (instance, node, pod) (quorumwatch_certificate_invalid{reason!="expired"}) == 1
+          for: 90s
+          labels: {severity: critical}
+          annotations:
+            summary: Clients reject a TLS certificate.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }}
+              {{ if eq $labels.reason "wrong_name" }}is for another name{{ else if eq $labels.reason "untrusted" }}has no valid chain to a trusted
+              CA{{ else }}is not valid yet{{ end }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid
+
         # Based on when this certificate is usually renewed. Fires until QuorumwatchCertificateExpires takes over.
         - alert: QuorumwatchCertificateOverdue
           expr: >-
@@ -804,13 +1030,22 @@ spec:
 
         # A member whose clock is behind accepts the certificate eventually, so that case fires only if the wait exceeds 15 minutes.
         - alert: QuorumwatchCertificateRefused
-          expr: max without (instance, node, pod) (quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or quorumwatch_certificate_refused_seconds > 900)
+          expr: >-
+            max without (instance, node, pod) ((quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or
+            quorumwatch_certificate_refused_seconds > 900)
+            unless on (instance, system, target, member) (quorumwatch_explained{cause="clock_skewed"}
+            and on (host) ALERTS{alertname="QuorumwatchHostClockSkewed", alertstate="firing", severity="critical"}))
+          # Leaves time for QuorumwatchHostClockSkewed to fire first.
+          for: 15s
           labels: {severity: critical}
           annotations:
             summary: Clock skew makes a member reject a valid TLS certificate.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: a certificate that is valid by the quorumwatch host's clock is {{ $labels.reason }}
               by the clock of {{ $labels.member }}. The member's next TLS handshake will fail.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
 
         # Allows time to reload the members one at a time.
@@ -868,6 +1103,7 @@ metadata:
 spec:
   # Leadership. Every rule uses proven facts (quorumwatch_split_brain, counted epochs). None uses sum(is_leader) > 1, which fired in 50 to 64%
   # of clean failovers when measured with a 5 s poll interval.
+  # "As seen from HOST" names the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL.
   groups:
     - name: quorumwatch-leadership
       rules:
@@ -880,7 +1116,55 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to accept writes
               independently of each other, and neither is fenced. Writes accepted by one of them will be lost.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
+
+        # Only Prometheus can raise this alert, because it needs the series of several daemons. Each of the leaders must be hidden from some
+        # daemon, which a stale scrape during a failover does not cause. `for` outlasts a scrape interval of 30 s.
+        - alert: QuorumwatchSplitBrainAcrossDaemons
+          expr: >-
+            count without (member) (
+            max without (instance, node, pod) (quorumwatch_leader_unfenced)
+            and ignoring (scope, host) min without (instance, node, pod) (quorumwatch_member_up) == 0
+            ) > 1
+            unless max without (instance, node, pod, kind) (quorumwatch_split_brain{kind="unfenced"}) == 1
+          for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: Daemons on different sides of a partition see different leaders (split brain).
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} members are leaders at the same
+              time, and none is fenced.
+              {{- range printf "quorumwatch_leader_unfenced{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope
+              | query | sortByLabel "instance" }} {{ .Labels.member }} is the leader as seen from
+              {{ or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "" }}.{{ end }} Only one leader's writes will survive the end of the
+              partition.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
+
+        # A daemon on the minority side of a partition cannot see whether the leader was replaced. 5 s is one more probe round. A leader whose
+        # commits hang acknowledges no writes, and QuorumwatchCommitsHang pages for that.
+        - alert: QuorumwatchIsolatedLeader
+          expr: >-
+            quorumwatch_leader_isolated == 1
+            unless (quorumwatch_postgres_commits_hanging or quorumwatch_mysql_commits_hanging) > 0
+          for: 5s
+          labels: {severity: critical}
+          annotations:
+            summary: A leader accepts writes while it is cut off from the majority.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: as seen from
+              {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
+              {{ $labels.member }} accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a
+              new leader, these writes will be lost. Check them from another host.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
         # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
         - alert: QuorumwatchClusterIdentitySplit
@@ -909,7 +1193,9 @@ spec:
         # A stale Raft leader cannot commit, so only the clients connected to it are affected. 30 s is 15 times etcd's longest grace period
         # (two election timeouts of 1 s).
         - alert: QuorumwatchStaleLeader
-          expr: quorumwatch_split_brain{kind="fenced"} == 1
+          expr: >-
+            quorumwatch_split_brain{kind="fenced"} == 1
+            unless on (instance, system, target) quorumwatch_explained{cause="host_partitioned", member=""}
           for: 30s
           labels: {severity: warning}
           annotations:
@@ -923,14 +1209,29 @@ spec:
         # s covers the slowest default, Redis Sentinel's 30 s.
         - alert: QuorumwatchNoLeader
           expr: >-
-            quorumwatch_leader_absent_seconds > quorumwatch_leader_absent_limit_seconds
-            or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds)
+            (quorumwatch_leader_absent_seconds > quorumwatch_leader_absent_limit_seconds
+            or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds))
+            unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
           labels: {severity: critical}
           annotations:
             summary: Cluster has no leader.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: there has been no known leader for
-              {{ $value | humanizeDuration }}, so {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.
+              {{ $cluster := printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope -}}
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ with printf "quorumwatch_split_brain_unchecked{%s,instance=%q} unless ignoring (member) quorumwatch_leaders{%s} == 0"
+              $cluster $labels.instance $cluster | query | sortByLabel "member" -}}
+              as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
+              there has been no known leader for {{ $value | humanizeDuration }}. No response from
+              {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}.
+              {{ with printf "quorumwatch_leader_claim{%s} == 1" $cluster | query | sortByLabel "instance" -}}
+              Another daemon reports that {{ . | first | label "member" }} is the leader, so do not promote another member.
+              {{- else }}Before you promote a member, make sure that the old leader has stopped.{{ end }}
+              {{- else }}there has been no known leader for {{ $value | humanizeDuration }}, so
+              {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.{{ end }}
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
         # Above 10 per minute, leadership changes faster than clients can follow.
@@ -942,6 +1243,11 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} leader elections in the last
               minute. Check the members' network and disk latency first.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              {{- with printf "bottomk(1, quorumwatch_election_timeout_margin_ratio{system=%q,target=%q} < 1)" $labels.system $labels.target | query -}}
+              The round-trip time to {{ . | first | label "member" }} is too long for the election timeout.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
         # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
@@ -950,12 +1256,18 @@ spec:
           expr: >-
             sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
             + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
+            unless on (instance, system, target) max_over_time(quorumwatch_explained{cause!~"clock_skewed|process_unresponsive", member=""}[15m])
           labels: {severity: warning}
           annotations:
             summary: Cluster has repeated unplanned leader elections.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} unplanned
               leader elections in the last 15 minutes.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              {{- with printf "bottomk(1, quorumwatch_election_timeout_margin_ratio{system=%q,target=%q} < 1)" $labels.system $labels.target | query -}}
+              The round-trip time to {{ . | first | label "member" }} is too long for the election timeout.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
         # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
@@ -970,20 +1282,35 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
 
         - alert: QuorumwatchQuorumLost
-          expr: quorumwatch_quorum_failures_tolerated < 0
+          expr: >-
+            quorumwatch_quorum_failures_tolerated < 0
+            unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
           for: 30s
           labels: {severity: critical}
           annotations:
             summary: Cluster has lost quorum.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: fewer than a majority of the voters are up
-              and can reach each other. The cluster cannot commit writes or, with Redis Sentinel, fail over. Members that quorumwatch cannot
-              reach may still be serving.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ with printf "quorumwatch_member_up{system=%q,target=%q,instance=%q} == 0" $labels.system $labels.target $labels.instance
+              | query | sortByLabel "member" -}}
+              as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
+              fewer than a majority of the voters are up and can reach each other. No response from
+              {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}. Unless they are running and have a majority,
+              the cluster cannot
+              {{- else }}fewer than a majority of the voters are up and can reach each other. The cluster cannot{{ end }}
+              {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
-        # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one.
+        # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one,
+        # including a Consul datacenter whose dead server was removed by autopilot.
         - alert: QuorumwatchQuorumAtRisk
-          expr: quorumwatch_quorum_failures_tolerated == 0 and quorumwatch_quorum_members > 2
+          expr: >-
+            quorumwatch_quorum_failures_tolerated == 0 and (quorumwatch_quorum_members > 2 or quorumwatch_quorum_expected_members > 2)
+            unless on (instance, system, target) quorumwatch_explained{cause!="clock_skewed", member=""}
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -994,7 +1321,9 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
         - alert: QuorumwatchLeaderViewsDisagree
-          expr: quorumwatch_leader_views > 1
+          expr: >-
+            quorumwatch_leader_views > 1
+            unless on (instance, system, target) quorumwatch_explained{cause=~"host_partitioned|bad_path|monitor_isolated", member=""}
           for: 2m
           labels: {severity: warning}
           annotations:
@@ -1062,7 +1391,10 @@ spec:
 
         # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
         - alert: QuorumwatchGossipViewsDiffer
-          expr: max without (member) (quorumwatch_gossip_disputed_members) > 0
+          expr: >-
+            max without (member) (quorumwatch_gossip_disputed_members) > 0
+            unless on (instance, system, target) quorumwatch_explained{cause=~"host_partitioned|bad_path|monitor_isolated", member=""}
+            unless on (system, target) (ALERTS{alertname="QuorumwatchViewsDiffer"} and on () quorumwatch_causes_explain)
           for: 2m
           labels: {severity: warning}
           annotations:
@@ -1081,6 +1413,9 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader but does not hold the lock
               {{ $labels.scope }}. Stop this instance, because its work may be done twice.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
         # Locks usually have a TTL of 15 to 30 s, so after 1 minute every holder has lost its lock.
@@ -1097,6 +1432,9 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: no lock has been readable for more than 1 minute because of timeouts or server
               errors. Holders probably cannot renew their locks.{{ if eq $labels.system "kubernetes" }} Check the API servers' etcd.{{ end }}
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
         # Only a warning, because a wrong name looks the same as an application that is down.
@@ -1135,6 +1473,9 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
               failed in the last 15 minutes.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -1159,6 +1500,54 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: a message in {{ $labels.topic }} keeps being
               redelivered{{ with $labels.consumer_group }} to {{ . }}{{ end }} and is never acknowledged.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
+
+        - alert: QuorumwatchConsumerFailing
+          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="failing"}) == 1
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: Consumers reject messages or move them to an error queue.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: consumers of {{ $labels.topic }} reject messages, which are then dropped, or move
+              most of them to an error, dead-letter or retry queue.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing
+
+        - alert: QuorumwatchMessagesAbandoned
+          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="abandoned"}) == 1
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: An old message was delivered and never acknowledged.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is making progress on
+              {{ $labels.topic }}, but a message that was delivered long ago is still unacknowledged.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned
+
+        # A warning, because nothing proves that the queue needs a consumer.
+        - alert: QuorumwatchQueueUnattended
+          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="unattended"}) == 1
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: Queue of uncertain purpose has a backlog and no consumer.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no consumer. Start its consumer, or set the
+              queue's purpose under `consumers`.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
+
+        # 2 minutes is longer than a broker restart. A quorum queue or stream without a leader raises QuorumwatchNoLeader instead.
+        - alert: QuorumwatchQueueUnavailable
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_consumer_status{status="leaderless", system!="kafka"}) == 1
+            unless on (system, target, topic) label_replace(quorumwatch_leader_absent_seconds{scope!=""} > 0, "topic", "$1", "scope", "(.*)")
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: Queue, consumer or mirror is down.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} cannot deliver
+              messages{{ with $labels.consumer_group }} to {{ . }}{{ end }}, because a queue process, server or link is down.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
         # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
         - alert: QuorumwatchDeadLettersPileUp
@@ -1231,7 +1620,9 @@ spec:
     - name: quorumwatch-replication
       rules:
         - alert: QuorumwatchReplicationLinkDown
-          expr: min without (instance, node, pod) (quorumwatch_replication_link_up) == 0
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_replication_link_up
+            unless on (instance, system, target, member) quorumwatch_explained{cause!="clock_skewed"}) == 0
           for: 1m
           labels: {severity: warning}
           annotations:
@@ -1248,8 +1639,9 @@ spec:
         # A quorumwatch_threshold_* series exists only if `thresholds` sets it. Otherwise the default applies.
         - alert: QuorumwatchReplicationLag
           expr: >-
-            max without (instance, node, pod) (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
+            max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
             or (quorumwatch_replication_lag_seconds > 30 unless quorumwatch_threshold_replication_lag_seconds))
+            unless on (instance, system, target, member) quorumwatch_explained{cause!="clock_skewed"})
           for: 1m
           labels: {severity: warning}
           annotations:
@@ -1260,8 +1652,12 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         - alert: QuorumwatchReplicationLagLong
           expr: >-
-            max without (instance, node, pod) (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
+            max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
             or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
+            unless on (instance, system, target, member) (quorumwatch_explained{cause="host_partitioned"}
+            and on (host) ALERTS{alertname="QuorumwatchHostPartitioned", alertstate="firing", severity="critical"})
+            unless on (instance, system, target, member) (quorumwatch_explained{cause="monitor_isolated"}
+            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"}))
           for: 30s
           labels: {severity: critical}
           annotations:
@@ -1280,6 +1676,9 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written
               only to the older of two leaders. Save these writes now, because they are lost when that member starts to follow the new leader.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
         # PostgreSQL commits with synchronous_commit=local never wait, however few standbys there are.
@@ -1293,6 +1692,9 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: {{ $value }} commit(s) on {{ $labels.member }} are waiting for
               {{ if eq $labels.system "mysql" }}a semi-synchronous replica, or for the binary log's disk. The status page shows which.
               {{- else }}synchronous standbys that are missing or not responding.{{ end }}
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
         # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
         - alert: QuorumwatchSemiSyncFallback
@@ -1356,17 +1758,27 @@ spec:
     - name: quorumwatch-round-trip
       rules:
         - alert: QuorumwatchPacketLoss
-          expr: quorumwatch_rtt_loss_confirmed{direction="any"} == 1
+          expr: >-
+            quorumwatch_rtt_loss_confirmed{direction="any"} == 1
+            unless on (instance, system, target, member) quorumwatch_explained{cause=~"host_unreachable|monitor_isolated"}
           labels: {severity: warning}
           annotations:
             summary: Packet loss on the network path to a member.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: packet loss of about 1% or more is confirmed to or from {{ $labels.member }}
               ({{ $labels.method }}). quorumwatch_rtt_loss_direction_ratio shows the direction.
+            effects: >-
+              {{ range printf "quorumwatch_member_up{instance=%q,system=%q,target=%q,member=%q}" $labels.instance $labels.system $labels.target $labels.member | query }}
+              {{- range printf "sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!='planned',instance=%q}[15m])) >= 1 and on (system, target) quorumwatch_cause_info{cause='bad_path',host=%q}"
+              $labels.instance .Labels.host | query | sortByLabel "target" -}}
+              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
         # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
         - alert: QuorumwatchHeavyPacketLoss
-          expr: quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
+          expr: >-
+            quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
+            unless on (instance, system, target, member) (quorumwatch_explained{cause="monitor_isolated"}
+            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -1374,11 +1786,18 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the packets to {{ $labels.member }} are lost
               ({{ $labels.method }}, at least 100 packets in the last minute).
+            effects: >-
+              {{ range printf "quorumwatch_member_up{instance=%q,system=%q,target=%q,member=%q}" $labels.instance $labels.system $labels.target $labels.member | query }}
+              {{- range printf "sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!='planned',instance=%q}[15m])) >= 1 and on (system, target) quorumwatch_cause_info{cause='bad_path',host=%q}"
+              $labels.instance .Labels.host | query | sortByLabel "target" -}}
+              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
         # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
         # election.
         - alert: QuorumwatchElectionMarginLow
-          expr: quorumwatch_election_timeout_margin_ratio < 1.5
+          expr: >-
+            quorumwatch_election_timeout_margin_ratio < 1.5
+            unless on (instance, system, target, member) max_over_time(quorumwatch_explained{cause="bad_path"}[5m])
           for: 2m
           labels: {severity: warning}
           annotations:
@@ -1388,7 +1807,9 @@ spec:
               minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
         - alert: QuorumwatchHeartbeatMarginLow
-          expr: quorumwatch_heartbeat_margin_ratio < 1
+          expr: >-
+            quorumwatch_heartbeat_margin_ratio < 1
+            unless on (instance, system, target, member) max_over_time(quorumwatch_explained{cause="bad_path"}[5m])
           for: 2m
           labels: {severity: warning}
           annotations:
