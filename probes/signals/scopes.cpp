@@ -30,6 +30,12 @@ bool has_groups(const Facts& facts) {
          std::ranges::any_of(facts.positions, scoped);
 }
 
+bool has_unlisted_queues(const Facts& facts) {
+  return std::ranges::any_of(facts.warnings, [](const Warning& one) {
+    return one.reason != GapReason::none && one.part == name(GapPart::queues);
+  });
+}
+
 /// Copies into the room that `out` has from the group before, and empties `places`.
 template <class Fact>
 void take_out(const std::vector<Fact>& all, std::vector<std::size_t>& places, std::vector<Fact>& out) {
@@ -142,6 +148,7 @@ void Scopes::observe_groups(const Facts& facts) {
   share_out(facts);
   Facts part;
   part.traits = facts.traits;
+  const bool incomplete = has_unlisted_queues(facts);
   // Only needed to tell whether the leader of a scope has lost the members that do not respond.
   if (!facts.unanswered.empty()) part.views = facts.views;
   for (auto& [name, group] : groups_) {
@@ -150,6 +157,9 @@ void Scopes::observe_groups(const Facts& facts) {
     for (const auto& one : facts.unanswered) {
       if (one.scope == name || group.members.contains(one.member)) part.unanswered.push_back(one);
     }
+    // The members that respond could not list this queue. The silent ones alone would look like a lost
+    // quorum.
+    if (incomplete && !group.heard && part.unanswered.size() < group.members.size()) part.unanswered.clear();
     group.observe(part);
     // A member that answers and says nothing of this scope has left it.
     if (first_look_) group.keep_only(members_in(part));
