@@ -53,7 +53,7 @@ def replay(*arguments):
 
 def rows(table):
     """Each alert of a table that replay printed, with the rest of its line."""
-    for name, labels, start, end, rest in re.findall(r"(?m)^ *Quorumwatch(\w+)(.*?)  +\S+ \S* +(\d{4}-\S+Z) +(\S+)(.*)", table):
+    for name, labels, start, end, rest in re.findall(r"(?m)^ *Quorumwatch(\w+)(.*?)  +(?:[a-z]+ \S+ +)?(\d{4}-\S+Z) +(\S+)(.*)", table):
         yield Alert(name, labels.strip(), _unix(start), math.inf if end == "ongoing" else _unix(end)), rest
 
 
