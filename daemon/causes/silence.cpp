@@ -195,6 +195,8 @@ void find_unreachable_hosts(const Hosts& hosts, Causes& out) {
     if (!witness.empty()) cause.evidence.push_back(fmt::format("host {} responds", witness));
     cause.affected = affected_on(
         endpoints, [&](const MemberState& one) { return one.host == cause.host && is_silent(one); });
+    // The endpoints of one target may be a single process that hangs, such as a Kafka broker and controller.
+    if (cause.affected.size() < 2) continue;
     out.push_back(std::move(cause));
   }
 }

@@ -154,6 +154,13 @@ TEST_F(Estate, OneEndpointIsNoEvidenceAboutItsHost) {
   EXPECT_THAT(found(), IsEmpty());
 }
 
+TEST_F(Estate, TwoEndpointsOfOneTargetMayBeOneProcess) {
+  clusters_ = {{"one", {"a:1", "a:2", "b:1", "b:2", "c:1", "c:2"}}};
+  fail_host("c");
+  run(4);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
 TEST_F(Estate, ATargetWithAnotherFaultIsNotExplainedAsAWhole) {
   fail_host("c");
   failures_["b:1"] = ErrorKind::rejected;
