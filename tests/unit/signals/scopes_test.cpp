@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "daemon/model/warnings.hpp"
 #include "tests/unit/signals/story.hpp"
 
 namespace qw::signals {
@@ -57,6 +58,29 @@ TEST(Scopes, OneThatIsGoneHasNoSeriesAndOneThatIsSilentIsUnknown) {
   EXPECT_EQ(story.value("scopes"), 2);
   story.round({beside_high(10'000).follows("a", "c").in_scope("high")});
   EXPECT_EQ(story.value("scopes"), 1);
+}
+
+TEST(Scopes, AQueueThatCannotBeListedHasNotLostItsQuorum) {
+  auto listed = Look(0, 2)
+                    .leads("a")
+                    .in_scope("jobs")
+                    .follows("b", "a")
+                    .in_scope("jobs")
+                    .follows("c", "a")
+                    .in_scope("jobs")
+                    .facts();
+  auto unlisted = Look(5000, 5002).silent("c").facts();
+  unlisted.warnings.push_back(gap(GapPart::queues, GapReason::timeout, "listing the queues timed out"));
+  Judgement judgement;
+  Samples samples("rabbitmq", "broker");
+  for (const auto* facts : {&listed, &unlisted}) {
+    judgement.begin();
+    judgement.observe(*facts);
+    judgement.report(facts->claims.empty() ? at(5003) : at(3), samples);
+    const auto of_queue = std::ranges::count_if(
+        samples.take(), [](const auto& one) { return one.series->labels.has("scope", "jobs"); });
+    EXPECT_EQ(of_queue > 0, facts == &listed);
+  }
 }
 
 TEST(Scopes, TwoHundredAreExportedAndThoseInTroubleFirst) {
