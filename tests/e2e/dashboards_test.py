@@ -107,6 +107,8 @@ def hold(prometheus, with_kafka):
     for name in ("locks", "queues", "databases", "infrastructure"):
         del boards[name]  # By default the demo has none of these.
     queries = [query for name, board in boards.items() for query in dashboards.queries(name, board)]
+    # The demo's daemon reaches every member. tests/setups/every_node_test.py runs these queries.
+    queries = [query for query in queries if not any(name in query.expression for name in ("_leader_isolated", "_leader_unfenced"))]
     if not with_kafka:
         queries = [query for query in queries if "_consumer_" not in query.expression and "_kafka_" not in query.expression]
     for place in NEEDS:

@@ -4,7 +4,7 @@ import json
 import subprocess
 import urllib.request
 
-from watching import PATIENCE, ROOT, Watching, ask, main, until
+from watching import PATIENCE, ROOT, Watching, ask, dashboards, main, until
 
 PROMETHEUS = """
 global: {{scrape_interval: 1s, evaluation_interval: 1s}}
@@ -46,6 +46,11 @@ class EveryNode(Watching):
         isolated.raises("IsolatedLeader", f"{members[0]} accepts writes while it is cut off")
         isolated.raises("QuorumLost", "as seen from ")
         isolated.says("accepts writes while cut off from the majority")
+        panels = [query.filled({}) for query in dashboards.queries("split-brain", dashboards.load()["split-brain"])
+                  if "_leader_isolated" in query.expression or "_leader_unfenced" in query.expression]
+        self.assertEqual(len(panels), 2)
+        for query in panels:
+            isolated.shows(query, 1)
         joined, = until(lambda: in_prometheus("SplitBrainAcrossDaemons"), PATIENCE, "Prometheus to find two leaders")
         self.assertIn(f"{members[0]} is the leader as seen from {hosts[0]}.", joined)
         for daemon in daemons:

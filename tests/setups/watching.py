@@ -18,7 +18,7 @@ from labs import until  # noqa: E402
 from pasting import BLOCKS, ROOT, Pasting, Round, printed  # noqa: E402
 from qwlab import ask, cassandra, mysql  # noqa: E402
 
-__all__ = ["BLOCKS", "PATIENCE", "ROOT", "Daemon", "Round", "Watching", "ask", "cassandra", "main", "mysql", "printed", "until"]
+__all__ = ["BLOCKS", "PATIENCE", "ROOT", "Daemon", "Round", "Watching", "ask", "cassandra", "dashboards", "main", "mysql", "printed", "until"]
 # Tests run side by side on a busy machine, so this only ends a test that has failed.
 PATIENCE = int(os.environ.get("QW_PATIENCE") or 120)
 # The alerts that every set-up may raise, and why.
