@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "daemon/base/text.hpp"
 #include "tests/systems/redis_cli.hpp"
 #include "tests/systems/voters.hpp"
 

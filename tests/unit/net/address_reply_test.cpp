@@ -6,7 +6,7 @@ namespace qw::net {
 namespace {
 
 using namespace std::chrono_literals;
-using std::string_literals::operator""s;
+using namespace std::string_literals;
 
 TEST(AddressReply, HasTheTtlsOfTheChainAndARefusalIsNoAnswer) {
   auto message = "\0\0\x81\x80\0\1\0\2\0\0\0\0\1x\0\0\1\0\1"s + "\xc0\x0c\0\5\0\1\0\0\1\x2c\0\3\1y\0"s +
