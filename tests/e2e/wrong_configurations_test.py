@@ -76,7 +76,7 @@ WRONG = [
     (f"targets: []\nplacement: {{peers: ['monitor:{SECRET}@b']}}\n", 2, "expected an address, a DNS name or an SRV name"),
     (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem}}}}\n", 2, "requires key_file"),
     (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem, key_file: other.pem}}}}\n", 2, "match"),
-    (f"targets:\n{TARGET}, tls: {{ca_file: empty}}}}\n", 2, "contains no PEM or DER certificate"),
+    (f"targets:\n{TARGET}, tls: {{ca_file: empty}}}}\n", 2, "contains no PEM certificate"),
     (f"targets:\n{TARGET}, tls: {{ca_file: no.pem}}}}\n", 2, "no such file"),
     # Rules and alerts.
     ("targets: []\nalertmanagers:\n  - http://a\n  - http://b:99999\n", 4, "the port must be between"),
@@ -203,7 +203,7 @@ class Refusals(Folder):
         self.assertIn("none is configured: set cert_file and key_file", self.refusal(f"{member}, tls: {{ca_file: cert.crt}}"))
 
     def test_a_watched_file_that_is_no_certificate(self):
-        self.assertIn("no PEM certificate", self.refusal("system: certificates, files: [token]"))
+        self.assertIn("no PEM or DER certificate", self.refusal("system: certificates, files: [token]"))
 
     def test_another_service_at_the_port(self):
         port = self.redis()
