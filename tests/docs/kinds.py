@@ -102,7 +102,7 @@ BLOCKS = [
     (r"tests/traces/README\.md", r"# expect last", Figure("lines of a trace, which tests/unit/replay/trace_test.cpp reads from every file")),
     (r"docs/kubernetes\.md", r"image:", Written()),
     (r".*", r"(#.*\n)*tls_server_config:", WebConfig()),
-    (r".*", r"(#.*\n)*(defaults|targets|rules|alertmanagers|alerting|reflector|journal|placement):", Config()),
+    (r".*", r"(#.*\n)*(defaults|targets|rules|alertmanagers|alerting|reflector|journal|placement|causes):", Config()),
     (r".*", r"(#.*\n)*groups:", Rules()),
     (r".*", r"(#.*\n)*scrape_configs:", Prometheus()),
     (r".*", r"(#.*\n)*route:", Alertmanager()),
