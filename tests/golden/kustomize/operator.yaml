@@ -19,6 +19,7 @@ data:
         name: events
         bootstrap: [events-kafka-bootstrap.shop.svc:9092]
         placement: one_node
+    causes: {explain: true}
     placement: {peers: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]}
     reflector: {listen: ["0.0.0.0:10862"]}
     rules:
