@@ -82,6 +82,7 @@ void Renamer::rename(Round& round) {
   rename(round.target.name, Text::target);
   rename(round.reason, Text::said);
   RenamedFields io(*this);
+  fields(io, round.facts.traits);
   for (auto& look : round.looks) fields(io, look);
   const auto rename_list = [&io](auto& list) {
     for (auto& fact : list) fields(io, fact);
