@@ -29,7 +29,7 @@ std::map<std::string, std::vector<std::string>> targets(const std::string& print
     for (const auto& problem : problems.take()) ADD_FAILURE() << problem.print() << "\n" << printed;
     return out;
   }
-  for (const auto* target : document.root()->entries.at(0).value->items) {
+  for (const auto* target : document.root()->entries.at(1).value->items) {
     const auto id = target->entries.at(0).value->text + "/" + target->entries.at(1).value->text;
     out[id] = {};
     for (const auto& entry : target->entries) {
