@@ -9,6 +9,11 @@ else()
   foreach(test IN LISTS unit_signals_TESTS unit_placement_TESTS)
     set_tests_properties(${test} PROPERTIES LABELS "unit;optimised")
   endforeach()
+  # It runs all shipped rule tests several times, which takes two minutes under the sanitizers.
+  list(FILTER unit_rules_TESTS INCLUDE REGEX "PassesTheShippedFiles")
+  if(unit_rules_TESTS)
+    set_tests_properties(${unit_rules_TESTS} PROPERTIES TIMEOUT 900)
+  endif()
 endif()
 
 function(schedule pattern)
