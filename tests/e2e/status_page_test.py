@@ -263,7 +263,8 @@ def an_unreachable_host_is_one_red_row(url, lab_folder, shown):
             assert page.wait_for(f"document.querySelector('#wrong .cause')?.innerText.includes('Host {host} is')", 60), page.text("#wrong")
             assert page.wait_for(f"{row}.querySelectorAll('.bad').length === 3"), page.text("#hosts")
             assert page.wait_for(f"""document.querySelector('#history [aria-label^="{host}: unreachable"]') !== null""", 30), page.text("#history")
-            assert f"{host}:2379" not in page.text("#wrong"), "a symptom is not folded:\n" + page.text("#wrong")
+            # The recent events below the faults name the member too, if it won the last election.
+            assert f"{host}:2379" not in page.text("#wrong").split("Last 5 minutes")[0], "a symptom is not folded:\n" + page.text("#wrong")
             page.run("document.querySelector('#wrong summary').click()")
             assert f"{host}:2379: probe failed" in page.text("#wrong"), page.text("#wrong")
             edges = page.run("[...document.querySelectorAll('#history .plot > svg')].map((svg) => svg.getBoundingClientRect()).map((box) => [box.left, box.right])")
