@@ -29,7 +29,7 @@ void query_fields(Fields& fields, PodSource& source) {
   fields.optional(
       "group_by", &source.group_by,
       "A Pod label. Each of its values becomes a target, named after the value. `$(group)` in the "
-      "target's other keys stands for the value.");
+      "target's other keys is replaced by the value.");
   fields.optional(
       "forget_after", &source.forget_after,
       "With `group_by`: how long a target that has lost all its Pods alerts before it is removed. "

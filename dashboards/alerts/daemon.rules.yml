@@ -135,7 +135,7 @@ groups:
           summary: quorumwatch skipped probe rounds of a target.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} probe rounds were skipped in the last 15 minutes,
-            because the previous round was still running or the daemon was delayed.
+            because the previous probe round was still running or the daemon was delayed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed
       - alert: QuorumwatchConfigNotLoaded
         expr: quorumwatch_config_last_reload_successful == 0

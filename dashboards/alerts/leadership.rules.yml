@@ -11,7 +11,7 @@ groups:
         annotations:
           summary: Two leaders are accepting writes at the same time (split brain).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to accept writes
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are confirmed to accept writes
             independently of each other, and neither is fenced. Writes accepted by one of them will be lost.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"

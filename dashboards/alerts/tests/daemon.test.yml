@@ -253,12 +253,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: about 15 probe rounds were skipped in the last 15 minutes, because the previous round was still running or the daemon was delayed."
+              description: "etcd broken: about 15 probe rounds were skipped in the last 15 minutes, because the previous probe round was still running or the daemon was delayed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
           - exp_labels: {severity: "warning", system: "etcd", target: "owned", team: "a"}
             exp_annotations:
-              description: "etcd owned: about 15 probe rounds were skipped in the last 15 minutes, because the previous round was still running or the daemon was delayed."
+              description: "etcd owned: about 15 probe rounds were skipped in the last 15 minutes, because the previous probe round was still running or the daemon was delayed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
   - name: QuorumwatchConfigNotLoaded

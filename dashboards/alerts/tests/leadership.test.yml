@@ -15,7 +15,7 @@ tests:
           - exp_labels: {kind: "unfenced", severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
               cause: ""
-              description: "etcd broken: two members are proven to accept writes independently of each other, and neither is fenced. Writes accepted by one of them will be lost."
+              description: "etcd broken: two members are confirmed to accept writes independently of each other, and neither is fenced. Writes accepted by one of them will be lost."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
               summary: "Two leaders are accepting writes at the same time (split brain)."
   - name: QuorumwatchClusterIdentitySplit

@@ -478,7 +478,7 @@ spec:
             summary: quorumwatch skipped probe rounds of a target.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} probe rounds were skipped in the last 15 minutes,
-              because the previous round was still running or the daemon was delayed.
+              because the previous probe round was still running or the daemon was delayed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed
         - alert: QuorumwatchConfigNotLoaded
           expr: quorumwatch_config_last_reload_successful == 0
@@ -1133,7 +1133,7 @@ spec:
           annotations:
             summary: Two leaders are accepting writes at the same time (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are proven to accept writes
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are confirmed to accept writes
               independently of each other, and neither is fenced. Writes accepted by one of them will be lost.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
