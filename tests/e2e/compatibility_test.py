@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The configuration and the storage directory of each earlier release still open. See tests/compat/README.md.
+"""The configuration and the storage directory of each release still open. See tests/compat/README.md.
 
     QW_BUILD_DIR=build/release tests/e2e/compatibility_test.py
 """
@@ -9,13 +9,14 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import sys
 import time
 import unittest
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "compat"))
-from installation import HERE, STORED_EVENTS, Installation  # noqa: E402
+from installation import ALERTMANAGER, DAEMON, HERE, STORED_EVENTS, Installation, enter_own_network, request, total  # noqa: E402
 
 MOST_DOWNTIME = 3600  # seconds; kMostDowntime in daemon/rules/state_file.hpp
 SLACK = 2  # seconds between the save of the state and the modification time of its file
@@ -26,9 +27,12 @@ def seconds(text):
 
 
 class Release:
-    """The checks for every release. A subclass names the directory in tests/compat."""
+    """The checks for every release. A subclass names the directory in tests/compat, and the version that the release reported."""
 
-    name = ""
+    name = version = ""
+    targets = 3
+    # The least that alerts.json must list, so that no check passes because nothing was stored.
+    alerts = frozenset({("TargetDown", "down", "firing"), ("TargetDown", "shared", "firing"), ("TargetDownForLong", "down", "pending")})
 
     def setUp(self):
         self.site = self.enterContext(Installation(self.name))
@@ -38,6 +42,30 @@ class Release:
         self.site.start_redis()
         self.site.add_events(events)
         self.site.start()
+
+    def settle(self):
+        """Waits until the new daemon's own measurements confirm every stored alert. Until then a restored alert is only held, as unknown."""
+        def unconfirmed():
+            confirmed = [one["labels"] for one in self.site.alerts() if not one.get("unknown")]
+            return [one["labels"] for one in self.stored["alerts"] if one["labels"] not in confirmed]
+
+        self.site.wait_for(lambda: self.site.rounds() >= 3, "rounds")
+        self.site.wait_for(lambda: not unconfirmed(), lambda: f"the confirmation of {unconfirmed()}")
+
+    def current_alerts(self):
+        """Those of the stored rules. A later release may add rules."""
+        names = {one["labels"]["alertname"] for one in self.stored["alerts"]}
+        return [one for one in self.site.alerts() if one["labels"]["alertname"] in names]
+
+    def stored_events(self):
+        return [json.loads(line) for file in (HERE / self.name / "storage/journal").iterdir() for line in file.read_text().splitlines()]
+
+    def history(self, *command):
+        """The output of a command that reads the storage directory back to before the release wrote it."""
+        days = int(max(time.time() - self.stored["saved_at"], 0) / 86400) + 2
+        done = self.site.command(*command, "--storage.path=storage", f"--since={days}d")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        return done.stdout
 
     def check(self, configuration):
         done = self.site.command("check", "--config.file=" + configuration, "--web.config.file=web.yml")
@@ -55,16 +83,13 @@ class Release:
         self.check("systems.yml")
 
     def test_alerts_keep_their_state_and_start_time(self):
-        self.assertEqual({(one["labels"]["target"], one["state"]) for one in self.stored["alerts"]},
-                         {("down", "firing"), ("shared", "firing"), ("down", "pending")})
+        self.assertLessEqual(self.alerts, {(one["labels"]["alertname"], one["labels"].get("target"), one["state"]) for one in self.stored["alerts"]})
         earliest = time.time()
         self.start()
-        self.site.wait_for(lambda: len(self.site.alerts()) == len(self.stored["alerts"]), "the alerts")
+        self.site.wait_for(lambda: len(self.current_alerts()) == len(self.stored["alerts"]), "the alerts")
         latest = time.time()
-        self.site.wait_for(lambda: (self.site.metric("quorumwatch_probe_rounds_total") or 0) >= 9, "rounds")
-        evaluated = self.site.metric("quorumwatch_rule_group_iterations_total")
-        self.site.wait_for(lambda: self.site.metric("quorumwatch_rule_group_iterations_total") > evaluated, "an evaluation")
-        alerts = self.site.alerts()
+        self.settle()
+        alerts = self.current_alerts()
         self.assertCountEqual([(one["labels"], one["state"]) for one in alerts], [(one["labels"], one["state"]) for one in self.stored["alerts"]])
         for stored in self.stored["alerts"]:
             with self.subTest(labels=stored["labels"]):
@@ -76,8 +101,34 @@ class Release:
         self.assertEqual(self.site.metric("quorumwatch_alert_state_corrupt_total"), 0)
         self.assertEqual(self.site.stop(), 0, self.site.log())
 
+    def test_alertmanager_gets_every_firing_alert_and_no_resolved_one(self):
+        firing = [one["labels"] for one in self.stored["alerts"] if one["state"] == "firing"]
+        self.site.start_alertmanager()
+        self.start()
+        self.settle()
+
+        def missing():
+            active = [one["labels"] for one in json.loads(request(f"http://{ALERTMANAGER}/api/v2/alerts"))]
+            return [labels for labels in firing if labels not in active]
+
+        self.site.wait_for(lambda: not missing(), "the alerts to reach Alertmanager")
+        self.assertEqual(self.site.stop(), 0, self.site.log())
+        self.assertEqual(missing(), [])
+        self.assertEqual(total(request(f"http://{ALERTMANAGER}/metrics"), 'alertmanager_alerts_received_total{status="resolved",version="v2"}'), 0)
+
+    def test_the_report_covers_the_time_before_the_upgrade(self):
+        self.start()
+        self.settle()
+        rows = self.history("report").partition("## Alerts and delivery")[2].splitlines()
+        fired = [event for event in self.stored_events() if event["what"] == "firing" and "target" in event]
+        self.assertTrue(fired)
+        for event in fired:
+            since = event["at"][:19].replace("T", " ")
+            row = rf"\| \*\*{event['system']} {event['target']}\*\* {event['subject']} \| {since} \|.*still firing"
+            self.assertTrue(any(re.match(row, one) for one in rows), f"no row matches {row}:\n" + "\n".join(rows))
+
     def test_every_journal_event_is_read(self):
-        stored = [json.loads(line) for file in (self.site.storage / "journal").iterdir() for line in file.read_text().splitlines()]
+        stored = self.stored_events()
         self.assertLessEqual({"started", "firing", "pending"}, {event["what"] for event in stored})
         self.start()
         served = json.loads(self.site.get("/api/v1/journal?since=2020-01-01T00:00:00Z&limit=1000"))["data"]["events"]
@@ -87,15 +138,21 @@ class Release:
 class SinceRecordings(Release):
     """The checks for 9b079fd and later, which also store a recording and bookmarks."""
 
-    def test_every_recorded_round_is_replayed(self):
+    def check_replay(self):
         text = "".join(gzip.decompress(file.read_bytes()).decode() for file in (self.site.storage / "recording").iterdir())
         rounds = len(re.findall(r"^round ", text, re.M))
-        days = int(max(time.time() - self.stored["saved_at"], 0) / 86400) + 2
-        done = self.site.command("replay", "--config.file=quorumwatch.yml", "--storage.path=storage", f"--since={days}d")
-        self.assertEqual((done.returncode, done.stderr), (0, ""))
-        self.assertIn(f"{rounds} probe rounds of 3 targets", done.stdout)
-        self.assertRegex(done.stdout, r"TargetDown\b.*redis down")
-        self.assertRegex(done.stdout, r"TargetDown\b.*etcd shared")
+        replayed = self.history("replay", "--config.file=quorumwatch.yml")
+        self.assertIn(f"{rounds} probe rounds of {self.targets} targets", replayed)
+        self.assertRegex(replayed, r"\bTargetDown\b.*redis down")
+        self.assertRegex(replayed, r"\bTargetDown\b.*etcd shared")
+        return rounds
+
+    def test_every_recorded_round_is_replayed_before_and_after_the_upgrade(self):
+        before = self.check_replay()
+        self.start()
+        self.site.wait_for(self.site.rounds, "a round")
+        self.assertEqual(self.site.stop(), 0, self.site.log())
+        self.assertGreater(self.check_replay(), before)
 
     def test_a_stream_is_read_from_its_bookmark(self):
         # Without the bookmark the daemon would start at the end of the stream and read nothing.
@@ -103,8 +160,38 @@ class SinceRecordings(Release):
         self.assertEqual(self.site.wait_for(lambda: self.site.metric("quorumwatch_events_read_total"), "the new entries"), 4)
 
 
+class SinceDiscovery(SinceRecordings):
+    """The checks for 0.2.0 and later, which also store Pods, and bookmarks of locks and lists. No API server runs, so `cache` is a target only through pods.state."""
+
+    targets = 6
+    alerts = Release.alerts | {("QuorumwatchTargetDown", "cache", "firing"), ("QuorumwatchTargetDown", "catalog", "firing"),
+                               ("QuorumwatchHostUnreachable", None, "firing"), ("QuorumwatchConsumerStalled", "up", "pending")}
+
+    def measured(self, series):
+        self.site.wait_for(lambda: self.site.metric(series) is not None, series)
+        return self.site.metric(series)
+
+    def test_a_pod_is_probed_without_the_api_server(self):
+        self.start()
+        self.assertEqual(self.measured('quorumwatch_member_up{[^}]*member="cache-0:6379"[^}]*}'), 0)
+
+    def test_a_lock_that_was_held_is_still_in_use(self):
+        self.site.start_redis()
+        self.site.redis("DEL", "leader")
+        self.site.start()
+        self.assertEqual((self.measured("quorumwatch_lock_held"), self.measured("quorumwatch_lock_in_use")), (0, 1))
+
+    def test_a_stalled_list_keeps_its_age(self):
+        started = time.time()
+        self.start()
+        self.assertGreater(self.measured("quorumwatch_consumer_lag_seconds"), started - self.stored["saved_at"] + 5)
+
+    def test_the_report_names_the_stored_cause(self):
+        self.assertRegex(self.history("report"), r"\*\*Cause:\*\* .*db-1")
+
+
 class Release955eb63(Release, unittest.TestCase):
-    name = "955eb63"
+    name, version = "955eb63", "0.1.0"
 
     def test_allowed_names_with_an_optional_certificate_cause_a_warning(self):
         self.assertRegex(self.check("quorumwatch.yml"), "warning: client_allowed_sans .*RequireAndVerifyClientCert")
@@ -113,17 +200,27 @@ class Release955eb63(Release, unittest.TestCase):
 
 
 class Release9b079fd(SinceRecordings, unittest.TestCase):
-    name = "9b079fd"
+    name, version = "9b079fd", "0.1.0"
+
+
+class Release020(SinceDiscovery, unittest.TestCase):
+    name = version = "0.2.0"
 
 
 class Fixtures(unittest.TestCase):
+    releases = [one for one in globals().values() if isinstance(one, type) and issubclass(one, Release) and one.name]
+
     def test_every_release_is_tested(self):
-        tested = [one.name for one in globals().values() if isinstance(one, type) and issubclass(one, Release) and one.name]
-        self.assertCountEqual([file.parent.name for file in HERE.glob("*/quorumwatch.yml")], tested)
+        self.assertCountEqual([file.parent.name for file in HERE.glob("*/quorumwatch.yml")], [one.name for one in self.releases])
+
+    def test_this_version_has_files(self):
+        version = subprocess.run([DAEMON, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
+        self.assertIn(version, [one.version for one in self.releases], "see 'Adding a release' in tests/compat/README.md")
 
 
 if __name__ == "__main__":
-    if missing := [tool for tool in ("redis-server", "redis-cli", "openssl") if not shutil.which(tool)]:
+    if missing := [tool for tool in ("redis-server", "redis-cli", "openssl", "prometheus-alertmanager", "unshare", "ip") if not shutil.which(tool)]:
         print("needs " + ", ".join(missing))
         sys.exit(77)
+    enter_own_network()
     unittest.main(verbosity=2)
