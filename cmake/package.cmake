@@ -1,21 +1,20 @@
 # The targets `deb`, `tarball` and `rpm` write packages to package/ in the build directory. See deploy/debian and deploy/tarball.
-find_program(DPKG_PARSECHANGELOG dpkg-parsechangelog)
-if(NOT DPKG_PARSECHANGELOG)
+find_program(DPKG_SHLIBDEPS dpkg-shlibdeps)
+if(NOT DPKG_SHLIBDEPS)
   return() # not a Debian
 endif()
 
 set(debian ${PROJECT_SOURCE_DIR}/deploy/debian)
-foreach(field Version Timestamp)
-  execute_process(COMMAND ${DPKG_PARSECHANGELOG} -l ${debian}/changelog -S ${field}
-    OUTPUT_VARIABLE package_${field} OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
-endforeach()
-if(NOT package_Version MATCHES "^${PROJECT_VERSION}-([0-9]+)$")
-  message(FATAL_ERROR "deploy/debian/changelog is about ${package_Version}, and this is ${PROJECT_VERSION}")
-endif()
-set(package_release ${CMAKE_MATCH_1})
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${debian}/changelog)
+set(package_release 1)
+set(package_version ${PROJECT_VERSION}-${package_release})
+execute_process(COMMAND ${PROJECT_SOURCE_DIR}/deploy/version --time
+  OUTPUT_VARIABLE package_time OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND date -u -R -d @${package_time}
+  OUTPUT_VARIABLE package_date OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/CHANGELOG.md)
 
-made_file(changelog.Debian.gz DEPENDS ${debian}/changelog COMMAND gzip -9nc ${debian}/changelog)
+configure_file(${debian}/changelog.in ${made}/changelog.Debian @ONLY)
+made_file(changelog.Debian.gz DEPENDS ${made}/changelog.Debian COMMAND gzip -9nc ${made}/changelog.Debian)
 made_file(changelog.gz DEPENDS ${PROJECT_SOURCE_DIR}/CHANGELOG.md COMMAND gzip -9nc ${PROJECT_SOURCE_DIR}/CHANGELOG.md)
 
 # The package is the component `common` of install.cmake under /usr, plus these files.
@@ -52,18 +51,18 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 # Read by cpack itself, whose archives have this time in them.
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/package-time.cmake @ONLY CONTENT [[
 if(NOT DEFINED ENV{SOURCE_DATE_EPOCH})
-  set(ENV{SOURCE_DATE_EPOCH} @package_Timestamp@)
+  set(ENV{SOURCE_DATE_EPOCH} @package_time@)
 endif()
 ]])
 set(CPACK_PROJECT_CONFIG_FILE ${PROJECT_BINARY_DIR}/package-time.cmake)
 include(CPack)
 
 execute_process(COMMAND dpkg --print-architecture OUTPUT_VARIABLE architecture OUTPUT_STRIP_TRAILING_WHITESPACE)
-set(package package/quorumwatch_${package_Version}_${architecture})
+set(package package/quorumwatch_${package_version}_${architecture})
 add_custom_target(deb DEPENDS quorumwatch manual_files ${made}/changelog.Debian.gz ${made}/changelog.gz
   WORKING_DIRECTORY ${PROJECT_BINARY_DIR}
   COMMAND ${debian}/pack ${CMAKE_CPACK_COMMAND}
-  COMMAND ${debian}/sbom --version ${package_Version} --time ${package_Timestamp} ${PROJECT_BINARY_DIR} > ${package}.cdx.json
+  COMMAND ${debian}/sbom --version ${package_version} --time ${package_time} ${PROJECT_BINARY_DIR} > ${package}.cdx.json
   VERBATIM)
 
 add_executable(launcher EXCLUDE_FROM_ALL deploy/tarball/launcher.cpp)
@@ -84,7 +83,7 @@ add_custom_target(tarball DEPENDS quorumwatch launcher manual_files WORKING_DIRE
   COMMAND ${stage} tarball > /dev/null
   COMMAND ${PROJECT_SOURCE_DIR}/deploy/tarball/pack ${staging}/usr $<TARGET_FILE:launcher> ${tarball}.tar.gz
   COMMAND ${CMAKE_COMMAND} -E rm -rf ${staging}
-  COMMAND ${debian}/sbom --bundled --version ${PROJECT_VERSION} --time ${package_Timestamp} ${PROJECT_BINARY_DIR} > ${tarball}.cdx.json
+  COMMAND ${debian}/sbom --bundled --version ${PROJECT_VERSION} --time ${package_time} ${PROJECT_BINARY_DIR} > ${tarball}.cdx.json
   VERBATIM)
 
 add_custom_target(rpm DEPENDS tarball WORKING_DIRECTORY ${PROJECT_BINARY_DIR}

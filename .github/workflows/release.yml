@@ -1,4 +1,4 @@
-# For a tag such as v0.1.0: runs the tests, builds the packages and the image, and attaches them to a release. See deploy/README.md.
+# For the tag vVERSION: runs the tests, builds the packages and the image, and attaches them to a release. See deploy/README.md.
 name: Release
 
 on:
@@ -33,8 +33,8 @@ jobs:
         run: tests/packages
       - name: Check that the tag names this version
         run: |
-          version=$(dpkg-parsechangelog -l deploy/debian/changelog -S Version)
-          [ "$GITHUB_REF_NAME" = "v${version%-*}" ] || { echo "::error::The tag must be v${version%-*}."; exit 1; }
+          version=$(deploy/version)
+          [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "::error::The tag must be v$version."; exit 1; }
       - name: Build the packages
         run: cmake --preset release && ninja -C build/release deb tarball rpm
       - name: Check that the tarball pages for a split brain

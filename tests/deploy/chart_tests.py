@@ -83,12 +83,10 @@ class Chart(unittest.TestCase):
         self.assertEqual((True, set()), (context["runAsNonRoot"], {"runAsUser", "runAsGroup", "fsGroup"} & set(context)))
 
     def test_is_the_programs_version(self):
-        with open(os.path.join(r.ROOT, "CMakeLists.txt"), encoding="utf-8") as file:
-            version = file.read().split("project(quorumwatch VERSION ")[1].split()[0]
         with open(os.path.join(r.CHART, "Chart.yaml"), encoding="utf-8") as file:
             chart = yaml.safe_load(file)
-        self.assertEqual((version, version), (chart["version"], chart["appVersion"]))
-        self.assertEqual(f"quorumwatch:{version}", r.container(r.render("kustomize", "base"))["image"])
+        self.assertEqual((r.VERSION, r.VERSION), (chart["version"], chart["appVersion"]))
+        self.assertEqual(f"quorumwatch:{r.VERSION}", r.container(r.render("kustomize", "base"))["image"])
 
     def test_package_is_the_folder(self):
         """Helm follows the links into dashboards/, and leaves out what is not rendered. A release is stored in one Secret."""

@@ -20,6 +20,7 @@ SHIPPED_DASHBOARDS = os.path.join(ROOT, "dashboards/grafana")
 RUNBOOKS = "http://quorumwatch:10979/runbooks"
 # The newest whose schemas tests/deploy/schemas brings.
 KUBERNETES = "1.37.0"
+VERSION = subprocess.run([os.path.join(ROOT, "deploy/version")], check=True, capture_output=True, text=True).stdout.strip()
 
 
 @functools.cache
@@ -142,6 +143,8 @@ def normalised(documents):
             one["data"] = "<dashboards/alerts/*.rules.yml>"
         out.append(one)
     text = yaml.dump_all(out, Dumper=_Readable, sort_keys=True, width=150)
+    # Only the current version is replaced, so a stale one differs from the golden files.
+    text = re.sub(rf"(version: |quorumwatch[:-]){re.escape(VERSION)}$", r"\1VERSION", text, flags=re.MULTILINE)
     # The hashes of Kustomize's names, and of Helm's annotation.
     text = re.sub(r"\b(quorumwatch(?:-rules)?)-[a-z0-9]{10}$", r"\1-HASH", text, flags=re.MULTILINE)
     return re.sub(r"(checksum/rules:) [0-9a-f]{64}$", r"\1 HASH", text, flags=re.MULTILINE)

@@ -2,7 +2,7 @@ apiVersion: v2
 name: quorumwatch
 description: Monitors clustered systems from every node for elections, split brain, lag, latency and clock skew
 type: application
-# Both match the quorumwatch version.
+# deploy/kubernetes/render copies both from CMakeLists.txt.
 version: 0.1.0
 appVersion: 0.1.0
 kubeVersion: ">=1.25.0-0"

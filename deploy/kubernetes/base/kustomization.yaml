@@ -17,5 +17,5 @@ configMapGenerator:
   - name: quorumwatch
     files: [quorumwatch.yml]
 images:
-  # An overlay names the registry: `kustomize edit set image quorumwatch=REGISTRY/quorumwatch:0.1.0`.
+  # An overlay names the registry: `kustomize edit set image quorumwatch=REGISTRY/quorumwatch:VERSION`. ../render writes the tag.
   - {name: quorumwatch, newTag: 0.1.0}

@@ -21,8 +21,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch
   namespace: watch
 ---
@@ -35,8 +35,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch-rules
   namespace: watch
 ---
@@ -48,8 +48,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch
   namespace: watch
 spec:
@@ -104,7 +104,7 @@ spec:
               fieldPath: status.podIP
         - name: QUORUMWATCH_INSTANCE
           value: $(QUORUMWATCH_POD_IP):10979
-        image: quorumwatch:0.1.0
+        image: quorumwatch:VERSION
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
@@ -193,8 +193,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch
   namespace: watch
 spec:
@@ -225,8 +225,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch
   namespace: watch
 spec:
@@ -257,7 +257,7 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch
   namespace: watch

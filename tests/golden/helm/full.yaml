@@ -97,8 +97,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: watch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorum-watch
   namespace: watch
 ---
@@ -119,8 +119,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: watch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorum-watch-rules
   namespace: watch
 ---
@@ -132,8 +132,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: watch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorum-watch
   namespace: watch
 spec:
@@ -305,8 +305,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: watch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorum-watch
   namespace: watch
 spec:
@@ -377,8 +377,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: watch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
     release: kube-prometheus-stack
   name: quorum-watch
   namespace: watch
@@ -421,8 +421,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: watch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
     release: kube-prometheus-stack
   name: quorum-watch-leadership
   namespace: monitoring
@@ -436,8 +436,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: watch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorum-watch
   namespace: watch
 spec:
@@ -471,7 +471,7 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: watch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: watcher
   namespace: watch

@@ -15,8 +15,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch
   namespace: watch
 ---
@@ -28,8 +28,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch
   namespace: watch
 spec:
@@ -83,7 +83,7 @@ spec:
               fieldPath: status.podIP
         - name: QUORUMWATCH_INSTANCE
           value: $(QUORUMWATCH_POD_IP):10979
-        image: quorumwatch:0.1.0
+        image: quorumwatch:VERSION
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
@@ -149,8 +149,8 @@ metadata:
     app.kubernetes.io/instance: quorumwatch
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: quorumwatch-0.1.0
+    app.kubernetes.io/version: VERSION
+    helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch
   namespace: watch
 spec:

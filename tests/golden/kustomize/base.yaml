@@ -84,7 +84,7 @@ spec:
               fieldPath: status.podIP
         - name: QUORUMWATCH_INSTANCE
           value: $(QUORUMWATCH_POD_IP):10979
-        image: quorumwatch:0.1.0
+        image: quorumwatch:VERSION
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
