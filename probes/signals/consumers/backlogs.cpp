@@ -25,7 +25,8 @@ constexpr ConsumerStatus kQueueStatuses[] = {
 
 class QueueWriter {
  public:
-  QueueWriter(const QueueProgress& queue, Samples& out) : queue_(queue), out_(out) {}
+  QueueWriter(std::pair<std::string_view, std::string_view> key, const QueueProgress& queue, Samples& out)
+      : topic_(key.first), group_(key.second), queue_(queue), out_(out) {}
 
   std::size_t written() const { return written_; }
 
@@ -42,11 +43,11 @@ class QueueWriter {
     const bool plain =
         purpose_name(said.use) == purpose_name(QueueUse::work) && !queue_.is_purpose_inferred();
     if (plain && with_numbers && (said.consumers || said.unacknowledged)) return;
-    const Samples::Label all[] = {{"consumer_group", said.group},
-                                  {"topic", said.topic},
+    const Samples::Label all[] = {{"consumer_group", group_},
+                                  {"topic", topic_},
                                   {"kind", purpose_name(said.use)},
                                   {"source", queue_.is_purpose_inferred() ? "inferred" : "known"}};
-    out_.add(consumer_metrics::kPurpose, 1, std::span(all).subspan(said.group.empty() ? 1 : 0));
+    out_.add(consumer_metrics::kPurpose, 1, std::span(all).subspan(group_.empty() ? 1 : 0));
     ++written_;
   }
 
@@ -61,7 +62,7 @@ class QueueWriter {
     // What waits for nobody is neither late nor missed.
     if (queue_.status() == ConsumerStatus::parked || queue_.status() == ConsumerStatus::uncommitted) return;
     count(consumer_metrics::kLost, said.lost);
-    if (said.dropped > 0U) count(consumer_metrics::kDropped, said.dropped);
+    if (said.dropped.value_or(0) > 0) count(consumer_metrics::kDropped, said.dropped);
     if (said.redelivered) count(consumer_metrics::kRedelivered, queue_.redelivered());
     if (queue_.status() != ConsumerStatus::unknown) write_times();
   }
@@ -80,17 +81,19 @@ class QueueWriter {
     if (pace->out > pace->in)
       add(consumer_metrics::kCatchUp, static_cast<double>(queue_.depth()) / (pace->out - pace->in));
   }
-  void count(const MetricFamily& family, std::optional<std::uint64_t> value, Samples::Label more = {}) {
-    if (value) add(family, static_cast<double>(*value), more);
+  void count(const MetricFamily& family, std::uint64_t value, Samples::Label more = {}) {
+    add(family, static_cast<double>(value), more);
+  }
+  void count(const MetricFamily& family, QueueCount value, Samples::Label more = {}) {
+    if (value) count(family, value.value_or(0), more);
   }
   void add(const MetricFamily& family, double value, Samples::Label more = {}) {
-    const auto& said = queue_.last();
-    const Samples::Label all[] = {{"consumer_group", said.group}, {"topic", said.topic}, more};
-    out_.add(family, value,
-             std::span(all).first(more.name.empty() ? 2 : 3).subspan(said.group.empty() ? 1 : 0));
+    const Samples::Label all[] = {{"consumer_group", group_}, {"topic", topic_}, more};
+    out_.add(family, value, std::span(all).first(more.name.empty() ? 2 : 3).subspan(group_.empty() ? 1 : 0));
     ++written_;
   }
 
+  std::string_view topic_, group_;
   const QueueProgress& queue_;
   Samples& out_;
   std::size_t written_ = 0;
@@ -112,7 +115,7 @@ void observe_queue(QueueProgress& progress, Backlog backlog, const ConsumerDetai
   const auto window = window_of(detail, backlog.group, backlog.topic);
   const auto* entry = detail.tuning ? detail.tuning->find(backlog.group, backlog.topic) : nullptr;
   if (entry != nullptr) apply_purpose(*entry, backlog);
-  progress.observe(std::move(backlog), window, entry != nullptr && entry->holds_messages, most_points);
+  progress.observe(backlog, window, entry != nullptr && entry->holds_messages, most_points);
 }
 
 }  // namespace
@@ -143,8 +146,9 @@ void Backlogs::observe(const Facts& facts) {
     } else if (known != queues_.end()) {
       if (!std::exchange(known->told, true)) observe_queue(known->progress, backlog, detail_, most_points);
     } else if (queues_.size() < kMostQueues) {
-      Queue queue;
-      queue.told = true;
+      Queue queue{.names = backlog.topic + backlog.group,
+                  .topic_size = static_cast<std::uint32_t>(backlog.topic.size()),
+                  .told = true};
       observe_queue(queue.progress, backlog, detail_, most_points);
       queues_.insert(std::move(queue));
     } else {
@@ -180,7 +184,7 @@ void Backlogs::report(SteadyTime now, Samples& out) {
   unexported_ = shown.size();
   for (const auto* queue : shown) {
     if (written + kMostOfQueue >= detail_.series_limit) break;
-    QueueWriter writer(queue->progress, out);
+    QueueWriter writer(queue->key(), queue->progress, out);
     writer.write_status(few);
     const bool measured = queue->told && queue->progress.last().state == QueueState::up;
     writer.write_purpose(measured);

@@ -1,5 +1,7 @@
 #pragma once
+#include <cstdint>
 #include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include "daemon/model/consumer_gaps.hpp"
@@ -19,12 +21,16 @@ class Backlogs {
 
  private:
   using Key = std::pair<std::string_view, std::string_view>;  ///< topic and group
-  /// The names are kept once, in the last backlog.
   struct Queue {
-    mutable QueueProgress progress;
+    std::string names;  ///< the topic, then the group
+    std::uint32_t topic_size = 0;
     mutable bool told = false;        ///< in this round, or in the last listing if this round defers to it
     mutable bool unmeasured = false;  ///< likewise, although it exists
-    Key key() const { return {progress.last().topic, progress.last().group}; }
+    mutable QueueProgress progress = {};
+    Key key() const {
+      const std::string_view both = names;
+      return {both.substr(0, topic_size), both.substr(topic_size)};
+    }
   };
   struct ByKey {
     using is_transparent = void;

@@ -18,11 +18,12 @@ constexpr Nanoseconds kDropShownFor = std::chrono::minutes(5);
 
 }  // namespace
 
-void QueueFailures::observe(const Backlog& before, const Backlog& now, const Step& step, Nanoseconds window) {
+void QueueFailures::observe(const QueueReading& before, const Backlog& now, const Step& step,
+                            Nanoseconds window) {
   count_repeats(now, step, std::max(window, now.asked.received - before.asked.received));
   count_retries(before, now, step, window);
   count_failed(before, now, step, window);
-  if (rise_of(before.dropped, now.dropped) > 0) dropped_at_ = now.asked.received;
+  if (rise_of(before.dropped, QueueCount(now.dropped)) > 0) dropped_at_ = now.asked.received;
 }
 
 void QueueFailures::count_repeats(const Backlog& now, const Step& step, Nanoseconds window) {
@@ -36,10 +37,10 @@ void QueueFailures::count_repeats(const Backlog& now, const Step& step, Nanoseco
   repeats_.last = at;
 }
 
-void QueueFailures::count_retries(const Backlog& before, const Backlog& now, const Step& step,
+void QueueFailures::count_retries(const QueueReading& before, const Backlog& now, const Step& step,
                                   Nanoseconds window) {
   const auto at = now.asked.received;
-  const bool same_oldest = now.floor && now.floor == before.floor && now.retrying > 0;
+  const bool same_oldest = now.floor && QueueCount(now.floor) == before.floor && now.retrying > 0;
   if (!same_oldest || at - retries_.last > kRetryWindows * window) retries_ = {};
   if (!same_oldest || step.redelivered == 0) return;
   if (retries_.messages == 0) retries_.first = before.asked.received;
@@ -48,11 +49,11 @@ void QueueFailures::count_retries(const Backlog& before, const Backlog& now, con
   retries_.last = at;
 }
 
-void QueueFailures::count_failed(const Backlog& before, const Backlog& now, const Step& step,
+void QueueFailures::count_failed(const QueueReading& before, const Backlog& now, const Step& step,
                                  Nanoseconds window) {
   if (period_.start == SteadyTime()) period_.start = before.asked.received;
   period_.left += step.left;
-  period_.failed += rise_of(before.failed, now.failed);
+  period_.failed += rise_of(before.failed, QueueCount(now.failed));
   if (now.asked.received - period_.start < std::max(window, kShortestPeriod)) return;
   const bool most_failed = period_.failed > period_.left / 2;
   period_ = {.start = now.asked.received, .streak = most_failed ? period_.streak + period_.failed : 0};

@@ -1,7 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
-#include "daemon/model/queue_facts.hpp"
+#include "probes/signals/consumers/queue_reading.hpp"
 
 namespace qw::signals {
 
@@ -13,7 +13,7 @@ class QueueFailures {
     std::uint64_t added = 0, done = 0, redelivered = 0;
     std::uint64_t left = 0;  ///< messages that left the queue in any way
   };
-  void observe(const Backlog& before, const Backlog& now, const Step& step, Nanoseconds window);
+  void observe(const QueueReading& before, const Backlog& now, const Step& step, Nanoseconds window);
 
   /// More is redelivered than acknowledged, poll after poll.
   bool mostly_repeats() const;
@@ -44,8 +44,8 @@ class QueueFailures {
   };
 
   void count_repeats(const Backlog& now, const Step& step, Nanoseconds window);
-  void count_retries(const Backlog& before, const Backlog& now, const Step& step, Nanoseconds window);
-  void count_failed(const Backlog& before, const Backlog& now, const Step& step, Nanoseconds window);
+  void count_retries(const QueueReading& before, const Backlog& now, const Step& step, Nanoseconds window);
+  void count_failed(const QueueReading& before, const Backlog& now, const Step& step, Nanoseconds window);
 
   Repeats repeats_;
   Retries retries_;
@@ -55,10 +55,5 @@ class QueueFailures {
 
 /// Fewer deliveries of one message are retries that an ordinary deployment explains.
 inline constexpr std::uint64_t kPoisonDeliveries = 5;
-
-/// 0 if the counter fell or is unknown.
-constexpr std::uint64_t rise_of(std::optional<std::uint64_t> before, std::optional<std::uint64_t> now) {
-  return before && now && *now > *before ? *now - *before : 0;
-}
 
 }  // namespace qw::signals

@@ -13,25 +13,25 @@ constexpr int kLongRetries = 5;
 
 }  // namespace
 
-void QueueProgress::observe(Backlog now, ConsumerWindow window, bool holds_messages,
+void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool holds_messages,
                             std::size_t most_points) {
-  if (now.state != QueueState::up) {
-    suspend(std::move(now));
+  if (backlog.state != QueueState::up) {
+    suspend(backlog);
     return;
   }
-  const auto before = std::exchange(last_, std::move(now));
+  const auto before = std::exchange(last_, QueueReading(backlog));
   const auto at = last_.asked.received;
   if (arrivals_.last() != nullptr) {
-    follow(before, window);
+    follow(before, backlog, window);
   } else {
     older_ = newer_ = mark();
-    frozen_since_ = at - last_.unmoved;
+    frozen_since_ = at - backlog.unmoved;
     low_water_ = depth();
   }
   if (last_.lost.value_or(0) > before.lost.value_or(0)) lost_at_ = at;
-  abandoned_ = !holds_messages && has_abandoned_message(window.length);
-  scheduled_ =
-      !abandoned_ && last_.consumers != 0U && (holds_messages || (last_.asks_for_more && last_.waiting == 0));
+  abandoned_ = !holds_messages && has_abandoned_message(backlog, window.length);
+  scheduled_ = !abandoned_ && last_.consumers != 0U &&
+               (holds_messages || (backlog.asks_for_more && last_.waiting == 0));
   if (due() == 0) {
     arrivals_.clear();
     frozen_since_.reset();
@@ -41,21 +41,21 @@ void QueueProgress::observe(Backlog now, ConsumerWindow window, bool holds_messa
   }
   arrivals_.add(at, out_ + depth(), most_points);
   if (at - newer_.at >= window.length) older_ = std::exchange(newer_, mark());
-  status_ = judge(window);
+  status_ = judge(backlog, window);
 }
 
 /// The history starts again when the queue is back, because its consumers need time to reconnect.
-void QueueProgress::suspend(Backlog now) {
-  status_ = now.state == QueueState::gone ? ConsumerStatus::forgotten : ConsumerStatus::leaderless;
+void QueueProgress::suspend(const Backlog& backlog) {
+  status_ = backlog.state == QueueState::gone ? ConsumerStatus::forgotten : ConsumerStatus::leaderless;
   // A reply queue goes down with the node that its client was connected to.
-  if (now.use == QueueUse::reply) status_ = ConsumerStatus::unknown;
-  now.lost = last_.lost;
-  last_ = std::move(now);
+  if (backlog.use == QueueUse::reply) status_ = ConsumerStatus::unknown;
+  const auto before = std::exchange(last_, QueueReading(backlog));
+  last_.lost = before.lost;
   arrivals_ = {};
   failures_ = {};
 }
 
-void QueueProgress::follow(const Backlog& before, ConsumerWindow window) {
+void QueueProgress::follow(const QueueReading& before, const Backlog& backlog, ConsumerWindow window) {
   interval_ = now() - before.asked.received;
   Step step;
   if (before.lineage == last_.lineage) {
@@ -64,26 +64,27 @@ void QueueProgress::follow(const Backlog& before, ConsumerWindow window) {
             .redelivered = rise_of(before.redelivered, last_.redelivered)};
   }
   // Messages that expire or are purged leave the queue too, and no counter shows them.
-  const auto had = before.waiting + before.unacknowledged.value_or(0) + step.added;
+  const auto had = before.depth() + step.added;
   step.left = std::max(step.done, rise_of(depth(), had));
   out_ += step.left;
   added_ += step.added;
   redelivered_ += step.redelivered;
-  failures_.observe(before, last_, step, window.for_events());
+  failures_.observe(before, backlog, step, window.for_events());
   if (before.floor && last_.floor && before.floor != last_.floor) floor_moved_at_ = now();
   if (before.consumers != last_.consumers) low_water_ = depth();
-  if (!has_moved(before, step, window.length)) return;
+  if (!has_moved(before, backlog, step, window.length)) return;
   frozen_since_.reset();
   moved_at_ = now();
   polled_ = before.consumers == 0U && last_.consumers == 0U;
 }
 
-bool QueueProgress::has_moved(const Backlog& before, const Step& step, Nanoseconds window) const {
+bool QueueProgress::has_moved(const QueueReading& before, const Backlog& backlog, const Step& step,
+                              Nanoseconds window) const {
   const bool floor_moved = floor_moved_at_ == now();
   if (before.done && last_.done) {
     if (step.done > 0) return true;
     // Some clients bypass the counter. Only a new low counts, since expiring messages make the depth waver.
-    const bool removed = last_.evicts || rise_of(before.lost, last_.lost) > 0;
+    const bool removed = backlog.evicts || rise_of(before.lost, last_.lost) > 0;
     return !removed && last_.consumers != 0U && (floor_moved || (frozen_since_ && depth() < low_water_));
   }
   // An oldest message that is younger than the time between two polls explains is another one.
@@ -92,8 +93,7 @@ bool QueueProgress::has_moved(const Backlog& before, const Step& step, Nanosecon
   const bool another =
       before.oldest && last_.oldest &&
       (*last_.oldest + kCoarsestClock < *before.oldest + between || last_.oldest < before.oldest);
-  const bool fell = depth() < before.waiting + before.unacknowledged.value_or(0) ||
-                    (last_.waiting < before.waiting && !last_.done);
+  const bool fell = depth() < before.depth() || (last_.waiting < before.waiting && !last_.done);
   return another || floor_moved || fell || (step.added > 0 && has_throughput(window));
 }
 
@@ -105,44 +105,44 @@ bool QueueProgress::has_throughput(Nanoseconds window) const {
 }
 
 /// In a large batch the messages are old too, but its floor moves.
-bool QueueProgress::has_abandoned_message(Nanoseconds window) const {
-  if (last_.held < kLongJob * window || is_within(floor_moved_at_, window)) return false;
-  return last_.asks_for_more || is_within(moved_at_, last_.held - window);
+bool QueueProgress::has_abandoned_message(const Backlog& backlog, Nanoseconds window) const {
+  if (backlog.held < kLongJob * window || is_within(floor_moved_at_, window)) return false;
+  return backlog.asks_for_more || is_within(moved_at_, backlog.held - window);
 }
 
-bool QueueProgress::has_poison_message(Nanoseconds window) const {
-  const bool too_long = !last_.retried_for || *last_.retried_for >= kLongRetries * window;
-  return last_.keeps_failing || failures_.oldest_repeats() ||
-         (last_.deliveries >= kPoisonDeliveries && too_long);
+bool QueueProgress::has_poison_message(const Backlog& backlog, Nanoseconds window) const {
+  const bool too_long = !backlog.retried_for || *backlog.retried_for >= kLongRetries * window;
+  return backlog.keeps_failing || failures_.oldest_repeats() ||
+         (backlog.deliveries >= kPoisonDeliveries && too_long);
 }
 
-ConsumerStatus QueueProgress::judge(ConsumerWindow window) const {
+ConsumerStatus QueueProgress::judge(const Backlog& backlog, ConsumerWindow window) const {
   using enum ConsumerStatus;
   const bool may_rest = last_.use != QueueUse::work && last_.consumers.value_or(0) == 0;
   // A consumer contradicts the guess that the queue needs none. A reply queue outlives its client by design.
   const bool contradicted =
-      is_purpose_inferred() && last_.had_consumer.value_or(false) && last_.use != QueueUse::reply;
+      is_purpose_inferred() && backlog.had_consumer.value_or(false) && last_.use != QueueUse::reply;
   if (may_rest && !contradicted) return last_.use == QueueUse::unread ? uncommitted : parked;
-  const auto status = judge_work(window);
-  const bool dormant = !last_.had_consumer.value_or(true) && !last_.has_grown;
+  const auto status = judge_work(backlog, window);
+  const bool dormant = !backlog.had_consumer.value_or(true) && !backlog.has_grown;
   if (status == stopped && (is_purpose_inferred() || dormant)) return unattended;
   return status;
 }
 
-ConsumerStatus QueueProgress::judge_work(ConsumerWindow window) const {
+ConsumerStatus QueueProgress::judge_work(const Backlog& backlog, ConsumerWindow window) const {
   using enum ConsumerStatus;
   if (is_within(lost_at_, window.for_events())) return lossy;
   // A message that kills its consumer leaves the queue without one most of the time.
   if (failures_.mostly_repeats()) return poison;
   const bool pauses = window.allows_pauses && age().value < window.length;
-  const auto status = due() == 0 || pauses ? ok : judge_waiting(window.length);
+  const auto status = due() == 0 || pauses ? ok : judge_waiting(backlog, window.length);
   if (status == stopped) return status;
-  if (has_poison_message(window.length)) return poison;
+  if (has_poison_message(backlog, window.length)) return poison;
   if (failures_.is_failing(now())) return failing;
   return abandoned_ && status != stalled ? abandoned : status;
 }
 
-ConsumerStatus QueueProgress::judge_waiting(Nanoseconds window) const {
+ConsumerStatus QueueProgress::judge_waiting(const Backlog& backlog, Nanoseconds window) const {
   using enum ConsumerStatus;
   const bool nobody = last_.consumers == 0U;
   const bool grows = depth() > older_.depth;
@@ -153,7 +153,7 @@ ConsumerStatus QueueProgress::judge_waiting(Nanoseconds window) const {
     if (last_.waiting == 0) return unknown;
     return grows && !last_.added ? slow : stalled;
   }
-  const auto held = scheduled_ || abandoned_ || is_within(moved_at_, window) ? Nanoseconds{} : last_.held;
+  const auto held = scheduled_ || abandoned_ || is_within(moved_at_, window) ? Nanoseconds{} : backlog.held;
   if (std::max(frozen(), held) >= kLongJob * window) return nobody ? stopped : stalled;
   if (last_.waiting == 0 && (nobody || depth() <= last_.consumers.value_or(1))) return ok;
   if (nobody && has_stopped(window)) return stopped;

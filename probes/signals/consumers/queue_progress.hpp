@@ -5,6 +5,7 @@
 #include "probes/signals/common/position_history.hpp"
 #include "probes/signals/consumers/consumer_window.hpp"
 #include "probes/signals/consumers/queue_failures.hpp"
+#include "probes/signals/consumers/queue_reading.hpp"
 
 namespace qw::signals {
 
@@ -13,11 +14,10 @@ class QueueProgress {
  public:
   /// `window`: how long a consumer may take for one message. `holds_messages`: as in ConsumerTuning.
   /// `most_points`: of the history that dates the oldest message.
-  void observe(Backlog now, ConsumerWindow window, bool holds_messages, std::size_t most_points);
+  void observe(const Backlog& backlog, ConsumerWindow window, bool holds_messages, std::size_t most_points);
 
-  const Backlog& last() const { return last_; }
-  /// Waiting and unacknowledged messages.
-  std::uint64_t depth() const { return last_.waiting + last_.unacknowledged.value_or(0); }
+  const QueueReading& last() const { return last_; }
+  std::uint64_t depth() const { return last_.depth(); }
   ConsumerStatus status() const { return status_; }
   std::uint64_t redelivered() const { return redelivered_; }
   bool is_purpose_inferred() const {
@@ -44,15 +44,17 @@ class QueueProgress {
     std::uint64_t depth = 0, out = 0, added = 0;
   };
 
-  void suspend(Backlog now);
-  void follow(const Backlog& before, ConsumerWindow window);
-  bool has_moved(const Backlog& before, const Step& step, Nanoseconds window) const;
+  // `backlog` is the fact from which last_ was just taken.
+  void suspend(const Backlog& backlog);
+  void follow(const QueueReading& before, const Backlog& backlog, ConsumerWindow window);
+  bool has_moved(const QueueReading& before, const Backlog& backlog, const Step& step,
+                 Nanoseconds window) const;
   bool has_throughput(Nanoseconds window) const;
-  bool has_abandoned_message(Nanoseconds window) const;
-  bool has_poison_message(Nanoseconds window) const;
-  ConsumerStatus judge(ConsumerWindow window) const;
-  ConsumerStatus judge_work(ConsumerWindow window) const;
-  ConsumerStatus judge_waiting(Nanoseconds window) const;
+  bool has_abandoned_message(const Backlog& backlog, Nanoseconds window) const;
+  bool has_poison_message(const Backlog& backlog, Nanoseconds window) const;
+  ConsumerStatus judge(const Backlog& backlog, ConsumerWindow window) const;
+  ConsumerStatus judge_work(const Backlog& backlog, ConsumerWindow window) const;
+  ConsumerStatus judge_waiting(const Backlog& backlog, Nanoseconds window) const;
   bool has_stopped(Nanoseconds window) const;
 
   SteadyTime now() const { return last_.asked.received; }
@@ -62,7 +64,7 @@ class QueueProgress {
   std::uint64_t due() const { return scheduled_ || abandoned_ ? last_.waiting : depth(); }
   Mark mark() const { return {.at = now(), .depth = depth(), .out = out_, .added = added_}; }
 
-  Backlog last_;
+  QueueReading last_;
   std::uint64_t out_ = 0, added_ = 0, redelivered_ = 0;  ///< since the first poll
   std::uint64_t low_water_ = 0;  ///< the depth at the last progress, or when the consumers last changed
   PositionHistory arrivals_;     ///< of out_ + depth(), since nothing was last due

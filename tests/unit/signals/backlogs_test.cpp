@@ -83,6 +83,24 @@ TEST_F(Queue, APoisonMessageIsFoundThoughPollsAreMinutesApart) {
   EXPECT_EQ(seen_("consumer_lag_messages"), 2);
 }
 
+TEST_F(Queue, NamesThatJoinToTheSameTextAreDifferentQueues) {
+  Facts facts;
+  facts.backlogs = {{.topic = "ab", .group = "c", .asked = seen_.asked(), .waiting = 1},
+                    {.topic = "a", .group = "bc", .asked = seen_.asked(), .waiting = 2}};
+  seen_.round(facts);
+  EXPECT_EQ(seen_("consumer_lag_messages", "consumer_group", "c"), 1);
+  EXPECT_EQ(seen_("consumer_lag_messages", "topic", "a"), 2);
+}
+
+TEST_F(Queue, TheLargestCountIsStillKnown) {
+  said_.consumers = UINT64_MAX;
+  pass(1);
+  EXPECT_GT(seen_("consumer_members"), 1e19);
+  said_.consumers.reset();
+  pass(1);
+  EXPECT_FALSE(seen_("consumer_members"));
+}
+
 TEST_F(Queue, WithoutConsumersItIsStoppedUnlessItHasNoneOnPurpose) {
   said_.consumers = 0;
   EXPECT_EQ(pass(100), "ok");
