@@ -43,7 +43,7 @@ std::optional<std::string> source_by_name(const wire::RabbitmqQueue& queue) {
 
 /// By the topic of a work queue, how many messages applications have published to its error queues, which are
 /// named like "orders_error". The broker does not count dead-lettering as publishing.
-std::map<std::string, std::uint64_t> count_moved(const std::vector<wire::RabbitmqQueue>& queues,
+std::map<std::string, std::uint64_t> count_moved(const RabbitmqQueueList& queues,
                                                  const std::vector<RabbitmqUses::Use>& uses) {
   std::map<std::string, std::uint64_t> out;
   for (std::size_t i = 0; i < queues.size(); ++i) {
@@ -90,9 +90,9 @@ void RabbitmqBacklogs::add(const Listed& listed, Facts& into) {
   first_uncounted_.reset();
   std::vector<std::string> uncounted, dropping;
   into.backlogs.reserve(static_cast<std::size_t>(std::ranges::count(listed.monitored, true)));
-  for (std::size_t i = 0; i < listed.queues.size(); ++i) {
+  for (std::size_t i = 0; !listed.queues.empty(); ++i, listed.queues.pop_front()) {
     if (!listed.monitored[i]) continue;
-    const auto& queue = listed.queues[i];
+    const auto& queue = listed.queues.front();
     auto backlog = bare_backlog(queue, listed.uses[i], listed.member);
     if (!queue.serves) {
       backlog.state = QueueState::down;
@@ -134,8 +134,7 @@ bool RabbitmqBacklogs::lacks_statistics(SteadyTime now) const {
   return first_uncounted_ && now - *first_uncounted_ >= kFirstStatistics;
 }
 
-void RabbitmqBacklogs::add_totals(const Listed& listed, const std::vector<wire::RabbitmqQueue>& totals,
-                                  Facts& into) {
+void RabbitmqBacklogs::add_totals(const Listed& listed, const RabbitmqQueueList& totals, Facts& into) {
   if (totals.empty()) return;
   std::map<std::string, RabbitmqUses::Use> use_of;
   for (std::size_t i = 0; i < listed.queues.size(); ++i) {

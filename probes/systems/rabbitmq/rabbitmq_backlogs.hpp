@@ -16,18 +16,19 @@ extern const MetricFamily kRabbitmqDropped;
 /// Turns listed queues into backlogs. Does no I/O.
 class RabbitmqBacklogs {
  public:
-  /// The vectors have one entry for each queue.
+  /// The lists have one entry for each queue.
   struct Listed {
-    const std::vector<wire::RabbitmqQueue>& queues;
+    RabbitmqQueueList& queues;
     const std::vector<RabbitmqUses::Use>& uses;
     const std::vector<bool>& monitored;
     const std::string& member;
     SteadyTime now;
   };
 
+  /// Empties `listed.queues`.
   void add(const Listed& listed, Facts& into);
   /// From a listing without statistics.
-  static void add_totals(const Listed& listed, const std::vector<wire::RabbitmqQueue>& totals, Facts& into);
+  static void add_totals(const Listed& listed, const RabbitmqQueueList& totals, Facts& into);
   /// The monitored queues and their error queues, whose counters add() needs too.
   static std::vector<const wire::RabbitmqQueue*> find_needed(const Listed& listed);
   /// Whether a queue has been without statistics for too long to be new.

@@ -73,14 +73,15 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
   using Ranked = std::pair<QueueNeed, const wire::RabbitmqQueue*>;
   std::vector<Ranked> ranked;
   std::vector<std::size_t> replicated;
-  std::unordered_map<std::uint64_t, Leader> leaders(queues.size());
+  std::vector<Leader> leaders;
+  leaders.reserve(queues.size());
   trouble_ = 0;
   for (const auto* queue : queues) {
     const auto key = stable_hash(rabbitmq_topic(queue->vhost, queue->name));
-    auto& leader = leaders[key];
-    leader.hash = stable_hash(queue->placement->leader);
-    if (const auto before = leaders_.find(key); before != leaders_.end())
-      leader.changed = before->second.hash == leader.hash ? before->second.changed : now;
+    auto& leader = leaders.emplace_back(Leader{.topic = key, .node = stable_hash(queue->placement->leader)});
+    const auto before = std::ranges::lower_bound(leaders_, key, {}, &Leader::topic);
+    if (before != leaders_.end() && before->topic == key)
+      leader.changed = before->node == leader.node ? before->changed : now;
     auto need = need_of(*queue);
     if (need != QueueNeed::none) {
       trouble_ += key + std::to_underlying(need);
@@ -91,6 +92,7 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
     }
     ranked.emplace_back(need, queue);
   }
+  std::ranges::sort(leaders, {}, &Leader::topic);
   leaders_ = std::move(leaders);
 
   sort_stably(replicated, [&ranked](std::size_t at) { return ~ranked[at].second->published.value_or(0); });
@@ -111,6 +113,10 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
 }
 
 void RabbitmqLeaders::add_claims(const RabbitmqNodes& nodes, const Asked& asked, Facts& into) const {
+  std::size_t members = 0;
+  for (const auto& queue : reported_) members += queue.placement->members.size();
+  into.claims.reserve(into.claims.size() + members);
+  into.memberships.reserve(into.memberships.size() + members);
   for (const auto& queue : reported_) add_queue_claims(queue, nodes, asked, into);
   into.traits.omitted_scopes = omitted_;
 }

@@ -4,7 +4,6 @@
 #include <set>
 #include <span>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "probes/common/http_member.hpp"
@@ -24,8 +23,9 @@ struct RabbitmqNodes {
 /// the nodes that are running now.
 class RabbitmqLeaders {
  public:
-  /// Every queue is checked, but only this many get facts: those that are worst off. A target exports fewer.
-  static constexpr std::size_t kMostReported = 1000;
+  /// Every queue is checked, but only this many get facts: those that are worst off. That is twice as many
+  /// as a target exports, and each costs 10 kB.
+  static constexpr std::size_t kMostReported = 400;
 
   /// Takes the monitored quorum queues of a listing.
   void take(std::span<const wire::RabbitmqQueue* const> queues, SteadyTime now);
@@ -40,12 +40,12 @@ class RabbitmqLeaders {
 
  private:
   struct Leader {
-    std::uint64_t hash = 0;
-    SteadyTime changed;
+    std::uint64_t topic = 0, node = 0;  ///< hashes
+    SteadyTime changed = {};
   };
 
   std::vector<wire::RabbitmqQueue> reported_, busiest_;
-  std::unordered_map<std::uint64_t, Leader> leaders_;  ///< by a hash of the topic
+  std::vector<Leader> leaders_;  ///< in order of `topic`
   std::uint32_t omitted_ = 0;
   std::uint64_t trouble_ = 0;
   SteadyTime next_replicas_;

@@ -43,7 +43,7 @@ class RabbitmqRequests {
     return plan_.deadline.value_or(clock_.steady() + BackgroundListing::kRequestTimeout);
   }
 
-  void add(wire::RabbitmqQueue queue, const Asked& asked, std::vector<wire::RabbitmqQueue>& to) {
+  void add(wire::RabbitmqQueue queue, const Asked& asked, RabbitmqQueueList& to) {
     queue.requested = asked.sent;
     queue.received = asked.received;
     note_dead_letter_exchange(queue, into_.exchanges);
@@ -69,7 +69,7 @@ class RabbitmqRequests {
     co_return !plan_.names.empty();
   }
 
-  Task<std::optional<Error>> ask_pages(std::string query, std::vector<wire::RabbitmqQueue>& to) {
+  Task<std::optional<Error>> ask_pages(std::string query, RabbitmqQueueList& to) {
     for (std::uint64_t page = 1; page == 1 || page <= std::min(into_.pages, kRabbitmqMostPages); ++page) {
       auto told = co_await node_.get(
           fmt::format("/api/queues?page={}&page_size={}&{}{}", page, kRabbitmqPageSize, query, filter_),
@@ -78,8 +78,6 @@ class RabbitmqRequests {
       if (told->value.queues.size() > kRabbitmqPageSize)
         co_return Error(ErrorKind::protocol, "a page has more queues than were requested");
       into_.pages = told->value.pages;
-      if (page == 1 && into_.pages > 1)
-        to.reserve(std::min(into_.pages, kRabbitmqMostPages) * kRabbitmqPageSize);
       for (auto& queue : told->value.queues) add(std::move(queue), told->asked, to);
     }
     co_return std::nullopt;

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "probes/common/http_member.hpp"
-#include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_queue_list.hpp"
 
 namespace qw::probes {
 
@@ -35,7 +35,7 @@ struct RabbitmqPlan {
 
 /// Filled while the listing runs.
 struct RabbitmqListing {
-  std::vector<wire::RabbitmqQueue> queues, totals;
+  RabbitmqQueueList queues, totals;
   std::uint64_t pages = 0;     ///< that the broker has
   std::optional<Error> error;  ///< why `queues` is incomplete
   std::shared_ptr<const RabbitmqVhosts> vhosts;

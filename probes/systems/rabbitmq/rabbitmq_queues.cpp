@@ -163,8 +163,8 @@ Task<void> RabbitmqQueues::report(RabbitmqListing& listing, bool complete, Facts
   co_await finish_off_loop(worker_for(listing.queues.size()), [&] {
     Facts listed;
     read(listing, complete, listed);
-    listing.queues = std::vector<wire::RabbitmqQueue>();
-    listing.totals = std::vector<wire::RabbitmqQueue>();
+    listing.queues = RabbitmqQueueList();
+    listing.totals = RabbitmqQueueList();
     listing.bindings.reset();
     add_warnings(listing, complete, listed);
     memory_.update(listed, clock_.wall());
@@ -210,15 +210,16 @@ void RabbitmqQueues::read(RabbitmqListing& listing, bool complete, Facts& into) 
                                         .monitored = monitored,
                                         .member = attempt_.member,
                                         .now = clock_.steady()};
-  backlogs_.add(listed, into);
-  RabbitmqBacklogs::add_totals(listed, listing.totals, into);
-  down_ = static_cast<std::size_t>(std::ranges::count(into.backlogs, QueueState::down, &Backlog::state));
-  plan_names(listed, all_found);
+  down_ = 0;
   std::vector<const wire::RabbitmqQueue*> quorum;
   for (std::size_t i = 0; i < queues.size(); ++i) {
+    if (monitored[i] && !queues[i].serves) ++down_;
     if (monitored[i] && queues[i].placement->type == "quorum") quorum.push_back(&queues[i]);
   }
   leaders_.take(quorum, listed.now);
+  plan_names(listed, all_found);
+  RabbitmqBacklogs::add_totals(listed, listing.totals, into);
+  backlogs_.add(listed, into);
 }
 
 void RabbitmqQueues::plan_names(const RabbitmqBacklogs::Listed& listed, bool all_found) {
@@ -230,7 +231,7 @@ void RabbitmqQueues::plan_names(const RabbitmqBacklogs::Listed& listed, bool all
 }
 
 /// Returns whether every plain name in `include` is that of a listed queue.
-bool RabbitmqQueues::add_missing(const std::vector<wire::RabbitmqQueue>& queues, Facts& into) {
+bool RabbitmqQueues::add_missing(const RabbitmqQueueList& queues, Facts& into) {
   if (wanted_.plain_names().empty()) return true;
   std::vector<std::string> topics;
   topics.reserve(queues.size());

@@ -52,7 +52,7 @@ class RabbitmqQueues {
   Task<void> report(RabbitmqListing& listing, bool complete, Facts& into);
   void read(RabbitmqListing& listing, bool complete, Facts& into);
   void plan_names(const RabbitmqBacklogs::Listed& listed, bool all_found);
-  bool add_missing(const std::vector<wire::RabbitmqQueue>& queues, Facts& into);
+  bool add_missing(const RabbitmqQueueList& queues, Facts& into);
   void add_warnings(const RabbitmqListing& listing, bool complete, Facts& into) const;
   async::WorkerPool* worker_for(std::size_t queues) const;
 

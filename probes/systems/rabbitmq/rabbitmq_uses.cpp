@@ -52,7 +52,7 @@ void RabbitmqUses::set_bindings(const std::vector<wire::RabbitmqBinding>& bindin
 }
 
 /// The default exchange delivers to the queue that the routing key names.
-void RabbitmqUses::route_default_exchange(const std::vector<wire::RabbitmqQueue>& queues) {
+void RabbitmqUses::route_default_exchange(const RabbitmqQueueList& queues) {
   std::erase_if(routes_, [](const auto& entry) { return entry.first.second.empty(); });
   for (const auto& queue : queues) {
     if (queue.dead_letter_exchange != "" || !queue.dead_letter_key) continue;
@@ -120,7 +120,7 @@ RabbitmqUses::Use RabbitmqUses::use_of(const wire::RabbitmqQueue& queue, const L
   return {.use = reply ? QueueUse::reply : QueueUse::work, .basis = UseBasis::settings};
 }
 
-std::vector<RabbitmqUses::Use> RabbitmqUses::find(const std::vector<wire::RabbitmqQueue>& queues,
+std::vector<RabbitmqUses::Use> RabbitmqUses::find(const RabbitmqQueueList& queues,
                                                   const HadConsumer& had_consumer, bool complete) {
   // The bound is for a broker that never delivers a complete list.
   constexpr std::size_t kMostRemembered = 40'000;
@@ -155,7 +155,7 @@ std::vector<RabbitmqUses::Use> RabbitmqUses::find(const std::vector<wire::Rabbit
   return out;
 }
 
-std::vector<wire::RabbitmqQueue> RabbitmqUses::find_neighbours(const std::vector<wire::RabbitmqQueue>& queues,
+std::vector<wire::RabbitmqQueue> RabbitmqUses::find_neighbours(const RabbitmqQueueList& queues,
                                                                const std::vector<bool>& monitored) const {
   constexpr std::size_t kMostNeighbours = 1000;
   std::set<std::string> topics, targets;

@@ -4,7 +4,7 @@
 #include <set>
 #include "daemon/model/queue_facts.hpp"
 #include "probes/common/consumer_options.hpp"
-#include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_queue_list.hpp"
 
 namespace qw::probes {
 
@@ -32,11 +32,11 @@ class RabbitmqUses {
   void set_bindings(const std::vector<wire::RabbitmqBinding>& bindings);
   /// One for each queue, in their order. Unless the list is `complete`, what earlier lists showed still
   /// counts.
-  std::vector<Use> find(const std::vector<wire::RabbitmqQueue>& queues, const HadConsumer& had_consumer,
+  std::vector<Use> find(const RabbitmqQueueList& queues, const HadConsumer& had_consumer,
                         bool complete = true);
   /// After find(): the queues that are not monitored, but exchange dead letters with one that is. They have
   /// no depth and no publish counter, since those would be stale.
-  std::vector<wire::RabbitmqQueue> find_neighbours(const std::vector<wire::RabbitmqQueue>& queues,
+  std::vector<wire::RabbitmqQueue> find_neighbours(const RabbitmqQueueList& queues,
                                                    const std::vector<bool>& monitored) const;
 
  private:
@@ -52,7 +52,7 @@ class RabbitmqUses {
     std::vector<std::string> all, by_pattern;
   };
 
-  void route_default_exchange(const std::vector<wire::RabbitmqQueue>& queues);
+  void route_default_exchange(const RabbitmqQueueList& queues);
   const std::vector<std::string>& targets_of(const wire::RabbitmqQueue& queue) const;
   bool is_parked(const wire::RabbitmqQueue& queue) const;
   Use use_of(const wire::RabbitmqQueue& queue, const Listing& listing) const;

@@ -148,7 +148,7 @@ class RabbitmqPurposes : public ::testing::Test {
 
  private:
   RabbitmqUses uses_{QueueOptions{.detail = {}, .worked = *NameFilter::make({}, rabbitmq_parked_names())}};
-  std::vector<wire::RabbitmqQueue> queues_;
+  RabbitmqQueueList queues_;
   std::vector<wire::RabbitmqBinding> bindings_;
 };
 
