@@ -115,6 +115,7 @@ class FactWriter {
     if (!facts.grants.empty()) write_list(out, "grants", facts.grants);
     if (!facts.lock_claims.empty()) write_list(out, "lock_claims", facts.lock_claims);
     if (!facts.backlogs.empty()) write_list(out, "backlogs", facts.backlogs);
+    if (facts.traits.listing_deferred) out.key("listing_deferred").value(true);
   }
 
  private:

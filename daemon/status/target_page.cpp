@@ -106,6 +106,11 @@ void write_facts(Html& html, const Round& round) {
                 return Cells{fact.scope, fact.holder.empty() ? "none" : fact.holder,
                              fact.token ? fmt::format("{}", *fact.token) : "none", fact.member};
               });
+  if (facts.traits.listing_deferred)
+    html.leaf(
+        "p", {{"class", "soft"}},
+        "Queues and consumer groups were not listed in this probe round. Their series and alerts keep the "
+        "values of the last listing.");
   write_table(html, "Consumer groups", facts.groups, {"group", "members", "topics"}, kFacts,
               [](const ConsumerGroup& fact) {
                 return Cells{fact.name, fact.members ? fmt::format("{}", *fact.members) : "unknown",

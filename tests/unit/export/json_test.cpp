@@ -163,6 +163,13 @@ Round mesh_round() {
   return round;
 }
 
+TEST(RoundJson, MarksARoundBetweenTwoListings) {
+  Round round;
+  EXPECT_FALSE(json::parse(round_json(round)).at("facts").as_object().contains("listing_deferred"));
+  round.facts.traits.listing_deferred = true;
+  EXPECT_EQ(json::parse(round_json(round)).at("facts").at("listing_deferred"), true);
+}
+
 TEST(RoundJson, HasTrainsOfPacketsAndSomeOfThePackets) {
   const auto read = json::parse(round_json(mesh_round()));
   const auto& facts = read.at("facts");

@@ -501,6 +501,10 @@ TEST(TargetPage, ShowsItsFactsSamplesAndItsOwnTimeline) {
   EXPECT_HAS_NOT(text, "not mine");
   EXPECT_HAS_NOT(text, "not this one");
   EXPECT_HAS(section(view, "part-targets"), "href=\"target/etcd/a%2Fb%20c\"");
+  EXPECT_FALSE(text.contains("were not listed"));
+  auto deferred = *round;
+  deferred.facts.traits.listing_deferred = true;
+  EXPECT_HAS(text_of(target_page(view, deferred)), "Queues and consumer groups were not listed");
 }
 
 TEST(StatusPage, SaysWhoAsksWhatOneDaemonAtATimeAsks) {
