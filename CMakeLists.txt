@@ -58,7 +58,7 @@ qw_library(qw_promql daemon/promql LINK qw_store)
 qw_library(qw_signals probes/signals LINK qw_model)
 qw_library(qw_wire probes/wire LINK qw_base PRIVATE_LINK PkgConfig::HIREDIS PkgConfig::EXPAT PkgConfig::CODECS PkgConfig::BSON Boost::json)
 qw_library(qw_config config LINK qw_model PRIVATE_LINK yaml-cpp::yaml-cpp)
-qw_library(qw_rules daemon/rules LINK qw_promql qw_config)
+qw_library(qw_rules daemon/rules LINK qw_promql qw_config PRIVATE_LINK Boost::headers)
 qw_library(qw_discover daemon/discover LINK qw_model PRIVATE_LINK qw_config)
 qw_library(qw_placement daemon/placement LINK qw_model PRIVATE_LINK Boost::json)
 

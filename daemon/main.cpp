@@ -17,6 +17,9 @@ void give_large_blocks_back() {
 #ifdef __GLIBC__
   constexpr int kLarge = 128 * 1024;
   ::mallopt(M_MMAP_THRESHOLD, kLarge);
+  // Without fast bins, the worker that frees a large round also merges its blocks. With them, the next large
+  // allocation does, and holds the loop for 3 ms.
+  ::mallopt(M_MXFAST, 0);
   // One heap for the loop and one for all other threads: each keeps what it had at most at one time.
   // The second takes addresses by 64 MiB, so there is none where those are limited.
   rlimit addresses{};

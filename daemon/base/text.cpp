@@ -96,8 +96,10 @@ std::optional<std::string_view> nearest(std::string_view word, std::span<const s
 
 std::string sanitize(std::string_view text, std::size_t max_bytes) {
   static constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
+  const auto kept = text.substr(0, max_bytes);
+  if (std::ranges::all_of(kept, [](char c) { return c >= ' ' && c <= '~'; })) return std::string(kept);
   std::string clean;
-  clean.reserve(std::min(text.size(), max_bytes));
+  clean.reserve(kept.size());
   while (!text.empty()) {
     const CodePoint at = next_code_point(text);
     std::string_view bytes = at.valid ? text.substr(0, at.size) : kReplacement;

@@ -19,6 +19,8 @@ constexpr Nanoseconds kLeastGap = milliseconds(rules::kLeastGapMillis);
 constexpr int kRests = 20;
 /// A rule that looks at more points than this is left to a worker: a quarter of a millisecond's work.
 constexpr std::size_t kPointsOnLoop = 2'000;
+/// Or at more series, each of which takes 1.5 us.
+constexpr std::size_t kSeriesOnLoop = 500;
 /// So is one with more alerts: expanding the texts of one takes some 5 us.
 constexpr std::size_t kAlertsOnLoop = 32;
 /// Letting go of an alert takes as long as letting go of so many points.
@@ -319,7 +321,7 @@ Task<void> RuleRunner::prepare(std::size_t number, std::size_t rule,
                                std::shared_ptr<const promql::Gathered> from, Health health, Prepared into) {
   const auto& group = std::as_const(engine_).group(number);
   const auto& known = group.alerts(rule);
-  if (from->points() <= kPointsOnLoop) {
+  if (from->points() <= kPointsOnLoop && from->series() <= kSeriesOnLoop) {
     const auto result =
         rules::ActiveGroup::query(*group.group().rules[rule], *from, group.query_time(), group.options());
     if ((result ? result->size() : 0) + (known ? known->all().size() : 0) <= kAlertsOnLoop) {

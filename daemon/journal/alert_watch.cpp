@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <functional>
+#include <string_view>
+
 #include "daemon/base/text.hpp"
 #include "daemon/journal/event_json.hpp"
 #include "daemon/journal/findings.hpp"
@@ -31,6 +34,13 @@ std::string name_of(const Labels& labels) {
   return subject_of(out);
 }
 
+std::uint64_t hash_of(const Labels& labels) {
+  constexpr std::hash<std::string_view> kText;
+  std::uint64_t hash = 0;
+  for (const auto& [name, value] : labels) hash = (((hash * 31) + kText(name)) * 1009) + kText(value);
+  return hash;
+}
+
 TargetId target_of(const ActiveAlert& alert) {
   return {.system = sanitize(alert.system), .name = sanitize(alert.target)};
 }
@@ -54,7 +64,7 @@ std::string summary_of(const ActiveAlert& alert) {
 class Tell {
  public:
   Tell(const rules::RuleEngine& engine, WallTime at, std::uint64_t& left_out,
-       std::map<Labels, AlertWatch::Journaled>& journaled)
+       AlertWatch::JournaledAlerts& journaled)
       : engine_(engine), at_(at), left_out_(left_out), journaled_(journaled) {}
 
   /// Both in order of labels.
@@ -91,10 +101,10 @@ class Tell {
     if (now == AlertState::firing) {
       follow_value(alert);
     } else if (before == AlertState::firing) {
-      journaled_.erase(alert.labels);
+      journaled_.erase(hash_of(alert.labels));
     }
     if (before == now && was_unknown == is_unknown) return;
-    const auto summary = summary_of(alert);
+    const auto summary = events_.size() < AlertWatch::kMostEvents ? summary_of(alert) : "";
     if (was_unknown && !is_unknown)
       tell(alert, kUnknown, Change::ended, Severity::info, "data is available again");
     if (before == AlertState::pending && now != before)
@@ -127,7 +137,7 @@ class Tell {
   /// The report quotes the description of a firing alert, which usually contains its value.
   void follow_value(const ActiveAlert& alert) {
     const AlertWatch::Journaled now{.value = alert.value, .at = at_};
-    auto& last = journaled_.try_emplace(alert.labels, now).first->second;
+    auto& last = journaled_.try_emplace(hash_of(alert.labels), now).first->second;
     if (updates_.size() >= AlertWatch::kMostEvents || !needs_update(last.value, now.value, now.at - last.at))
       return;
     last = now;
@@ -154,7 +164,7 @@ class Tell {
   const rules::RuleEngine& engine_;
   WallTime at_;
   std::uint64_t& left_out_;
-  std::map<Labels, AlertWatch::Journaled>& journaled_;
+  AlertWatch::JournaledAlerts& journaled_;
   std::vector<Event> events_, updates_;
 };
 

@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <unordered_map>
 #include <vector>
 
 #include "daemon/journal/event.hpp"
@@ -32,6 +33,8 @@ class AlertWatch {
     double value = 0;
     WallTime at;
   };
+  /// By a hash of the labels.
+  using JournaledAlerts = std::unordered_map<std::uint64_t, Journaled>;
 
  private:
   /// File and group, rule, and which of the rules of this name.
@@ -40,7 +43,7 @@ class AlertWatch {
   static All read(const rules::RuleEngine& engine);
 
   All known_;
-  std::map<Labels, Journaled> journaled_;
+  JournaledAlerts journaled_;
   std::uint64_t left_out_ = 0;
 };
 

@@ -44,6 +44,7 @@ bool Labels::operator==(const Labels& other) const {
 }
 
 std::strong_ordering Labels::operator<=>(const Labels& other) const {
+  if (pairs_ == other.pairs_) return std::strong_ordering::equal;
   return std::lexicographical_compare_three_way(begin(), end(), other.begin(), other.end());
 }
 

@@ -19,7 +19,7 @@ std::string key_of(std::span<const store::Matcher> matchers, Millis from, Millis
 struct Gathered::Impl {
   std::unordered_map<std::string, Selection> selections;
   std::unordered_map<std::string, Ask> missing;
-  std::size_t points = 0;
+  std::size_t points = 0, series = 0;
 };
 
 Gathered::Gathered() : impl_(std::make_unique<Impl>()) {}
@@ -29,6 +29,7 @@ void Gathered::add(const Ask& ask, Selection selection) {
   auto& kept = impl_->selections[key_of(ask.matchers, ask.from, ask.to, ask.need)];
   if (kept) return;
   kept = std::move(selection);
+  impl_->series += kept->size();
   for (const auto& series : *kept) impl_->points += series.points.size();
 }
 
@@ -37,6 +38,10 @@ std::vector<Ask> Gathered::take_missing() {
   for (auto& [key, ask] : impl_->missing) out.push_back(std::move(ask));
   impl_->missing.clear();
   return out;
+}
+
+std::size_t Gathered::series() const {
+  return impl_->series;
 }
 
 std::size_t Gathered::points() const {

@@ -22,6 +22,7 @@ class Gathered final : public Source {
   /// What was asked for and is not there, each once; forgets it.
   std::vector<Ask> take_missing();
   std::size_t points() const;
+  std::size_t series() const;
 
   std::vector<Series> select(std::span<const store::Matcher> matchers, Millis from, Millis to) const override;
   Selection fetch(std::span<const store::Matcher> matchers, Millis from, Millis to, Need need) const override;

@@ -176,10 +176,10 @@ std::shared_ptr<const void> ActiveGroup::apply(std::size_t rule, Prepared prepar
   replaced->written = std::exchange(written, std::move(prepared.samples));
   for (const auto& sample : written) {
     // Of two rules that write the same series, the first one has it.
-    if (written_->cycle.add(sample.series->labels, sample.value)) output_.samples.push_back(sample);
+    if (written_->cycle.add(*sample.series, sample.value)) output_.samples.push_back(sample);
   }
   for (auto& series : prepared.ended) {
-    written_->cycle.add(series->labels, store::stale_marker());
+    written_->cycle.add(*series, store::stale_marker());
     output_.ended.push_back(std::move(series));
   }
   return replaced;

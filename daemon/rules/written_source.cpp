@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <unordered_map>
 
 #include "daemon/rules/selectors.hpp"
 
@@ -13,20 +14,22 @@ void WrittenSamples::clear(promql::Millis at) {
 }
 
 const WrittenSamples::Sample* WrittenSamples::Named::find(const promql::SeriesLabels& labels) const {
-  const auto [first, last] = places.equal_range(labels.hash);
-  for (auto found = first; found != last; ++found) {
+  auto key = labels.hash;
+  for (auto found = places.find(key); found != places.end(); found = places.find(++key)) {
     if (samples[found->second].labels->labels == labels.labels) return &samples[found->second];
   }
   return nullptr;
 }
 
-bool WrittenSamples::add(const promql::SeriesLabelsPtr& labels, double value) {
-  const auto name = labels->labels.get("__name__");
+bool WrittenSamples::add(const DerivedSeries& series, double value) {
+  const auto& labels = series.labels;
+  const auto name = series.series->family->name;
   auto named = samples_.find(name);
   if (named == samples_.end()) named = samples_.emplace(std::string(name), Named()).first;
   const auto* known = named->second.find(*labels);
   if (!known) {
-    named->second.places.emplace(labels->hash, named->second.samples.size());
+    auto key = labels->hash;
+    while (!named->second.places.try_emplace(key, named->second.samples.size()).second) ++key;
     named->second.samples.push_back({labels, value});
     return true;
   }

@@ -1,11 +1,12 @@
 #pragma once
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "daemon/promql/source.hpp"
+#include "daemon/rules/derived_series.hpp"
 #include "daemon/store/store.hpp"
 
 namespace qw::rules {
@@ -16,7 +17,7 @@ class WrittenSamples {
  public:
   void clear(promql::Millis at);
   /// False when the series has a value in this cycle already.
-  bool add(const promql::SeriesLabelsPtr& labels, double value);
+  bool add(const DerivedSeries& series, double value);
   /// The series must be there.
   double value_of(const promql::SeriesLabels& labels) const;
 
@@ -29,7 +30,8 @@ class WrittenSamples {
   /// Of one name, in the order in which they were written.
   struct Named {
     std::vector<Sample> samples;
-    std::unordered_multimap<std::uint64_t, std::size_t> places;  ///< by the hash of the labels
+    /// By the hash of the labels or, if that is taken, the next free number.
+    boost::unordered_flat_map<std::uint64_t, std::size_t> places;
     const Sample* find(const promql::SeriesLabels& labels) const;
   };
   using ByName = std::map<std::string, Named, std::less<>>;
