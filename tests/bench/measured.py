@@ -2,8 +2,11 @@
 import base64
 import contextlib
 import json
+import mmap
 import os
 import re
+import shutil
+import struct
 import subprocess
 import sys
 import time
@@ -32,6 +35,25 @@ def cpu_of_family(pid):
         return cpu_of(pid) + ended + sum(map(cpu_of_family, children))
     except OSError:
         return cpu_of(pid) if os.path.exists(f"/proc/{pid}") else 0
+
+
+class LoopHolds:
+    """Measures the event loop of a daemon that is started with `env`. See loop_hold.c."""
+
+    def __init__(self, folder):
+        shim = os.path.join(folder, "loop_hold.so")
+        subprocess.run([shutil.which("clang-19") or "cc", "-O2", "-shared", "-fPIC", "-o", shim, os.path.join(ROOT, "tests/bench/loop_hold.c")], check=True)
+        with open(os.path.join(folder, "loop_hold"), "w+b") as file:
+            file.truncate(24)
+            self.counters = mmap.mmap(file.fileno(), 24)
+        self.env = {"LD_PRELOAD": shim, "QW_LOOP_HOLD": file.name}
+
+    def take(self):
+        """The longest hold since the last call, in ms."""
+        longest, turns, _ = struct.unpack("3q", self.counters)
+        self.counters[:] = bytes(24)
+        assert turns > 0, "the event loop was not measured"
+        return longest / 1e6
 
 
 class Program:
