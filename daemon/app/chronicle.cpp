@@ -240,7 +240,8 @@ Task<void> Chronicle::watch_deliveries() {
 void Chronicle::on_reload(const Result<void>& reloaded) {
   if (reloaded) {
     tell("reloaded", Severity::info,
-         fmt::format("the configuration was reloaded: {} targets", targets_.size()));
+         fmt::format("the configuration was reloaded: {} target{}", targets_.size(),
+                     targets_.size() == 1 ? "" : "s"));
   } else {
     tell("not_reloaded", Severity::warning,
          "the configuration reload failed and the previous configuration stays in effect: " +

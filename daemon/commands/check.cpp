@@ -93,7 +93,7 @@ void note_unchecked(const config::Config& config) {
 std::string describe_targets(const config::Config& config) {
   const auto entries = config.templates.size();
   return fmt::format(
-      "{} targets{}", config.targets.size(),
+      "{} target{}{}", config.targets.size(), config.targets.size() == 1 ? "" : "s",
       entries == 0 ? ""
                    : fmt::format(" and {} {} with group_by", entries, entries == 1 ? "entry" : "entries"));
 }

@@ -206,7 +206,7 @@ constexpr KnownProgram kMongoPrograms[] = {
 extern const ProbeKind kMongodb;
 const ProbeKind kMongodb{
     .system = "mongodb",
-    .summary = "MongoDB 4.4 to 8: a replica set or a sharded cluster",
+    .summary = "MongoDB 4.2 to 8: a replica set or a sharded cluster",
     .asks =
         "hello (no login). With the actions of the same names: replSetGetStatus in every round, "
         "replSetGetConfig after a change, serverStatus once a minute, and getShardMap on mongos every 30 s.",

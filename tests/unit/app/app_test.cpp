@@ -208,7 +208,7 @@ TEST(App, CheckSaysThatAGoodFileIsGood) {
   test::TempFolder folder;
   Child program({"check", folder.write("good.yml", "targets:\n" + target("a", 6379))});
   EXPECT_EQ(program.wait_exit(), 0) << program.output();
-  EXPECT_THAT(program.output(), HasSubstr("good, 1 targets"));
+  EXPECT_THAT(program.output(), HasSubstr("good, 1 target"));
 }
 
 TEST(Once, SaysWhoDidNotAnswerAndWhy) {

@@ -67,7 +67,7 @@ export const self = (rule: Find): Board => ({
         states(
           {
             title: "Targets",
-            is: "Whether any member of the target answered in the last round. An unreachable target has no series other than those of the Members panel.",
+            is: "Whether any member of the target responded in the last probe round. An unreachable target has no series other than those of the Members panel.",
             absent: NO_DAEMON,
             alerts: [rule("TargetDown")],
           },
