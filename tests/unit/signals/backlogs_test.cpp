@@ -345,6 +345,20 @@ TEST_F(Queue, UnderTheLimitThoseInTroubleGoFirst) {
   EXPECT_GT(seen_("consumer_left_out"), 900);
 }
 
+TEST_F(Queue, TheSameQueuesHaveSeriesFromTheFirstPollOn) {
+  const auto left_out = [this] {
+    Facts facts;
+    facts.traits.consumers.series_limit = 1000;
+    for (int i = 0; i < 1000; ++i)
+      facts.backlogs.push_back({.topic = std::to_string(i), .asked = seen_.asked(), .done = 0});
+    seen_.round(facts);
+    return seen_("consumer_left_out");
+  };
+  const auto at_first = left_out();
+  EXPECT_GT(at_first, 500);
+  EXPECT_EQ(left_out(), at_first);
+}
+
 TEST_F(Queue, KeepsItsTroubledStatusWhileTheListCannotBeRead) {
   said_.consumers = 0;
   pass(2, 5);
