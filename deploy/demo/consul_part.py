@@ -2,6 +2,7 @@
 import json
 import os
 import pathlib
+import shutil
 import urllib.request
 
 import demo
@@ -22,6 +23,8 @@ def start(*options: str) -> None:
     try:
         demo.lab(*up)
     except demo.NotToBeHad:
+        if not shutil.which("go"):
+            raise demo.NotToBeHad("Consul is not available: install micromamba or Go") from None
         stage.must([os.path.join(demo.ROOT, "tests", "lab", "build-go"), "consul"])
         demo.lab(*up)
     _SWITCHES.mkdir()

@@ -34,7 +34,11 @@ def main():
         process = subprocess.Popen([os.path.join(DEMO, "incident"), "--no-build"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                    text=True, start_new_session=True)
         try:
-            check_pages(played(process))
+            said = played(process)
+            if said is None:
+                print("NOT TESTED: the incident needs Consul")
+                return 1 if os.environ.get("CI") else SKIPPED
+            check_pages(said)
             check_report(pathlib.Path(folder + "-incident.md").read_text(encoding="utf-8"))
             check_daemon(json.loads(output([LAB, "--dir", folder, "show"])))
         finally:
@@ -45,13 +49,15 @@ def main():
 
 
 def played(process):
-    """What it prints until its report is written. It gives up by itself where an alert takes more than a minute."""
+    """What it prints until its report is written. It gives up by itself where an alert takes more than a minute. None: no Consul."""
     said = ""
     for line in process.stdout:
         print(line, end="", flush=True)
         said += line
         if "the report is in" in line:
             return said
+        if "Consul is not available" in line:
+            return None
     raise AssertionError("the incident ended before its report")
 
 

@@ -18,6 +18,8 @@ copy_extensions = copy
 [policy]
 commonName = supplied
 """
+# aiosmtpd looks up this host's name for each greeting, which hangs in the lab unless the name is in /etc/hosts.
+SMTPD = ("/usr/bin/python3", "-c", "import socket, aiosmtpd.main; socket.getfqdn = lambda: 'mail.example'; aiosmtpd.main.main()", "-n")
 DOVECOT = """\
 base_dir = {folder}/dovecot
 state_dir = {folder}/dovecot-state
@@ -91,8 +93,8 @@ class Certificates(Watching):
         self.write("slapd.conf", f"TLSCertificateFile {certificate}\nTLSCertificateKeyFile {key}\n"
                                  "TLSCipherSuite NORMAL:-VERS-TLS1.3:%DISABLE_SAFE_RENEGOTIATION\n")
         self.write("dovecot.conf", DOVECOT.format(folder=self.folder))
-        at = self.lab("run", "mail", "--", "/usr/bin/python3", "-m", "aiosmtpd", "-n", "-l", "0.0.0.0:25", "--tlscert", certificate, "--tlskey", key)["address"]
-        self.lab("run", "--at", "mail", "plain", "--", "/usr/bin/python3", "-m", "aiosmtpd", "-n", "-l", "0.0.0.0:26")
+        at = self.lab("run", "mail", "--", *SMTPD, "-l", "0.0.0.0:25", "--tlscert", certificate, "--tlskey", key)["address"]
+        self.lab("run", "--at", "mail", "plain", "--", *SMTPD, "-l", "0.0.0.0:26")
         self.lab("run", "--at", "mail", "ldap", "--", "slapd", "-d", "0", "-f", self.path("slapd.conf"))
         self.lab("run", "--at", "mail", "imap", "--", "dovecot", "-F", "-c", self.path("dovecot.conf"))
 
