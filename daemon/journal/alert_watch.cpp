@@ -122,7 +122,7 @@ class Tell {
       tell(alert, kFiring, Change::began, severity_of(alert.labels), "firing" + summary);
     if (is_unknown && !was_unknown)
       tell(alert, kUnknown, Change::began, Severity::warning,
-           "the target or member is unreachable, so the alert keeps its last state");
+           "no current data for the target or member, so the alert keeps its last state");
   }
 
   void tell(const ActiveAlert& alert, std::string_view what, Change change, Severity severity,
