@@ -161,7 +161,7 @@ class SinceRecordings(Release):
 
 
 class SinceDiscovery(SinceRecordings):
-    """The checks for 0.2.0 and later, which also store Pods, and bookmarks of locks and lists. No API server runs, so `cache` is a target only through pods.state."""
+    """The checks for ddee9e3 and later, which also store Pods, and bookmarks of locks and lists. No API server runs, so `cache` is a target only through pods.state."""
 
     targets = 6
     alerts = Release.alerts | {("QuorumwatchTargetDown", "cache", "firing"), ("QuorumwatchTargetDown", "catalog", "firing"),
@@ -203,8 +203,8 @@ class Release9b079fd(SinceRecordings, unittest.TestCase):
     name, version = "9b079fd", "0.1.0"
 
 
-class Release020(SinceDiscovery, unittest.TestCase):
-    name = version = "0.2.0"
+class ReleaseDdee9e3(SinceDiscovery, unittest.TestCase):
+    name, version = "ddee9e3", "0.1.0"
 
 
 class Fixtures(unittest.TestCase):
