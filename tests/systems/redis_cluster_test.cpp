@@ -118,8 +118,10 @@ TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
   for (const auto& node : lab_->nodes())
     cli(node, "config set cluster-announce-hostname " + node.name + ".onion");
   WatchedTarget named(kRedis, "members: " + replica_.endpoint(), kPace);
-  named.until(
-      [this](const Round&) { return split(cli(replica_, "cluster nodes | grep onion"), '\n').size() > 6; });
+  // The probe may take the names from any node, and gossip reaches each at a different time.
+  for (const auto& node : lab_->nodes())
+    named.until(
+        [&](const Round&) { return split(cli(node, "cluster nodes | grep onion"), '\n').size() > 6; });
   WatchedTarget by_name(kRedis, "members: " + replica_.endpoint(), kPace);
   EXPECT_EQ(value(by_name.until(&is_well), "quorumwatch_leader_claim", "member", "redis-1.onion:6379"), 1);
 
