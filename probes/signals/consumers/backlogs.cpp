@@ -75,9 +75,8 @@ class QueueWriter {
     add(consumer_metrics::kError, age.error ? seconds(*age.error) : std::numeric_limits<double>::infinity(),
         {"method", age.error ? method : "at_least"});
     const auto pace = queue_.pace();
-    // The rates follow from the second poll. Without room for them, other queues would lose their series
-    // then.
-    if (!pace && queue_.last().done) written_ += 2;
+    // Reserves two series for the rates, which first appear in the second poll.
+    if (!pace && queue_.last().done && queue_.last().counted) written_ += 2;
     if (!pace) return;
     add(consumer_metrics::kRate, pace->in, {"direction", "in"});
     add(consumer_metrics::kRate, pace->out, {"direction", "out"});

@@ -24,10 +24,11 @@ class QueueCount {
   std::uint64_t value_ = kUnknown;
 };
 
-/// 0 if the counter fell or is unknown.
+/// 0 if the counter fell.
 constexpr std::uint64_t rise_of(std::uint64_t before, std::uint64_t now) {
   return now - std::min(before, now);
 }
+/// 0 if either is unknown.
 constexpr std::uint64_t rise_of(QueueCount before, QueueCount now) {
   return before && now ? rise_of(before.value_or(0), now.value_or(0)) : 0;
 }
