@@ -78,8 +78,11 @@ int check_rules_command(const Flags& flags, std::ostream& out, std::ostream& err
   }
   for (const auto& idle : loaded.idle) err << fmt::format("{}: no rules found\n", idle);
   if (!loaded.problems.empty() || !loaded.idle.empty()) return kBadUsage;
-  out << fmt::format("{} files good, {} rules, {} warnings\n", loaded.files.size(),
-                     count_rules(loaded.groups), findings.size());
+  const auto counted = [](std::size_t count, std::string_view noun) {
+    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+  };
+  out << fmt::format("{} good, {}, {}\n", counted(loaded.files.size(), "file"),
+                     counted(count_rules(loaded.groups), "rule"), counted(findings.size(), "warning"));
   return flags.lint_fatal && !findings.empty() ? 3 : 0;
 }
 

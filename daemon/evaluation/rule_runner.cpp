@@ -19,7 +19,7 @@ constexpr Nanoseconds kLeastGap = milliseconds(rules::kLeastGapMillis);
 constexpr int kRests = 20;
 /// A rule that looks at more points than this is left to a worker: a quarter of a millisecond's work.
 constexpr std::size_t kPointsOnLoop = 2'000;
-/// Or at more series, each of which takes 1.5 us.
+/// So is one that reads more series, at 1.5 us each.
 constexpr std::size_t kSeriesOnLoop = 500;
 /// So is one with more alerts: expanding the texts of one takes some 5 us.
 constexpr std::size_t kAlertsOnLoop = 32;

@@ -159,7 +159,7 @@ class Explanation {
     }
     out += fmt::format("; last value {}", promql::print_value(alert.value));
     if (alert.unknown_since) {
-      out += fmt::format("\n    unknown since {}: the target is unreachable, so the alert keeps its state",
+      out += fmt::format("\n    unknown since {}: no current data, so the alert keeps its state",
                          time(*alert.unknown_since));
     }
     if (alert.keep_firing_since) {

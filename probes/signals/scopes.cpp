@@ -235,7 +235,7 @@ void Scopes::add_gaps(std::vector<Warning>& into) const {
                            "only for a missing leader: split the target into several"));
   if (failing_left_out_ > 0)
     into.push_back(gap(GapPart::scopes, GapReason::limit,
-                       std::to_string(failing_left_out_) +
+                       (omitted_ > 0 ? "at least " : "") + std::to_string(failing_left_out_) +
                            " failing shards, replicated queues or locks have no series because a target "
                            "exports at most 200: split the target into several"));
 }

@@ -96,7 +96,7 @@ TEST(Rules, AreCheckedAndTestedByCommands) {
   const auto rules = folder.write("r.yml", kRules);
   Child good({"check-rules", rules});
   EXPECT_EQ(good.wait_exit(), 0);
-  EXPECT_THAT(good.output(), HasSubstr("1 files good, 3 rules, 0 warnings"));
+  EXPECT_THAT(good.output(), HasSubstr("1 file good, 3 rules, 0 warnings"));
   const auto dead = folder.write(
       "dead.yml", "groups:\n- name: g\n  rules:\n  - {alert: A, expr: quorumwatch_leader > 1}\n");
   Child warned({"check-rules", dead, "--lint=fatal"});
