@@ -48,7 +48,7 @@ struct KafkaCanary::State final : KafkaCanaryListener {
   void on_failed(std::uint64_t number) override;
   void on_received(std::string_view payload, std::int32_t partition, std::int64_t offset) override;
   void on_complaint(std::string text) override;
-  void on_login_failed() override { login_failed = true; }
+  void on_login_failed() override;
 
   const KafkaCanaryOptions options;
 
@@ -67,6 +67,8 @@ struct KafkaCanary::State final : KafkaCanaryListener {
   std::map<std::int32_t, std::int64_t> positions;
   bool idempotent = true;
   bool login_failed = false;
+  bool login_rejected = false;  // until a broker answers a request
+  std::string last_error;
   bool was_locked_out = false;  // since it last consumed
   Backoff logins;
   Secret token, previous_token;  // a broker's error may repeat them
@@ -110,6 +112,7 @@ void KafkaCanary::State::run() {
       set_problem(partitions.error());
       continue;
     }
+    login_rejected = false;
     const auto begun = client->begin(*partitions, positions, kPatience);
     if (!begun) {
       set_problem(begun.error());
@@ -234,8 +237,16 @@ void KafkaCanary::State::on_complaint(std::string text) {
   if (text.contains("Authentication failure") && !flaw.empty()) text += "; " + flaw;
   const std::lock_guard lock(mutex);
   ++errors;
-  // The errors that follow a failed login only say that the connections are down.
-  if (!login_failed) complaint = std::move(text);
+  last_error = std::move(text);
+  // The errors that follow a failed login, also those of the next attempt, only say that connections are
+  // down.
+  if (!login_rejected) complaint = last_error;
+}
+
+void KafkaCanary::State::on_login_failed() {
+  login_failed = login_rejected = true;
+  const std::lock_guard lock(mutex);
+  complaint = last_error;
 }
 
 void KafkaCanary::State::set_problem(const Error& error) {
