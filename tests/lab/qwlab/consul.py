@@ -37,6 +37,9 @@ def up(keeper, options):
         keeper.wait(lambda name=name: _get(addresses[name], "/v1/status/leader"), f"{name} to see a leader")
     if options.acl:
         keeper.wait(lambda: _get(addresses[names[0]], "/v1/agent/self", TOKEN), "the token to be known")
+        # Consul 1.7 starts in the legacy ACL mode, which has no policies.
+        for name in names[:options.members]:
+            keeper.wait(lambda name=name: _get(addresses[name], "/v1/acl/policies", TOKEN), f"{name} to accept ACL policies")
     return names
 
 
