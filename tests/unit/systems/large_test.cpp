@@ -233,7 +233,7 @@ TEST_F(LargeRabbitmq, TheLastOfManyQueuesIsSeenToLoseItsLeader) {
   watch("rabbitmq", "username: u");
   EXPECT_EQ(seen("leaders", "scope", "q1199"), 0);
   EXPECT_EQ(seen("scopes"), 1200);
-  EXPECT_EQ(round_.facts.claims.size(), 3000U);
+  EXPECT_EQ(round_.facts.claims.size(), 3 * 400U);
 }
 
 TEST_F(LargeRabbitmq, BeyondTheLimitTheWarningNamesItAndTheRemedy) {
