@@ -120,7 +120,10 @@ void RulePlayer::evaluate_due(Millis now) {
     evaluate(number, next->at);
     const auto& group = engine_.group(number);
     next->last = next->at;
-    next->at += rules::next_time_up(group, next->at).value_or(group.interval());
+    // On a fixed grid, as in the daemon. An interval after a probe round, the next round may be just
+    // unfinished.
+    const auto until_tick = group.interval() - (next->at % group.interval());
+    next->at += std::min(until_tick, rules::next_time_up(group, next->at).value_or(until_tick));
   }
 }
 

@@ -88,6 +88,33 @@ TEST(Replay, RaisesOneSteadyAlertForAFlakyMemberAndOneForAGap) {
   EXPECT_FALSE(fired[1].to);
 }
 
+TEST(Replay, RulesWithTheProbeIntervalSeeEveryRound) {
+  constexpr std::string_view kTimed = R"(groups:
+- name: g
+  interval: 5s
+  rules:
+  - {alert: AlwaysQuick, expr: quorumwatch_listing_duration_seconds < 10, for: 1m}
+  - {alert: Probed, expr: quorumwatch_listing_duration_seconds < 100, for: 1m}
+)";
+  std::string text = "quorumwatch-recording 1\nrun began=1797870652000000000 line=1797870652000000000\n";
+  for (std::int64_t i = 1; i <= 40; ++i) {
+    text += fmt::format(
+        "round system=etcd target=t number={0} started={1}000000000 took={2}000000\n"
+        "look ended={2}000000\nclaim member=a:2379 claim=leader\n"
+        "reading family=quorumwatch_listing_duration_seconds value={2}\n",
+        i, 5 * i, i % 5 == 0 ? 20 : 1);
+  }
+  const auto read = [&text](recording::Reader& into) {
+    into.add(text + "end\n");
+    into.end();
+    return Result<void>();
+  };
+  const auto played = play(read, WallTime(), {read_rules(kTimed)}, every_second(), {});
+  ASSERT_TRUE(played) << played.error().message();
+  ASSERT_EQ(played->fired.at(0).size(), 1U);
+  EXPECT_EQ(played->fired[0][0].alert, "Probed");
+}
+
 TEST(Replay, ARestartKeepsNoHistoryAndItsDowntimeDoesNotCount) {
   constexpr std::string_view kTimed = R"(groups:
 - name: g
