@@ -2,6 +2,7 @@
 // Asks crm_mon on this host, and the daemons of `peers` for theirs (permissions: kPacemaker.asks).
 // Cannot see a node whose daemon it does not reach.
 #include "daemon/base/text.hpp"
+#include "probes/common/bookmarks.hpp"
 #include "probes/common/http_member.hpp"
 #include "probes/common/local.hpp"
 #include "probes/common/members.hpp"
@@ -70,6 +71,7 @@ struct PacemakerSource {
   std::string known_as;
   std::optional<HttpMember> daemon;
   const std::string& name() const { return known_as; }
+  std::string address() const { return daemon ? daemon->name() : "localhost"; }
 };
 
 class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatus> {
@@ -79,10 +81,14 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
         context_(context),
         local_(std::make_shared<CrmMon>(context, programs)),
         word_(std::make_shared<LocalWord>(
-            [local = local_](SteadyTime deadline) { return local->ask_for_peer(deadline); })) {}
+            [local = local_](SteadyTime deadline) { return local->ask_for_peer(deadline); })),
+        names_(context, "nodes") {}
 
   void inherit(Probe& before) override {
-    if (auto* const other = dynamic_cast<Pacemaker*>(&before)) cluster_ = other->cluster_;
+    auto* const other = dynamic_cast<Pacemaker*>(&before);
+    if (other == nullptr) return;
+    cluster_ = other->cluster_;
+    names_.values() = other->names_.values();
   }
 
  private:
@@ -117,6 +123,23 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
     return cluster_.read(nodes);
   }
 
+  /// A node that is down keeps its name across a restart of this daemon, and so keeps its alerts.
+  Task<void> add_history(Facts& facts) override {
+    co_await names_.load();
+    const auto stored = std::exchange(names_.values(), {});
+    for (auto& source : clients()) {
+      const auto address = source.address();
+      if (const auto found = stored.find(address); found != stored.end() && source.known_as == address) {
+        source.known_as = found->second;
+        for (auto& one : facts.unanswered) {
+          if (one.member == address) one.member = source.known_as;
+        }
+      }
+      if (source.known_as != address) names_.values()[address] = source.known_as;
+    }
+    co_await names_.save(facts);
+  }
+
   /// In a second look the other nodes are not unknown: they were asked a moment ago.
   void finish(Facts& facts, bool second_look) override {
     if (second_look)
@@ -127,6 +150,7 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
   std::shared_ptr<CrmMon> local_;
   std::shared_ptr<LocalWord> word_;
   PacemakerCluster cluster_;
+  Bookmarks names_;  ///< of the nodes, by address
 };
 
 ProbeMaker read_pacemaker(config::Fields& fields) {
