@@ -1,9 +1,10 @@
 """Simulates one large cluster on loopback. Replies are prepared in advance, so that the simulation takes little of the machine.
 
-    python3 tests/bench/large_servers.py SYSTEM SIZE [STOPPED]    # prints its ports; ends when standard input does
+    python3 tests/bench/large_servers.py SYSTEM SIZE [STOPPED [PAGE_SECONDS]]    # prints its ports; ends when standard input does
 
 SIZE counts RabbitMQ's quorum queues, NATS consumers, HAProxy's servers or Consul's nodes. STOPPED of the queues or consumers have a backlog
-and no client; the others have traffic. GET /listings says how many times the whole list was requested.
+and no client; the others have traffic. A page of RabbitMQ queues takes PAGE_SECONDS.
+GET /listings says how many times the whole list was requested.
 """
 import functools
 import http.server
@@ -152,7 +153,7 @@ class Consul:
                      "Stats": {"raft": raft, "consul": {"leader_addr": "10.7.0.1:8300"}}}) if path == "/v1/agent/self" else None
 
 
-def serve(cluster, member, listings):
+def serve(cluster, member, listings, page_seconds):
     class Handler(http.server.BaseHTTPRequestHandler):
         protocol_version, disable_nagle_algorithm = "HTTP/1.1", True
 
@@ -164,6 +165,7 @@ def serve(cluster, member, listings):
             else:
                 listings[member] += cluster.lists(url.path, query)
                 body = cluster.reply(member, url.path, query)
+                time.sleep(page_seconds if url.path == "/api/queues" else 0)
             self.send_response(404 if body is None else 200)
             self.send_header("Content-Length", str(len(body or b"")))
             self.end_headers()
@@ -182,10 +184,10 @@ def serve(cluster, member, listings):
     return server.server_port
 
 
-def main(system, size, stopped="0"):
+def main(system, size, stopped="0", page_seconds="0"):
     cluster = {"rabbitmq": RabbitMQ, "nats": Nats, "haproxy": HAProxy, "consul": Consul}[system](int(size), int(stopped))
     listings = [0] * cluster.members
-    print(*(serve(cluster, member, listings) for member in range(cluster.members)), flush=True)
+    print(*(serve(cluster, member, listings, float(page_seconds)) for member in range(cluster.members)), flush=True)
     sys.stdin.read()
 
 
