@@ -54,7 +54,12 @@ void RulePlayer::restart(Millis now) {
 
 void RulePlayer::hear(const RoundPtr& round) {
   const auto now = millis(round->finished);
-  if (std::exchange(restarts_, false) || now - heard_ > kGap) restart(now);
+  if (std::exchange(restarts_, false) || now - heard_ > kGap) {
+    // The evaluation that the last probe round triggered may still be due.
+    heard_ = std::max(heard_, std::min(heard_ + rules::kLeastGapMillis, now - 1));
+    evaluate_due(heard_);
+    restart(now);
+  }
   heard_ = std::max(heard_, now);
   evaluate_due(heard_ - 1);
   if (round->derived) return hear_causes(round);

@@ -115,6 +115,37 @@ TEST(Replay, RulesWithTheProbeIntervalSeeEveryRound) {
   EXPECT_EQ(played->fired[0][0].alert, "Probed");
 }
 
+TEST(Replay, TheLastRoundBeforeARestartIsEvaluated) {
+  constexpr std::string_view kTimed = R"(groups:
+- name: g
+  interval: 5s
+  rules:
+  - {alert: DownThroughout, expr: quorumwatch_member_up == 0, for: 30s}
+  - {alert: Down, expr: quorumwatch_member_up == 0, for: 10s}
+)";
+  // Each round ends 100 ms after an evaluation. The member answers only in the last round of each process.
+  std::string text = "quorumwatch-recording 1\n";
+  for (const std::int64_t began : {1'797'870'000, 1'797'870'025}) {
+    text += fmt::format("run began={}000000000 line=0\n", began);
+    for (std::int64_t i = 0; i < 5; ++i) {
+      text += fmt::format(
+          "round system=etcd target=t number={0} started={1}100000000 at={1}100000000 took=1000\n"
+          "look ended=1000\nclaim member=a:2379 claim=leader\n{2}\n",
+          i + 1, began + (5 * i),
+          i == 4 ? "claim member=b:2379 claim=not_leader" : "unanswered member=b:2379 error=refused");
+    }
+  }
+  const auto read = [&text](recording::Reader& into) {
+    into.add(text + "end\n");
+    into.end();
+    return Result<void>();
+  };
+  const auto played = play(read, WallTime(), {read_rules(kTimed)}, every_second(), {});
+  ASSERT_TRUE(played) << played.error().message();
+  ASSERT_EQ(played->fired.at(0).size(), 2U);
+  for (const auto& fired : played->fired[0]) EXPECT_EQ(fired.alert, "Down");
+}
+
 TEST(Replay, ARestartKeepsNoHistoryAndItsDowntimeDoesNotCount) {
   constexpr std::string_view kTimed = R"(groups:
 - name: g
