@@ -12,7 +12,7 @@ class Pacemaker(PacemakerPair):
         self.stopped_resources(daemon)
         self.shell("nft 'add table ip link; add chain ip link in { type filter hook input priority 0; }; add chain ip link out { type filter hook output "
                    "priority 0; }; add rule ip link in iif != lo udp dport 5405 drop; add rule ip link out oif != lo udp dport 5405 drop'", self.inside[0])
-        daemon.raises("SplitBrain", "pacemaker pair vip: two members are proven")
+        daemon.raises("SplitBrain", "pacemaker pair vip: two members are confirmed")
         self.assert_metrics_are_sound(daemon)
 
     def stopped_resources(self, daemon):
