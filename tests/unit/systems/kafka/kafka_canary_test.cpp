@@ -145,8 +145,7 @@ TEST_F(KafkaCanaryInACluster, CountsWhatTheBrokerRefuses) {
   ASSERT_TRUE(eventually(canary, [](const auto& said) { return said.counts.received > 0; }))
       << canary.said().problem;
   cluster_->refuse(kProduce, RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED, 3);
-  ASSERT_TRUE(eventually(canary, [](const auto& said) { return said.counts.failed > 0; }));
-  EXPECT_GT(canary.said().errors, 0U);
+  ASSERT_TRUE(eventually(canary, [](const auto& said) { return said.counts.failed > 0 && said.errors > 0; }));
   const auto received = canary.said().counts.received;
   ASSERT_TRUE(
       eventually(canary, [received](const auto& said) { return said.counts.received > received + 5; }));
