@@ -32,6 +32,14 @@ Result<Outcome> play_trace(const std::string& name, WallTime since, const std::s
   const auto read = [&path](recording::Reader& into) { return recording::read_file(path, into); };
   return play(read, since, {read_rules(kRules), read_rules("groups: []")}, every_second(), stop);
 }
+Result<Outcome> play_text(const std::string& text, std::string_view rule_file) {
+  const auto read = [&text](recording::Reader& into) {
+    into.add(text);
+    into.end();
+    return Result<void>();
+  };
+  return play(read, WallTime(), {read_rules(rule_file)}, every_second(), {});
+}
 
 TEST(Replay, EachSetOfRulesSaysWhatItRaises) {
   const auto played = play_trace("etcd_learner.rec.gz", WallTime());
@@ -71,12 +79,7 @@ TEST(Replay, RaisesOneSteadyAlertForAFlakyMemberAndOneForAGap) {
   std::string shipped;
   ASSERT_TRUE(storage::read_file(qw::test::source_dir() + "/dashboards/alerts/daemon.rules.yml",
                                  [&shipped](std::string_view block) { shipped += block; }));
-  const auto read = [](recording::Reader& into) {
-    into.add(record_flaky_member());
-    into.end();
-    return Result<void>();
-  };
-  const auto played = play(read, WallTime(), {read_rules(shipped)}, every_second(), {});
+  const auto played = play_text(record_flaky_member(), shipped);
   ASSERT_TRUE(played) << played.error().message();
   EXPECT_EQ(played->read.problem, "");
   const auto& fired = played->fired.at(0);
@@ -104,12 +107,7 @@ TEST(Replay, RulesWithTheProbeIntervalSeeEveryRound) {
         "reading family=quorumwatch_listing_duration_seconds value={2}\n",
         i, 5 * i, i % 5 == 0 ? 20 : 1);
   }
-  const auto read = [&text](recording::Reader& into) {
-    into.add(text + "end\n");
-    into.end();
-    return Result<void>();
-  };
-  const auto played = play(read, WallTime(), {read_rules(kTimed)}, every_second(), {});
+  const auto played = play_text(text + "end\n", kTimed);
   ASSERT_TRUE(played) << played.error().message();
   ASSERT_EQ(played->fired.at(0).size(), 1U);
   EXPECT_EQ(played->fired[0][0].alert, "Probed");
@@ -135,12 +133,7 @@ TEST(Replay, TheLastRoundBeforeARestartIsEvaluated) {
           i == 4 ? "claim member=b:2379 claim=not_leader" : "unanswered member=b:2379 error=refused");
     }
   }
-  const auto read = [&text](recording::Reader& into) {
-    into.add(text + "end\n");
-    into.end();
-    return Result<void>();
-  };
-  const auto played = play(read, WallTime(), {read_rules(kTimed)}, every_second(), {});
+  const auto played = play_text(text + "end\n", kTimed);
   ASSERT_TRUE(played) << played.error().message();
   ASSERT_EQ(played->fired.at(0).size(), 2U);
   for (const auto& fired : played->fired[0]) EXPECT_EQ(fired.alert, "Down");
@@ -165,12 +158,7 @@ TEST(Replay, ARestartKeepsNoHistoryAndItsDowntimeDoesNotCount) {
           i + 1, began + (5 * i));
     }
   }
-  const auto read = [&text](recording::Reader& into) {
-    into.add(text + "end\n");
-    into.end();
-    return Result<void>();
-  };
-  const auto played = play(read, WallTime(), {read_rules(kTimed)}, every_second(), {});
+  const auto played = play_text(text + "end\n", kTimed);
   ASSERT_TRUE(played) << played.error().message();
   EXPECT_EQ(played->read.problem, "");
   ASSERT_EQ(played->fired.at(0).size(), 1U);
