@@ -99,6 +99,7 @@ qw_script_test(e2e promql_differential promql/differential --queries=2000 --show
 # The proof that a difference would be found.
 qw_script_test(e2e promql_differential_other_version promql/differential --queries=250 --show=3 --other-version)
 qw_script_test(deploy manifests deploy/manifests --program=$<TARGET_FILE:quorumwatch>)
+qw_script_test(deploy apiserver deploy/apiserver)
 qw_script_test(deploy package deploy/package ${PROJECT_BINARY_DIR})
 qw_script_test(deploy booted deploy/booted ${PROJECT_BINARY_DIR})
 qw_script_test(deploy tarball deploy/tarball ${PROJECT_BINARY_DIR})
