@@ -136,6 +136,18 @@ std::optional<Cause> unresponsive(const Hosts& hosts, const Endpoints& neighbour
                    neighbours, [&](const MemberState& one) { return one.name == member.name && one.down; })};
 }
 
+/// Members on the isolated host are cut off too. A member without a quorum may report no role, so it is not
+/// recognised as a replica.
+void add_cut_off_neighbours(const Hosts& hosts, const TargetState& target, Affected& affected) {
+  auto& dependents = affected.dependents;
+  for (const auto& member : target.members) {
+    const auto& standing = member.standing;
+    if (hosts.own.empty() || member.host != hosts.own || member.failure) continue;
+    if (!standing.replica && !standing.leads && !standing.trouble.empty()) dependents.push_back(member.name);
+  }
+  std::ranges::sort(dependents);
+}
+
 }  // namespace
 
 void find_isolated_monitor(const Hosts& hosts, Causes& out) {
@@ -169,6 +181,7 @@ void find_isolated_monitor(const Hosts& hosts, Causes& out) {
   for (const auto* target : hosts.targets) {
     auto affected = affected_in(*target, is_out_of_reach);
     if (affected.members.empty()) continue;
+    add_cut_off_neighbours(hosts, *target, affected);
     affected.whole = std::ranges::all_of(target->members, [&](const MemberState& member) {
       return !member.failure || is_out_of_reach(member);
     });

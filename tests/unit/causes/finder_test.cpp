@@ -179,6 +179,29 @@ TEST_F(Estate, TwoFaultsAreTwoCauses) {
   EXPECT_EQ(finder_.causes()[1].summary, "The toy process at b:1 is not running, but its host b responds.");
 }
 
+TEST_F(Estate, AMemberOnTheIsolatedHostIsExplainedWhileItRejoins) {
+  own_host_ = "c";
+  run(2);
+  fail_host("a");
+  fail_host("b");
+  // Like a ZooKeeper server without a quorum.
+  more_ = [](const std::string& member, Round& round, Samples&) {
+    round.facts.positions.clear();
+    round.facts.claims = {LeadershipClaim()};
+    round.facts.claims[0].member = member;
+    round.facts.claims[0].refuses_clients = true;
+  };
+  run(60);
+  ASSERT_THAT(found(), ElementsAre("monitor_isolated c"));
+
+  failures_.clear();
+  more_ = [](const auto&, auto&, auto&) {};
+  links_down_ = {"c:1"};
+  run(20);
+  EXPECT_THAT(found(), IsEmpty());
+  EXPECT_THAT(explained(), Contains("c:1"));
+}
+
 TEST_F(Estate, AnIsolatedMonitorBlamesNoHostBeforeOrAfter) {
   own_host_ = "a";
   run(2);
