@@ -49,9 +49,9 @@ def _thinned(recording):
         yield _coarse(word, line)
 
 
-def save(fault, packed_by_host, address):
+def save(fault, packed_by_host, address, folder=_FOLDER):
     subnet = address[MACHINES[0]].rpartition(".")[0] + "."
-    with tarfile.open(_FOLDER / f"{fault}.tar.xz", "w:xz") as archive:
+    with tarfile.open(pathlib.Path(folder, f"{fault}.tar.xz"), "w:xz") as archive:
         for host, packed in packed_by_host.items():
             text = ("\n".join(_thinned(gzip.decompress(packed).decode().replace(subnet, "10.0.0."))) + "\n").encode()
             entry = tarfile.TarInfo(f"{host}.rec")
