@@ -5,13 +5,14 @@
 // cuts of the active controller, in turn (default 3; 20 is the acceptance run).
 #include <fmt/format.h>
 #include <gtest/gtest.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <any>
 #include <fstream>
 #include <map>
-#include <regex>
 #include <set>
+#include <stdexcept>
 
 #include "config/config.hpp"
 #include "daemon/base/text.hpp"
@@ -55,17 +56,16 @@ struct Transition {
 };
 
 std::vector<Transition> roles_of(const lab::Node& node) {
-  static const std::regex change(
-      "([0-9]{2}):([0-9]{2}):([0-9]{2})\\.([0-9]{3}).*Completed transition to ([A-Za-z]+).*?epoch=([0-9]+)");
+  static const RE2 change(
+      R"((\d\d):(\d\d):(\d\d)\.(\d{3}).*Completed transition to ([A-Za-z]+).*?epoch=(\d+))");
   std::vector<Transition> found;
   std::ifstream in(node.log);
-  std::smatch parts;
   for (std::string line; std::getline(in, line);) {
-    line.resize(std::min<std::size_t>(line.size(), 300));  // std::regex is slow, and the epoch comes early
-    if (!line.contains("Completed transition to ") || !std::regex_search(line, parts, change)) continue;
-    const std::int64_t seconds =
-        (std::stoll(parts[1]) * 60 + std::stoll(parts[2])) * 60 + std::stoll(parts[3]);
-    found.push_back({seconds * 1000 + std::stoll(parts[4]), parts[5], std::stoull(parts[6])});
+    std::int64_t hour = 0, minute = 0, second = 0;
+    Transition one;
+    if (!RE2::PartialMatch(line, change, &hour, &minute, &second, &one.at, &one.role, &one.epoch)) continue;
+    one.at += ((hour * 60 + minute) * 60 + second) * 1000;
+    found.push_back(std::move(one));
   }
   return found;
 }
@@ -78,6 +78,7 @@ std::map<std::uint64_t, std::int64_t> elected(const lab::Lab& lab) {
       if (role == "Leader") found[epoch] = at;
     }
   }
+  if (found.empty()) throw std::runtime_error("the controllers' logs name no leader");
   return found;
 }
 
