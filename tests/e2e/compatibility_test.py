@@ -207,6 +207,10 @@ class ReleaseDdee9e3(SinceDiscovery, unittest.TestCase):
     name, version = "ddee9e3", "0.1.0"
 
 
+class Release020(SinceDiscovery, unittest.TestCase):
+    name, version = "0.2.0", "0.2.0"
+
+
 class Fixtures(unittest.TestCase):
     releases = [one for one in globals().values() if isinstance(one, type) and issubclass(one, Release) and one.name]
 
