@@ -330,6 +330,12 @@ void EtcdCluster::add_membership(const EtcdAnswer& answer, Facts& facts) const {
        .learners = static_cast<unsigned>(learners)});
 }
 
+std::optional<std::vector<std::uint64_t>> EtcdCluster::heard_by(const EtcdAnswer& answer) {
+  if (!answer.vars.value || !answer.peers.value) return std::nullopt;
+  return members_[answer.index].traffic.heard(*answer.vars.value, *answer.peers.value,
+                                              answer.peers.reply.sent);
+}
+
 /// How many voters the leader hears from. Those that follow it do; of the others it tells with whom it is
 /// connected. Without a list of members its progress has them, learners included. Where the leader is not
 /// asked or does not answer, each voter tells with whom it is connected.
@@ -352,7 +358,7 @@ void EtcdCluster::add_hearing(std::span<const EtcdAnswer> answers, Facts& facts)
     }
     wants_peers_ = !silent.empty();
     std::optional<unsigned> heard_from;
-    if (const auto& peers = answer.peers.value) {
+    if (const auto peers = heard_by(answer)) {
       for (const auto id : *peers) silent.erase(id);
     }
     if (!wants_peers_ || answer.peers.value) heard_from = voters - static_cast<unsigned>(silent.size());
@@ -373,9 +379,10 @@ void EtcdCluster::add_hearing(std::span<const EtcdAnswer> answers, Facts& facts)
   wants_peers_ = true;
   for (const auto& answer : answers) {
     const auto listed = std::ranges::find(facts.memberships, name(answer.index), &Membership::member);
-    if (!answer.peers.value || listed == facts.memberships.end()) continue;
+    const auto peers = heard_by(answer);
+    if (!peers || listed == facts.memberships.end()) continue;
     const auto votes = [this](std::uint64_t id) { return !learners_.contains(id); };
-    listed->heard_from = 1 + static_cast<unsigned>(std::ranges::count_if(*answer.peers.value, votes));
+    listed->heard_from = 1 + static_cast<unsigned>(std::ranges::count_if(*peers, votes));
   }
 }
 

@@ -13,6 +13,7 @@
 #include "daemon/net/http_client.hpp"
 #include "probes/common/member_metrics.hpp"
 #include "probes/common/same_server.hpp"
+#include "probes/systems/etcd/etcd_traffic.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
 
 /// What etcd's members said, turned into facts. The part of the etcd probe that needs no network.
@@ -37,8 +38,8 @@ struct EtcdAnswer {
   Heard<wire::EtcdVars> vars;
   Heard<wire::EtcdStatus> status;
   Heard<wire::EtcdMembers> members;
-  Heard<std::vector<std::uint64_t>> peers;  ///< whom the leader is connected with
-  Heard<WallTime> clock;                    ///< at its peer address
+  Heard<std::vector<wire::EtcdPeer>> peers;  ///< whom the leader is connected with
+  Heard<WallTime> clock;                     ///< at its peer address
   /// That are active somewhere in the cluster, where no status tells them.
   std::optional<std::vector<std::string_view>> alarms = std::nullopt;
 };
@@ -85,6 +86,7 @@ class EtcdCluster {
     Times times;  ///< on its command line
     bool has_shown_vars = false;
     std::optional<std::uint64_t> commit;  ///< as it last said itself
+    EtcdTraffic traffic = {};
   };
 
   std::optional<Error> identify(const EtcdAnswer& answer);
@@ -96,6 +98,7 @@ class EtcdCluster {
   void add_positions(const EtcdAnswer& answer, Facts& facts) const;
   void add_timing(const EtcdAnswer& answer, Facts& facts) const;
   void add_membership(const EtcdAnswer& answer, Facts& facts) const;
+  std::optional<std::vector<std::uint64_t>> heard_by(const EtcdAnswer& answer);
   void add_hearing(std::span<const EtcdAnswer> answers, Facts& facts);
   void add_readings(std::span<const EtcdAnswer> answers, Facts& facts) const;
   void warn_of_members(const wire::EtcdMembers& list, std::span<const EtcdAnswer> answers, Facts& facts);

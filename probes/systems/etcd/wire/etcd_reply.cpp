@@ -7,6 +7,7 @@
 
 #include "daemon/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
+#include "probes/wire/selection.hpp"
 
 namespace qw::wire {
 namespace {
@@ -235,13 +236,17 @@ Result<EtcdMembers> parse_etcd_peer_members(std::string_view body) {
   return members;
 }
 
-Result<std::vector<std::uint64_t>> parse_etcd_peers(std::string_view body) {
+Result<std::vector<EtcdPeer>> parse_etcd_peers(std::string_view body) {
   // etcd_network_active_peers{Local="e285923851f2723f",Remote="4999ba532caeb48b"} 1
   static constexpr std::string_view kFamily = "etcd_network_active_peers{";
   static constexpr std::string_view kRemote = "Remote=\"";
   if (body.size() > kMaxJsonBytes) return fail(ErrorKind::too_large, "the reply exceeds 1 MiB");
   if (!body.contains("etcd_")) return malformed("expected etcd metrics");
-  std::vector<std::uint64_t> peers;
+  const std::array counter{
+      Selector{.metric = "etcd_network_peer_received_bytes_total", .labels = {{"From", "*"}}}};
+  const auto received = select_values(body, counter);
+  if (!received) return malformed(received.error().message());
+  std::vector<EtcdPeer> peers;
   for (auto at = body.find(kFamily); at != body.npos; at = body.find(kFamily, at + kFamily.size())) {
     if (at > 0 && body[at - 1] != '\n') continue;
     const auto line = body.substr(at, body.find('\n', at) - at);
@@ -256,7 +261,9 @@ Result<std::vector<std::uint64_t>> parse_etcd_peers(std::string_view body) {
     if (!member) return malformed("etcd_network_active_peers: expected a hex ID");
     if (trim(line.substr(end + 3)) == "0") continue;
     if (peers.size() == kMaxJsonEntries) return malformed("expected at most 1,024 peers");
-    peers.push_back(*member);
+    auto& peer = peers.emplace_back(EtcdPeer{.id = *member});
+    if (const auto found = received->front().find(id); found != received->front().end())
+      peer.received_bytes = found->second;
   }
   return peers;
 }

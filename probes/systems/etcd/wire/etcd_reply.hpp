@@ -83,9 +83,14 @@ Result<EtcdMembers> parse_etcd_members(std::string_view body);
 /// header of the reply (`cluster_id` and `member_id` are 0 here).
 Result<EtcdMembers> parse_etcd_peer_members(std::string_view body);
 
-/// The members that whoever answers GET /metrics is connected with, itself not among them. Where it leads it
-/// hears from them: a connection over which nothing comes ends after 5 s.
-Result<std::vector<std::uint64_t>> parse_etcd_peers(std::string_view body);
+struct EtcdPeer {
+  std::uint64_t id = 0;
+  /// The counter of Raft messages from this peer, as text. Absent before the first message.
+  std::optional<std::string> received_bytes = std::nullopt;
+  bool operator==(const EtcdPeer&) const = default;
+};
+/// The peers that a member is connected to, from its GET /metrics.
+Result<std::vector<EtcdPeer>> parse_etcd_peers(std::string_view body);
 
 /// The body of POST /v3/auth/authenticate, and the token in its reply.
 std::string make_etcd_login(std::string_view name, std::string_view password);

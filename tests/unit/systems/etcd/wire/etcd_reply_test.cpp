@@ -278,10 +278,12 @@ TEST(EtcdPeersReply, NamesThoseThatTheMemberIsConnectedWith) {
       "# TYPE etcd_network_active_peers gauge\n"
       "etcd_network_active_peers{Local=\"e285923851f2723f\",Remote=\"4999ba532caeb48b\"} 0\n"
       "etcd_network_active_peers{Local=\"e285923851f2723f\",Remote=\"bb7d371eb677b2bf\"} 1\n"
+      "etcd_network_peer_received_bytes_total{From=\"0\"} 80\n"
+      "etcd_network_peer_received_bytes_total{From=\"bb7d371eb677b2bf\"} 4995\n"
       "etcd_network_client_grpc_received_bytes_total 0\n";
   const auto peers = parse_etcd_peers(body);
   ASSERT_TRUE(peers) << peers.error().message();
-  EXPECT_EQ(*peers, std::vector<std::uint64_t>{kFollower});
+  EXPECT_EQ(*peers, (std::vector<EtcdPeer>{{.id = kFollower, .received_bytes = "4995"}}));
   EXPECT_TRUE(parse_etcd_peers("etcd_server_has_leader 1\n")->empty()) << "it is alone";
 }
 
