@@ -7,6 +7,7 @@ from confluent_kafka import Producer
 from .settings import Ending, exists, partitions_of, say
 
 _TICK = 0.05
+_PATIENCE = 90
 
 
 def add_arguments(what):
@@ -95,7 +96,10 @@ class _Producer:
             self._begun = None
 
     def finish(self):
-        self._producer.flush(10)
+        if self._options.count is None:
+            self._producer.flush(10)
+        elif left := self._producer.flush(_PATIENCE):
+            raise SystemExit(f"{left} messages were not acknowledged within {_PATIENCE} s")
         if self._begun is None or self._options.hold:
             return
         if self._options.abort:
