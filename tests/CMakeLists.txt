@@ -66,6 +66,7 @@ function(qw_lab_tests name folder)
 endfunction()
 qw_lab_tests(lab_tests lab)
 qw_lab_tests(systems_tests systems qw_probes qw_notify qw_rules qw_traces Boost::json)
+target_sources(systems_tests PRIVATE unit/systems/probe_threads.cpp)
 
 # The lab's bad network; `lab up nodes` finds it in QW_BUILD_DIR.
 file(GLOB sources CONFIGURE_DEPENDS lab/delayline/*.cpp)
