@@ -1,5 +1,7 @@
 #include "daemon/app/configuration.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
