@@ -90,7 +90,8 @@ deep_tsan() {
   local before=$failed
   check "build tsan" build tsan unit_programs lab_programs
   [ "$failed" -eq "$before" ] || return
-  tests "unit tsan" build/tsan -L unit -LE vectors -j "$jobs"
+  # librdkafka cannot run under TSan, and a skipped test is a failure in CI.
+  tests "unit tsan" build/tsan -L unit -LE vectors -E '^unit\.KafkaCanary(InACluster|Alone|OfATarget\.IsSilent)' -j "$jobs"
   tests "systems tsan" build/tsan -L systems -j "$jobs"
 }
 
