@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
@@ -56,7 +57,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   to.sin_family = AF_INET;
   to.sin_port = htons(server.port);
   to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  if (::connect(client, reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0) {
+  // libFuzzer's timer interrupts system calls. The connection is then completed in the background.
+  if (::connect(client, reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0 && errno != EINTR) {
     std::perror("http_server_fuzz: connect");
     std::abort();
   }
