@@ -13,7 +13,9 @@
 namespace {
 
 void hold_to(const std::vector<qw::config::Problem>& problems, std::string_view text) {
-  const auto lines = static_cast<std::size_t>(std::ranges::count(text, '\n')) + 1;
+  // A file without any line feed is read with carriage returns as its line breaks.
+  const auto lines =
+      static_cast<std::size_t>(std::ranges::count(text, text.contains('\n') ? '\n' : '\r')) + 1;
   for (const auto& problem : problems) {
     if (problem.line > lines + 1 || !qw::is_valid_utf8(problem.print())) std::abort();
   }

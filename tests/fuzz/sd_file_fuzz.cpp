@@ -16,7 +16,9 @@ void hold(bool condition) {
 }
 
 void read(std::string_view text, const char* file) {
-  const auto lines = static_cast<std::size_t>(std::ranges::count(text, '\n')) + 1;
+  // A file without any line feed is read with carriage returns as its line breaks.
+  const auto lines =
+      static_cast<std::size_t>(std::ranges::count(text, text.contains('\n') ? '\n' : '\r')) + 1;
   const auto sd = qw::members::read_sd_file(text, file);
   hold(sd.problems.empty() || sd.addresses.empty());
   hold(sd.addresses.size() <= qw::members::kMaxAddresses);
