@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <chrono>
+#include <cmath>
 
 #include "daemon/base/duration.hpp"
 #include "daemon/base/http_date.hpp"
@@ -33,7 +34,9 @@ constexpr Nanoseconds kShortestSilence = 15s;
 
 double number_of(const json::value* value) {
   if (!value || !value->is_number()) return 0;
-  return value->to_number<double>();
+  // Boost.JSON reads a number such as 0e673 as NaN.
+  const auto number = value->to_number<double>();
+  return std::isnan(number) ? 0 : number;
 }
 
 std::string_view text_of(const json::value* value) {

@@ -1,6 +1,7 @@
 #include "probes/systems/temporal/wire/temporal_reply.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include "daemon/base/rfc3339.hpp"
 #include "probes/wire/foreign_time.hpp"
 #include "probes/wire/json_reader.hpp"
@@ -30,7 +31,8 @@ Nanoseconds sum_retry_intervals(JsonReader options, std::uint64_t attempt) {
   double coefficient = 2;
   if (policy.has("backoffCoefficient")) {
     const auto& value = options.object("retryPolicy")->at("backoffCoefficient");
-    if (value.is_number()) coefficient = std::clamp(value.to_number<double>(), 1.0, 1000.0);
+    if (value.is_number() && !std::isnan(value.to_number<double>()))
+      coefficient = std::clamp(value.to_number<double>(), 1.0, 1000.0);
   }
   // The interval before the current attempt may not be over.
   const auto intervals = attempt - std::min<std::uint64_t>(attempt, 2);

@@ -108,6 +108,7 @@ TEST(Temporal, AnActivityThatIsRetriedForManyWindowsIsPoison) {
   };
   EXPECT_EQ(status(8, ""), "ok");
   EXPECT_EQ(status(11, ""), "poison");
+  EXPECT_EQ(status(11, R"("backoffCoefficient":0e673)"), "poison") << "NaN is ignored";
   EXPECT_EQ(status(33, R"("initialInterval":"1s","backoffCoefficient":1.5,"maximumInterval":"2s")"), "ok");
 }
 
