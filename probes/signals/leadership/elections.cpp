@@ -191,8 +191,11 @@ ElectionCause Elections::explain(const Change& change, const Roster& roster, con
   const bool follows =
       old && old->denies() && old->said.follows &&
       (old->said.tenure.epoch ? old->said.tenure.epoch == change.epoch : *old->said.follows == change.to);
-  const bool quick =
-      follows && change.claimed && old->said.asked.received - *change.claimed <= traits.failure_detection;
+  // During a transfer, the old leader joins the new epoch a moment before it knows its successor.
+  const bool halfway = old && old->denies() && change.epoch && old->said.tenure.epoch == change.epoch &&
+                       !before_.without_leader;
+  const bool quick = (follows || halfway) && change.claimed &&
+                     old->said.asked.received - *change.claimed <= traits.failure_detection;
   const bool failing = evidence.left_alone || evidence.without_leader || change.rise > 1;
   if (quick && change.rise == 1) {
     return failing || evidence.lost_leader || evidence.lost_member ? unknown : planned;
