@@ -144,7 +144,16 @@ void Chronicle::on_past(const journal::Journal::Past& past) {
   std::vector<Event> conditions, deliveries, gone;
   for (const auto& event : past.open) {
     if (event.kind == Kind::alert) {
-      left_open_.push_back(event);
+      // Ending an alert needs neither its text nor its evidence, and there may be thousands.
+      left_open_.push_back({.at = event.at,
+                            .kind = event.kind,
+                            .change = event.change,
+                            .severity = event.severity,
+                            .target = event.target,
+                            .subject = event.subject,
+                            .what = event.what,
+                            .text = {},
+                            .evidence = {}});
     } else if (event.kind == Kind::cause) {
       causes_.restore(event);
     } else if (event.kind == Kind::delivery) {
@@ -210,13 +219,12 @@ void Chronicle::on_alerts(const rules::RuleEngine& engine, bool restored) {
 /// Alerts that fired before the restart, and that no rule has found again.
 void Chronicle::settle_alerts() {
   if (left_open_.empty() || clock_.steady() < settle_at_) return;
-  const auto open = alerts_.open();
-  std::vector<Event> ends;
-  for (const auto& event : left_open_) {
-    if (open.contains({event.target, event.subject, event.what})) continue;
-    ends.push_back(journal::end_of(event, clock_.wall(), "resolved while the daemon was down"));
-  }
-  left_open_.clear();
+  auto ends = std::exchange(left_open_, {});
+  std::erase_if(ends, [open = alerts_.open()](const Event& event) {
+    return open.contains({event.target, event.subject, event.what});
+  });
+  for (auto& event : ends)
+    event = journal::end_of(event, clock_.wall(), "resolved while the daemon was down");
   record(std::move(ends));
 }
 

@@ -62,7 +62,7 @@ struct Disk {
 /// What a worker read of the past.
 struct Loaded {
   std::deque<Event> recent;
-  OpenEvents open;
+  std::vector<Event> open;
   Result<ReadOutcome> outcome;
 };
 
@@ -127,6 +127,8 @@ void Journal::add(std::vector<Event> events) {
     }
   }
   std::erase_if(events, is_update);
+  events.erase(events.begin(),
+               events.end() - static_cast<std::ptrdiff_t>(std::min(events.size(), self.options.recent)));
   self.remember({std::make_move_iterator(events.begin()), std::make_move_iterator(events.end())}, false);
   self.added.notify_all();
 }
@@ -173,15 +175,17 @@ Journal::Stats Journal::stats() const {
 Task<void> Journal::Impl::load() {
   auto loaded = std::make_shared<Loaded>();
   co_await pool.run([loaded, disk = disk, most = options.recent] {
+    OpenEvents open;
     loaded->outcome = read_journal(disk->folder, [&](Event event) {
-      loaded->open.take(event);
+      open.take(event);
       if (is_update(event)) return;
       loaded->recent.push_back(std::move(event));
       if (loaded->recent.size() > most) loaded->recent.pop_front();
     });
+    loaded->open = open.list();
   });
   Past past;
-  past.open = loaded->open.list();
+  past.open = std::move(loaded->open);
   remember(std::move(loaded->recent), true);
   if (loaded->outcome) {
     past.last_alive = loaded->outcome->last_alive;
