@@ -489,6 +489,19 @@ TEST(EtcdCluster, AStalledFollowerLagsInEntriesAndSeconds) {
   expect_resolved(watch);
 }
 
+// The last member has never received a message from the other follower.
+TEST(EtcdCluster, AFrozenLeaderAndFollowerAreALostQuorum) {
+  START(cluster);
+  Watch watch(cluster.members(), "", kShortTimeout);
+  const auto leader = settled_leader(watch.settled(3), 3);
+  const auto members = cluster.members();
+  const auto follower = *std::ranges::find_if(members, [&](const auto& one) { return one != leader; });
+  ASSERT_TRUE(cluster.lab().stop(cluster.node_of(follower)));
+  ASSERT_TRUE(cluster.lab().stop(cluster.node_of(leader)));
+  watch.until([](const Round& round) { return value(round, "quorumwatch_quorum_failures_tolerated") == -1; });
+  expect_alert(watch, "QuorumwatchQuorumLost");
+}
+
 // A new leader tells of its dead predecessor that it has nothing at all.
 TEST(EtcdCluster, AKilledLeaderIsNotBehindByMoreThanItMissed) {
   START(cluster, "--election-timeout", "1000", "--heartbeat", "100");

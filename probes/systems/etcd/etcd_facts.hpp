@@ -38,7 +38,7 @@ struct EtcdAnswer {
   Heard<wire::EtcdVars> vars;
   Heard<wire::EtcdStatus> status;
   Heard<wire::EtcdMembers> members;
-  Heard<std::vector<wire::EtcdPeer>> peers;  ///< whom the leader is connected with
+  Heard<std::vector<wire::EtcdPeer>> peers;  ///< the member's connected peers
   Heard<WallTime> clock;                     ///< at its peer address
   /// That are active somewhere in the cluster, where no status tells them.
   std::optional<std::vector<std::string_view>> alarms = std::nullopt;

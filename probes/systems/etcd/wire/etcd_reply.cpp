@@ -262,8 +262,9 @@ Result<std::vector<EtcdPeer>> parse_etcd_peers(std::string_view body) {
     if (trim(line.substr(end + 3)) == "0") continue;
     if (peers.size() == kMaxJsonEntries) return malformed("expected at most 1,024 peers");
     auto& peer = peers.emplace_back(EtcdPeer{.id = *member});
-    if (const auto found = received->front().find(id); found != received->front().end())
-      peer.received_bytes = found->second;
+    // A peer's series appears with its first message.
+    if (const auto& counters = received->front(); !counters.empty())
+      peer.received_bytes = counters.contains(id) ? counters.find(id)->second : "0";
   }
   return peers;
 }

@@ -85,7 +85,7 @@ Result<EtcdMembers> parse_etcd_peer_members(std::string_view body);
 
 struct EtcdPeer {
   std::uint64_t id = 0;
-  /// The counter of Raft messages from this peer, as text. Absent before the first message.
+  /// The counter of Raft messages from this peer, as text. Absent if the member exports no such counters.
   std::optional<std::string> received_bytes = std::nullopt;
   bool operator==(const EtcdPeer&) const = default;
 };

@@ -287,6 +287,14 @@ TEST(EtcdPeersReply, NamesThoseThatTheMemberIsConnectedWith) {
   EXPECT_TRUE(parse_etcd_peers("etcd_server_has_leader 1\n")->empty()) << "it is alone";
 }
 
+TEST(EtcdPeersReply, APeerThatHasNeverSentAMessageHasSentZeroBytes) {
+  const std::string connected = "etcd_network_active_peers{Remote=\"bb7d371eb677b2bf\"} 1\n";
+  const auto peers = parse_etcd_peers(connected + "etcd_network_peer_received_bytes_total{From=\"0\"} 80\n");
+  ASSERT_TRUE(peers) << peers.error().message();
+  EXPECT_EQ(peers->at(0).received_bytes, "0");
+  EXPECT_EQ(parse_etcd_peers(connected)->at(0).received_bytes, std::nullopt);
+}
+
 TEST(EtcdPeersReply, ThatIsWrongIsAnError) {
   for (const std::string body :
        {"", "up 1\n", "etcd_network_active_peers{} 1\n", "etcd_network_active_peers{Remote=\"x\"} 1\n",
