@@ -6,17 +6,18 @@ parts=(suite tidy optimised promql versions conformance long packages platforms 
 select_parts() {
   local part
   for part; do
-    [[ " ${parts[*]} " == *" $part "* ]] || { echo "tests/run deep: unknown part '$part'; choose from: ${parts[*]}" >&2; return 1; }
+    declare -F "deep_$part" >/dev/null || { echo "tests/run deep: unknown part '$part'; choose from: ${parts[*]}" >&2; return 1; }
   done
   [ $# -eq 0 ] || parts=("$@")
 }
 
 deep() {
   local part
+  export QW_HANDOVERS=40 QW_ALERTMANAGER_AWAY=75
   for part in "${parts[@]}"; do "deep_$part"; done
 }
 
-deep_suite() { QW_DEEP=1 QW_HANDOVERS=40 QW_ALERTMANAGER_AWAY=75 suite; }
+deep_suite() { QW_DEEP=1 suite; }
 
 deep_tidy() { might "lint: clang-tidy on all new files" tidy --all; }
 
