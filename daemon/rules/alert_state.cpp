@@ -331,20 +331,24 @@ std::vector<DerivedSample> AlertStates::write(const DerivedFamilies& families) {
     const auto& alert = *entry.alert;
     if (alert.state == AlertState::inactive) continue;
     const bool firing = alert.state == AlertState::firing;
-    auto series = entry.series ? *entry.series : Entry::Series();
-    const auto make = [&](DerivedSeriesPtr& into, std::string_view name, bool with_state) {
-      if (into) return false;
-      auto labels = alert.labels;
-      labels.set("__name__", name);
-      if (with_state) labels.set("alertstate", rules::name(alert.state));
-      into = families.make(labels);
-      return true;
+    const auto before = entry.series ? *entry.series : Entry::Series();
+    const auto series_of = [&](const DerivedSeriesPtr& known, std::string_view name, bool with_state) {
+      if (known) return known;
+      std::vector<Labels::Pair> labels(alert.labels.begin(), alert.labels.end());
+      labels.emplace_back(kNameLabel, name);
+      if (with_state) labels.emplace_back("alertstate", rules::name(alert.state));
+      return families.make(Labels(std::move(labels)));
     };
-    bool made = make(firing ? series.firing : series.pending, "ALERTS", true);
-    made |= make(series.for_state, "ALERTS_FOR_STATE", false);
-    if (alert.unknown_since) made |= make(series.unknown, "quorumwatch_alert_unknown", false);
-    if (made) entry.series = std::make_shared<const Entry::Series>(series);
-    out.push_back({firing ? series.firing : series.pending, 1});
+    // A series takes about 1 kB, so the entry keeps only those that the alert writes now.
+    Entry::Series series;
+    auto& state = firing ? series.firing : series.pending;
+    state = series_of(firing ? before.firing : before.pending, "ALERTS", true);
+    series.for_state = series_of(before.for_state, "ALERTS_FOR_STATE", false);
+    if (alert.unknown_since) series.unknown = series_of(before.unknown, "quorumwatch_alert_unknown", false);
+    if (series.firing != before.firing || series.pending != before.pending ||
+        series.unknown != before.unknown)
+      entry.series = std::make_shared<const Entry::Series>(series);
+    out.push_back({state, 1});
     // Whole seconds, as in Prometheus.
     out.push_back({series.for_state, static_cast<double>(alert.active_at / 1000)});
     if (alert.unknown_since) out.push_back({series.unknown, 1});

@@ -160,6 +160,29 @@ TEST(AlertStates, NoDataIsNotResolved) {
   EXPECT_EQ(story.alert()->unknown_since, std::nullopt);
 }
 
+TEST(AlertStates, SeriesThatAnAlertNoLongerWritesAreFreed) {
+  Story story(rule("m > 0", 10 * kSecond));
+  const DerivedFamilies families;
+  const auto write = [&] {
+    std::vector<std::weak_ptr<const DerivedSeries>> series;
+    for (const auto& sample : story.states().write(families)) series.emplace_back(sample.series);
+    return series;
+  };
+  story.answers(true).holds(0).answers(false).gone(5);
+  const auto pending_and_unknown = write();
+  ASSERT_EQ(pending_and_unknown.size(), 3U);
+  story.answers(true).holds(10);
+  const auto firing = write();
+  ASSERT_EQ(firing.size(), 2U);
+  EXPECT_TRUE(pending_and_unknown[0].expired());
+  EXPECT_EQ(pending_and_unknown[1].lock(), firing[1].lock());
+  EXPECT_TRUE(pending_and_unknown[2].expired());
+  ASSERT_FALSE(firing[0].expired());
+  EXPECT_EQ(firing[0].lock()->labels->labels.get("alertstate"), "firing");
+  story.holds(15);
+  EXPECT_EQ(write()[0].lock(), firing[0].lock());
+}
+
 TEST(AlertStates, NoDataNeitherResetsForNorLetsItPass) {
   Story story(rule("m > 0", 10 * kSecond));
   story.answers(true).holds(0).answers(false);
