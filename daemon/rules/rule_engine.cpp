@@ -14,6 +14,7 @@ std::tuple<std::string, std::string, std::string> key_of(const RuleGroup& group,
 
 std::vector<ActiveAlert> alerts_of(const AlertStates& states) {
   std::vector<ActiveAlert> out;
+  out.reserve(states.all().size());
   for (const auto& entry : states.all()) out.push_back(*entry.alert);
   return out;
 }

@@ -30,19 +30,25 @@ std::uint32_t crc32c(std::string_view bytes) {
   return ~crc;
 }
 
+/// Passes the encoded bytes to `append`.
+template <class Append>
 class Writer {
  public:
+  explicit Writer(Append append) : append_(std::move(append)) {}
+
   void number(std::uint64_t value) {
-    for (int i = 0; i < 8; ++i) out += static_cast<char>(value >> (8 * i));
+    std::array<char, 8> bytes{};
+    for (std::size_t i = 0; i < bytes.size(); ++i) bytes[i] = static_cast<char>(value >> (8 * i));
+    append_(std::string_view(bytes));
   }
   void time(Millis value) { number(static_cast<std::uint64_t>(value)); }
   void maybe(const std::optional<Millis>& value) {
-    out += value ? '\1' : '\0';
+    append_(std::string_view(value ? "\1" : "\0", 1));
     time(value.value_or(0));
   }
   void text(std::string_view value) {
     number(value.size());
-    out += value;
+    append_(value);
   }
   void labels(const Labels& value) {
     number(value.size());
@@ -64,7 +70,22 @@ class Writer {
     text(alert.system);
     text(alert.target);
   }
-  std::string out;
+  void body(const SavedState& state) {
+    time(state.at);
+    text(state.boot_id);
+    time(state.boot_time);
+    number(state.rules.size());
+    for (const auto& rule : state.rules) {
+      text(rule.group);
+      text(rule.rule);
+      text(rule.labels);
+      number(rule.alerts.size());
+      for (const auto& one : rule.alerts) alert(one);
+    }
+  }
+
+ private:
+  Append append_;
 };
 
 /// Reads until something does not fit; then `bad` stays set and everything is empty.
@@ -160,20 +181,14 @@ class Reader {
 }  // namespace
 
 std::string encode_state(const SavedState& state) {
-  Writer body;
-  body.time(state.at);
-  body.text(state.boot_id);
-  body.time(state.boot_time);
-  body.number(state.rules.size());
-  for (const auto& rule : state.rules) {
-    body.text(rule.group);
-    body.text(rule.rule);
-    body.text(rule.labels);
-    body.number(rule.alerts.size());
-    for (const auto& alert : rule.alerts) body.alert(alert);
-  }
-  body.out.insert(0, fmt::format("{}{:08x} {:016x}\n", kMagic, crc32c(body.out), body.out.size()));
-  return std::move(body.out);
+  // A string that grows needs up to three times its final size, and the state can be tens of megabytes.
+  std::size_t size = 0;
+  Writer([&size](std::string_view bytes) { size += bytes.size(); }).body(state);
+  std::string out;
+  out.reserve(kHeader + size);
+  Writer([&out](std::string_view bytes) { out += bytes; }).body(state);
+  out.insert(0, fmt::format("{}{:08x} {:016x}\n", kMagic, crc32c(out), out.size()));
+  return out;
 }
 
 Result<SavedState> decode_state(std::string_view bytes) {
