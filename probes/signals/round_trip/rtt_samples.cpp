@@ -15,8 +15,9 @@ constexpr MetricFamily kSeconds{metric::kRttSeconds, gauge,
                                 "Median round-trip time to the member in the last probe round.",
                                 "member method"};
 constexpr MetricFamily kError{metric::kRttErrorSeconds, gauge,
-                              "Maximum part of the round-trip time that was spent in quorumwatch or the "
-                              "member instead of the network. Absent if unknown.",
+                              "Part of the round-trip time that may have been spent in quorumwatch or the "
+                              "member instead of the network. Includes a fixed allowance for the kernels, "
+                              "which a slow host can exceed. Absent if unknown.",
                               "member method"};
 constexpr MetricFamily kTail{"quorumwatch_rtt_p99_seconds", gauge,
                              "99th percentile round-trip time over the last 5 minutes. Overestimates by at "
