@@ -35,11 +35,14 @@ struct Served {
 /// Which certificate to request from a server that has several for one name.
 enum class KeyType : std::uint8_t { any, rsa, ecdsa };
 
+struct LimitedRequest;
+
 struct ServedQuestion {
   HostPort to;
   std::string address = {};  ///< connect to this address of the host; empty: the first that accepts
   Greeting greeting = Greeting::none;
   KeyType key_type = KeyType::any;
+  std::shared_ptr<const LimitedRequest> limited = nullptr;  ///< as for connect_within()
 };
 
 /// Performs a handshake and disconnects. The certificates are returned even if one side rejects the other.

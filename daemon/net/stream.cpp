@@ -292,7 +292,7 @@ Task<Result<std::string>> read_exactly(Stream& stream, std::size_t count, Steady
 Task<Result<Served>> read_served(Net& net, ServedQuestion question, std::shared_ptr<TlsContext> tls,
                                  SteadyTime deadline) {
   const HostPort to{question.address.empty() ? question.to.host : question.address, question.to.port};
-  const auto plain = co_await Stream::connect(net, to, nullptr, deadline);
+  const auto plain = co_await connect_within(question.limited, net, to, nullptr, deadline);
   if (!plain) co_return std::unexpected(plain.error());
   const auto greeted = co_await greet(**plain, question.greeting, deadline);
   if (!greeted) co_return std::unexpected(greeted.error());

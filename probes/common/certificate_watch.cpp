@@ -3,6 +3,7 @@
 #include <filesystem>
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
+#include "daemon/net/connection_limit.hpp"
 #include "daemon/storage/file_series.hpp"
 #include "probes/wire/foreign_time.hpp"
 
@@ -169,9 +170,15 @@ Task<bool> CertificateWatch::read_member(std::string member, SteadyTime deadline
     sources_[member].next = sent + options_.pause / 10;
     co_return false;
   }
+  auto& connections = sources_[member].connections;
+  if (!connections) {
+    connections = std::make_shared<net::LimitedRequest>(
+        std::make_shared<net::ConnectionLimit>(context_.clock, net::ConnectionLimit::Mode::may_be_balanced));
+  }
   std::vector<Task<Result<net::Served>>> tasks;
   for (const auto key_type : options_.key_types) {
-    const net::ServedQuestion question{.to = *address, .greeting = options_.greeting, .key_type = key_type};
+    const net::ServedQuestion question{
+        .to = *address, .greeting = options_.greeting, .key_type = key_type, .limited = connections};
     tasks.push_back(
         (options_.as_client ? read_every_address : net::read_served)(context_.net, question, tls_, deadline));
   }

@@ -32,6 +32,7 @@ class CertificateWatch {
     net::Served served;  ///< the last that was read
     std::optional<Unanswered> failure;
     SteadyTime next;
+    std::shared_ptr<const net::LimitedRequest> connections;  ///< null until the first handshake
     /// MySQL blocks this host after 100 failed handshakes.
     Backoff handshakes{{0, std::chrono::minutes(1), std::chrono::hours(24)}};
   };
