@@ -1,4 +1,4 @@
-"""Starts the servers of a Consul datacenter. The binary is the one that ../build-go has built, else the oldest that the probe knows."""
+"""Starts the servers of a Consul datacenter. The default is the oldest supported version, or without conda-forge what ../build-go has built."""
 import glob
 import json
 import os
@@ -16,15 +16,17 @@ def add_arguments(parser):
     parser.add_argument("--acl", action="store_true", help=f"nobody may do anything without a token; {TOKEN} may all")
     parser.add_argument("--clients", type=int, default=0, help="agents that are no servers")
     parser.add_argument("--on-line", action="store_true", help="in the namespaces of `up nodes`, speaking to each other over its delay line")
-    parser.add_argument("--binary", default=os.environ.get("QW_CONSUL_BINARY"), help="default: $QW_CONSUL_BINARY, or what build-go has built")
+    parser.add_argument("--binary", default=os.environ.get("QW_CONSUL_BINARY"), help="default: $QW_CONSUL_BINARY, or Consul 1.7")
 
 
 def prepare(options):
-    built = options.binary or next(iter(sorted(glob.glob(os.path.join(conda.CACHE, "consul-*", "consul")))), None)
     try:
-        options.binary = os.path.realpath(built or conda.program("consul", "1.7.3", "consul"))
+        binary = options.binary or conda.program("consul", "1.7.3", "consul")
     except NotToBeHad as problem:
-        raise NotToBeHad(f"{problem}; tests/lab/build-go consul builds it, in 5 minutes") from None
+        binary = next(iter(sorted(glob.glob(os.path.join(conda.CACHE, "consul-*", "consul")))), None)
+        if not binary:
+            raise NotToBeHad(f"{problem}; tests/lab/build-go consul builds it, in 5 minutes") from None
+    options.binary = os.path.realpath(binary)
 
 
 def up(keeper, options):
