@@ -53,6 +53,7 @@ deep_versions() {
   with_server "etcd 3.6" '[Ee]tcd' QW_ETCD_BINARY tests/lab/build-go etcd36
   with_server "Consul 1.14" Consul QW_CONSUL_BINARY tests/lab/build-go consul
   with_server "Kafka 4.3" Kafka QW_KAFKA_VERSION kafka_version 4.3.1
+  might "Kafka in other modes" tests/setups/kafka_modes
   with_server "PostgreSQL 12" Postgres QW_POSTGRES_BINARIES tests/lab/postgres-binaries 12
   with_server "PostgreSQL 18" Postgres QW_POSTGRES_BINARIES tests/lab/postgres-binaries 18
   with_server "Redis 8.8" "$redis" QW_REDIS_BINARY tests/lab/conda-program redis-server 8.8.0

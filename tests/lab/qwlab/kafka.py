@@ -1,4 +1,4 @@
-"""Starts a Kafka cluster without ZooKeeper, every node broker and controller. Works with 3.9 and 4.x; jars by ../kafka-jars."""
+"""Starts a Kafka cluster, by default with every node as broker and KRaft controller. Works with 3.9 and 4.x; jars by ../kafka-jars."""
 import os
 import shutil
 import subprocess
@@ -43,7 +43,9 @@ replica.fetch.wait.max.ms=200
 
 
 def add_arguments(parser):
-    parser.add_argument("--nodes", type=int, default=3, help="each is broker and controller (default 3)")
+    parser.add_argument("--nodes", type=int, default=3, help="brokers (default 3)")
+    parser.add_argument("--controllers", type=int, default=0, help="dedicated KRaft controllers (default: every broker is one)")
+    parser.add_argument("--zookeeper", metavar="HOST:PORT", help="use this ZooKeeper instead of KRaft (Kafka 3 only)")
     parser.add_argument("--version", default=os.environ.get("QW_KAFKA_VERSION") or "3.9.2",
                         help="default: $QW_KAFKA_VERSION, or 3.9.2")
     parser.add_argument("--fast", action="store_true", help="shortens elections and what a broker's death takes to show")
@@ -73,22 +75,25 @@ def jvm_flags(jars):
 
 def up(keeper, options):
     names = keeper.fresh_names("kafka", options.nodes)
-    cluster = _Cluster(keeper, options, {name: keeper.network.add_host(name) for name in names})
+    dedicated = keeper.fresh_names("kraft", options.controllers)
+    cluster = _Cluster(keeper, options, names, dedicated)
     cluster.format()
-    for name in names:
+    for name in dedicated + names:
         keeper.start(cluster.process(name))
     for name in names:
         keeper.wait(lambda name=name: cluster.knows_all(name), f"{name} to know all brokers")
     cluster.warm_up()
-    return names
+    return names + dedicated
 
 
 class _Cluster:
-    def __init__(self, keeper, options, addresses):
+    def __init__(self, keeper, options, brokers, dedicated):
         self._keeper = keeper
         self._options = options
-        self._addresses = addresses
-        self._ids = {name: number for number, name in enumerate(addresses, 1)}
+        self._brokers = brokers
+        self._controllers = [] if options.zookeeper else dedicated or brokers
+        self._addresses = {name: keeper.network.add_host(name) for name in brokers + dedicated}
+        self._ids = {name: number for number, name in enumerate(self._addresses, 1)}
         self._tls = options.tls or options.client_cert
         self._certificates = keeper.make_certificates() if self._tls else None
 
@@ -97,6 +102,8 @@ class _Cluster:
         first = next(iter(self._ids))
         for name in self._ids:
             self._write_properties(name)
+        if self._options.zookeeper:
+            return
         scram = []
         if self._options.sasl:
             scram = [word for user, password in USERS.items() for kind in ("SCRAM-SHA-256", "SCRAM-SHA-512")
@@ -125,7 +132,7 @@ class _Cluster:
 
     def knows_all(self, name):
         with kafka_wire.Broker(self._addresses[name], PEER_PORT) as broker:
-            return len(broker.brokers()) == len(self._ids)
+            return len(broker.brokers()) == len(self._brokers)
 
     def warm_up(self):
         """The first use of a coordinator makes a topic, meanwhile requests hang or fail. One letter a partition of it."""
@@ -146,12 +153,17 @@ class _Cluster:
     def _write_properties(self, name):
         options, number = self._options, self._ids[name]
         security = ("SASL_" if options.sasl else "") + ("SSL" if self._tls else "PLAINTEXT")
-        voters = ",".join(f"{self._ids[other]}@{address}:{CONTROLLER_PORT}" for other, address in self._addresses.items())
-        listeners = ",".join(f"{kind}://{self._addresses[name]}:{port}" for kind, port in
-                             (("CLIENT", PORT), ("CONTROLLER", CONTROLLER_PORT), ("PEER", PEER_PORT)))
-        copies = min(3, len(self._ids))
-        lines = ["process.roles=broker,controller", f"node.id={number}", f"controller.quorum.voters={voters}",
-                 f"listeners={listeners}", "controller.listener.names=CONTROLLER", "inter.broker.listener.name=PEER",
+        voters = ",".join(f"{self._ids[other]}@{self._addresses[other]}:{CONTROLLER_PORT}" for other in self._controllers)
+        roles = {}
+        if name in self._brokers:
+            roles["broker"] = (("CLIENT", PORT), ("PEER", PEER_PORT))
+        if name in self._controllers:
+            roles["controller"] = (("CONTROLLER", CONTROLLER_PORT),)
+        listeners = ",".join(f"{kind}://{self._addresses[name]}:{port}" for ports in roles.values() for kind, port in ports)
+        copies = min(3, len(self._brokers))
+        mode = [f"broker.id={number}", f"zookeeper.connect={options.zookeeper}"] if options.zookeeper else [
+            f"process.roles={','.join(roles)}", f"node.id={number}", f"controller.quorum.voters={voters}", "controller.listener.names=CONTROLLER"]
+        lines = [*mode, f"listeners={listeners}", "inter.broker.listener.name=PEER",
                  f"listener.security.protocol.map=CLIENT:{security},CONTROLLER:{security},PEER:PLAINTEXT",
                  f"log.dirs={self._log_folder(name)}", f"default.replication.factor={copies}",
                  f"offsets.topic.replication.factor={copies}", f"transaction.state.log.replication.factor={copies}",
