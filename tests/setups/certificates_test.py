@@ -108,6 +108,11 @@ class Certificates(Watching):
             check(protocol, f"{at}:{port}")
             self.until(lambda one, reason=reason: reason in one.reasons, reason)
 
+        primary, = self.servers("postgres", "--tls", "--standbys", "0")
+        for ca_file, untrusted in (("lab/certs/ca.crt", 0), ("root.crt", 1)):
+            check("postgres", f"{primary}:5432", f"tls: {{ca_file: {ca_file}}}")
+            self.assertEqual(self.all_answered().values("certificate_invalid", reason="untrusted"), [untrusted])
+
         # A denied login, unlike an aborted handshake, does not count towards max_connect_errors.
         def denied():
             return int(self.shell(f"mariadb -h {database} -ulab -plab -NBe \"SHOW GLOBAL STATUS LIKE 'Access_denied_errors'\"").split()[1])
