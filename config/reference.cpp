@@ -138,7 +138,8 @@ constexpr std::string_view kSourcesDoc =
 
 Discovered addresses are sorted and deduplicated. A change takes effect at the target's next probe round, without a reload, and the
 target keeps its counters and history. If a file is missing or invalid, or a name does not resolve, the last result stays in use,
-`quorumwatch_members_discovery_failed` is 1, and the reason is logged. If you delete one of several files that match a pattern, its
+`quorumwatch_members_discovery_failed` is 1, and the reason is logged. If the DNS servers do not respond, this is
+reported after five minutes. If you delete one of several files that match a pattern, its
 members are dropped; if you delete the last one, they stay. A file with an invalid address is rejected as a whole. The limits are 64
 files per pattern, 1 MiB per file and 4096 addresses in total, in addition to the limit per target.
 
