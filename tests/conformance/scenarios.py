@@ -41,14 +41,15 @@ def _reports_blindness(alert, _):
     return alert.name in ("TargetDown", "MemberUnanswered", "MonitoringIncomplete", "CertificateInvalid")
 
 
+_NO_PAGE = "No page, unless its replication lag reaches the critical threshold (10 minutes)."
 SCENARIOS = {
     "idle": Scenario("The cluster is healthy and idle.", "No alert is pending.", silent=True),
     "load": Scenario("The cluster is healthy and under load.", "No alert is pending.", silent=True),
     "rolling_restart": Scenario("All members are restarted, one at a time.", "No page."),
     "failover": Scenario("Leadership is handed over as planned.", "No page."),
     "replaced": Scenario("One member is replaced by one with an empty disk.", "No page."),
-    "killed": Scenario("One member is killed.", "A warning names the member. No page.", _warns_of_subject),
-    "hung": Scenario("One member hangs.", "A warning names the member. No page. The daemon's connections stay bounded.", _warns_of_subject),
+    "killed": Scenario("One member is killed.", "A warning names the member. " + _NO_PAGE, _warns_of_subject),
+    "hung": Scenario("One member hangs.", f"A warning names the member. {_NO_PAGE} The daemon's connections stay bounded.", _warns_of_subject),
     "flaky": Scenario("One member fails half of its probes, at random.", "One warning names the member, fires on time and does not flap. No page.",
                       _warns_of_subject, slowdown=5),
     "deleted": Scenario("A lock, queue, stream or record that the configuration names is deleted.", "An alert names it.", _names_subject, may_page=True),
@@ -61,6 +62,8 @@ SCENARIOS = {
 }
 # The `for:` of QuorumwatchMemberUnanswered, after the window of its failure ratio has filled.
 ON_TIME_SECONDS = 10 * 60
+# The default of `replication_lag_critical`. Only a fault that QW_HANG_SECONDS extends lasts this long in real time.
+CRITICAL_LAG_SECONDS = 10 * 60
 
 
 def is_wanted_without_state(alert, cell):
@@ -84,10 +87,15 @@ def problems(cell):
     return found
 
 
+def _is_true_lag(alert, cell):
+    return alert.name == "ReplicationLagLong" and _has_subject(alert, cell) and cell.repaired - cell.broken > CRITICAL_LAG_SECONDS
+
+
 def _false_alerts(cell, alerts):
     scenario = SCENARIOS[cell.scenario]
     return [f"{alert} fired" for alert in alerts
-            if scenario.silent or (alert.severity == "critical" and not scenario.may_page) or (alert.name == "SplitBrain" and not cell.split_brain)]
+            if scenario.silent or (alert.severity == "critical" and not scenario.may_page and not _is_true_lag(alert, cell))
+            or (alert.name == "SplitBrain" and not cell.split_brain)]
 
 
 def _missed_alerts(cell, watched):
