@@ -4,8 +4,10 @@ import os
 from . import ask
 
 PORT, SENTINEL_PORT, MASTER = 6379, 26379, "mymaster"
-# Every period of a Sentinel shortened, so that a fail-over settles in 2 s instead of 11 s (Redis 7.0 has the command).
-_FAST = ("info-period 200 publish-period 200 ping-period 100 ask-period 100 slave-reconf-timeout 1000 "
+# Every period of a Sentinel shortened, so that a fail-over settles in 3 s instead of 11 s (Redis 7.0 has the command).
+# Sentinels demote an unexpected primary after 4 publish periods. That must outlast the fixed 1 s that the Sentinel
+# in charge of a fail-over takes to notice the promotion, plus the publish period in which it announces it.
+_FAST = ("info-period 200 publish-period 600 ping-period 100 ask-period 100 slave-reconf-timeout 1000 "
          "tilt-trigger 2000 tilt-period 3000").split()
 
 
