@@ -14,10 +14,6 @@ class Settings:
                         "reconnect.backoff.max.ms": 500, "log_level": 3,
                         **dict(entry.split("=", 1) for entry in properties)}
 
-    def each_broker(self):
-        """The settings of a client for each bootstrap address."""
-        return [self.with_({"bootstrap.servers": address}) for address in self._common["bootstrap.servers"].split(",")]
-
     def with_(self, more):
         return {**self._common, **more}
 

@@ -29,8 +29,9 @@ def add_arguments(what):
 def _create(settings, options):
     topics = [NewTopic(name, options.partitions, options.copies, config=_pairs(options.set)) for name in options.names]
     _finish(settings, lambda admin: admin.create_topics(topics, operation_timeout=_SECONDS))
-    for broker in settings.each_broker():
-        _wait_until_known(broker, options.names)
+    # Clients query every broker of the cluster, not only their bootstrap addresses.
+    for broker in AdminClient(settings.with_({})).list_topics(timeout=_SECONDS).brokers.values():
+        _wait_until_known(settings.with_({"bootstrap.servers": f"{broker.host}:{broker.port}"}), options.names)
     say("created", topics=options.names)
 
 
