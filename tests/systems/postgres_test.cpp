@@ -580,19 +580,18 @@ TEST(Postgres, APrimaryWhoseConnectionsAreUsedUpStillLeads) {
   lab::Lab lab;
   start(lab, {"--set", "max_connections=8"});
   const auto primary = lab.node("postgres-1");
-  // Three are kept for superusers.
-  for (int i = 0; i < 5; ++i) {
+  // Three connections are reserved for superusers, and the probe must not get one of the other five. The
+  // server refuses the fifth client while the count holds a connection, so clients are added until it has
+  // five.
+  for (const auto end = std::chrono::steady_clock::now() + patience();
+       number(primary, "select count(*) from pg_stat_activity where usename = 'nobody'") < 5;
+       std::this_thread::sleep_for(kInterval)) {
+    ASSERT_LT(std::chrono::steady_clock::now(), end) << "the clients did not connect";
     shell(
         fmt::format("psql -XAtq -h {} -p {} -U nobody postgres -c \"select pg_sleep(600)\" >/dev/null 2>&1 &",
                     primary.address, primary.port));
   }
   Watched watched(lab);
-  // The probe must not get one of the five.
-  for (const auto end = std::chrono::steady_clock::now() + patience();
-       number(primary, "select count(*) from pg_stat_activity where usename = 'nobody'") < 5;
-       std::this_thread::sleep_for(kInterval)) {
-    ASSERT_LT(std::chrono::steady_clock::now(), end) << "the clients did not connect";
-  }
   const Round round = watched.until([&](const Round& now) { return unanswered_by(now, primary) != nullptr; });
   EXPECT_TRUE(reasons_in(round).contains("connection")) << reasons_in(round);
   EXPECT_EQ(value(round, "quorumwatch_leader_absent_seconds"), 0) << "its standby hears from it";
