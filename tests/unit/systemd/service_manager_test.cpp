@@ -145,6 +145,9 @@ TEST(ServiceManager, ReadsTheEnvironmentAsSystemdWritesIt) {
   EXPECT_EQ(ServiceManager::from_environment().watchdog, seconds(0));
   unsetenv("WATCHDOG_PID");
   unsetenv("WATCHDOG_USEC");
+  setenv("NOTIFY_SOCKET", "/run/notify", 1);
+  EXPECT_EQ(ServiceManager::from_environment().socket, "/run/notify");
+  unsetenv("NOTIFY_SOCKET");
   EXPECT_EQ(ServiceManager::from_environment().socket, "");
 }
 
