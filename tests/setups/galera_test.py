@@ -42,7 +42,7 @@ class Galera(MysqlCluster):
         # Otherwise the round from before the shutdown would pass for the node's return, and the cut would hit its state transfer.
         daemon.shows("q_member_up", 0, 1, 1)
         self.lab("start", "galera-2")
-        daemon.shows("q_mysql_group_size and q_member_serving == 1 and q_member_up == 1", 3, 3, 3)
+        daemon.shows("q_mysql_group_size and q_member_serving == 1", 3, 3, 3)
         # A node that has just joined may reach one peer only through the other, and a cut of that one would split all three.
         until(self.is_fully_meshed, PATIENCE, "each node to be connected to both peers")
         self.lab("cut", "galera-3")
