@@ -42,7 +42,7 @@ def main():
         left_nothing(folder, shown)
     finally:
         if process.poll() is None:
-            print(f"daemon's log:\n{log_of(folder, 'quorumwatch')}")
+            print(f"daemon's log:\n{log_of(folder, 'quorumwatch')}\npages:\n{log_of(folder, 'pages')}")
             os.killpg(process.pid, signal.SIGTERM)
             ended_within(process, 60)
         shutil.rmtree(folder, ignore_errors=True)
