@@ -291,9 +291,9 @@ TEST_F(PostgresServerTest, EndlessAnswersFillNoMemoryAndEndBeforeTheDeadline) {
 
 TEST_F(PostgresServerTest, NobodyWaitsForAServerThatMakesUsHashWithoutEnd) {
   // The first SCRAM login initialises OpenSSL, which under an emulator takes longer than the rounds below.
-  refusal({.hash_rounds = 1}, qw::test::kLongTimeout);
-  // About 2 s of CPU time. The abandoned thread has a low priority, so on busy cores it takes ten times as
-  // long.
+  ScriptedPostgres first(io_, tasks_, {.hash_rounds = 1});
+  ask(*watch(first.address(), {{"password_file", {"secret"}}}), qw::test::kLongTimeout);
+  // About 2 s of CPU time. The abandoned thread has a low priority, so busy cores stretch that tenfold.
   constexpr std::uint32_t kIterations = __has_feature(address_sanitizer) ? 500'000 : 2'000'000;
   ScriptedPostgres hostile(io_, tasks_, {.hash_rounds = kIterations});
   ScriptedPostgres sound(io_, tasks_, {.replies = primary_rows().bytes()});
