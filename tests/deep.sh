@@ -36,12 +36,13 @@ deep_promql() {
 }
 
 # with_server NAME TESTS VARIABLE COMMAND...: runs the tests that match TESTS, with VARIABLE set to the output of COMMAND, which fetches the server.
+# Tests that match $except are left out.
 with_server() {
   local name=$1 pattern=$2 variable=$3 value
   shift 3
   value=$("$@") || { absent $? "$name"; return; }
   local -x "$variable=$value"
-  tests "real servers, $name" build/release -L 'systems|setups' -R "$pattern" -j "$jobs"
+  tests "real servers, $name" build/release -L 'systems|setups' -R "$pattern" ${except:+-E "$except"} -j "$jobs"
 }
 
 # The jars are fetched before the tests, whose timeouts do not allow for a download.
@@ -54,7 +55,8 @@ deep_versions() {
   with_server "Consul 1.14" Consul QW_CONSUL_BINARY tests/lab/build-go consul
   with_server "Kafka 4.3" Kafka QW_KAFKA_VERSION kafka_version 4.3.1
   might "Kafka in other modes" tests/setups/kafka_modes
-  with_server "PostgreSQL 12" Postgres QW_POSTGRES_BINARIES tests/lab/postgres-binaries 12
+  # These tests reconfigure a running standby, which PostgreSQL 12 does not support.
+  except='AStandbyOfAStandby|AStandbyThatLivesFromAnArchive|AStandbyClusterByItself' with_server "PostgreSQL 12" Postgres QW_POSTGRES_BINARIES tests/lab/postgres-binaries 12
   with_server "PostgreSQL 18" Postgres QW_POSTGRES_BINARIES tests/lab/postgres-binaries 18
   with_server "Redis 8.8" "$redis" QW_REDIS_BINARY tests/lab/conda-program redis-server 8.8.0
   with_server "Valkey 9.1" "$redis" QW_REDIS_BINARY tests/lab/conda-program valkey-server 9.1.0
