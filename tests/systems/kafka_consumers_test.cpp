@@ -95,13 +95,15 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
   consumers.consume("dead");
   consumers.consume("slow", {"--slow", "0.5"});
   consumers.consume("shuffle", {"--members", "2", "--rejoin-while", consumers.flag("shuffle")});
+  consumers.start("c-stuck", {"consume", "shuffle", "--group", "stuck", "--members", "2", "--rejoin-while",
+                              consumers.flag("shuffle"), "--hang-while", consumers.flag("shuffle")});
   consumers.consume("open");
   consumers.consume("again");
 
   std::string bootstrap;
   for (const auto& endpoint : lab.endpoints("kafka")) bootstrap += (bootstrap.empty() ? "" : ", ") + endpoint;
   WatchedTarget target(kKafka, fmt::format("bootstrap: [{}]", bootstrap), kPace);
-  const std::set<std::string> healthy{"idle", "stall", "dead", "shuffle", "open", "again", "reset"};
+  const std::set<std::string> healthy{"idle", "stall", "dead", "shuffle", "stuck", "open", "again", "reset"};
   const auto before = target.until([&](const Round& round) {
     auto rows = rows_of(round);
     return std::ranges::all_of(healthy, [&](const auto& group) {
@@ -124,21 +126,25 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
   consumers.client("topic delete again");
   consumers.client("topic create again --partitions 1 --copies 1");
 
-  const std::map<std::string, ConsumerStatus> expected{{"idle", ConsumerStatus::ok},
-                                                       {"stall", ConsumerStatus::stalled},
-                                                       {"dead", ConsumerStatus::stopped},
-                                                       {"slow", ConsumerStatus::slow},
-                                                       {"shuffle", ConsumerStatus::rebalancing},
-                                                       {"open", ConsumerStatus::blocked},
-                                                       {"again", ConsumerStatus::recreated},
-                                                       {"reset", ConsumerStatus::rewound},
-                                                       {"loss", ConsumerStatus::lossy}};
+  const std::map<std::string, ConsumerStatus> expected{
+      {"idle", ConsumerStatus::ok},           {"stall", ConsumerStatus::stalled},
+      {"dead", ConsumerStatus::stopped},      {"slow", ConsumerStatus::slow},
+      {"stuck", ConsumerStatus::rebalancing}, {"open", ConsumerStatus::blocked},
+      {"again", ConsumerStatus::recreated},   {"reset", ConsumerStatus::rewound},
+      {"loss", ConsumerStatus::lossy}};
   std::set<std::string> told;
   std::string seen;
+  // The group shuffle keeps up between its rebalances, so its status depends on the moment of the poll.
+  const auto rebalances = [](const Round& round) {
+    return value(round, "quorumwatch_consumer_rebalances_total", "consumer_group", "shuffle").value();
+  };
+  const double rebalances_before = rebalances(before);
+  double rebalances_after = 0;
   // The first look finds them as they are; two intervals later each must have been told.
   for (int look = 0; look < 3; ++look) {
     const auto round = target.round();
     seen += fmt::format("look {}:\n{}", look, text_of(round));
+    rebalances_after = rebalances(round);
     auto rows = rows_of(round);
     for (const auto& [group, status] : expected) {
       if (rows.contains(group) && rows[group].status == status) told.insert(group);
@@ -155,6 +161,7 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
   }
   for (const auto& [group, status] : expected)
     EXPECT_TRUE(told.contains(group)) << group << " is not told\n" << seen;
+  EXPECT_GT(rebalances_after, rebalances_before) << seen;
   for (const auto* alert :
        {"QuorumwatchConsumerStalled", "QuorumwatchConsumerStopped", "QuorumwatchConsumerSlow",
         "QuorumwatchConsumerBlocked", "QuorumwatchMessagesLost"}) {

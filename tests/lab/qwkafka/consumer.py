@@ -19,6 +19,8 @@ def add_arguments(what):
     parser.add_argument("--stall-while", metavar="PATH", help="likewise while this file exists")
     parser.add_argument("--rejoin-while", metavar="PATH",
                         help="the last member leaves and joins each second while this file exists")
+    parser.add_argument("--hang-while", metavar="PATH",
+                        help="the first member sends heartbeats but does not poll while this file exists, so a rebalance cannot end")
     parser.add_argument("--isolation", choices=("read_committed", "read_uncommitted"), default="read_committed")
     parser.add_argument("--session-timeout", type=int, default=6000, help="milliseconds (default 6000)")
     parser.add_argument("--seconds", type=float, help="end after so long")
@@ -65,6 +67,9 @@ class _Member:
         joined = committed = time.monotonic()
         try:
             while not self._ending:
+                if self._number == 0 and exists(self._options.hang_while):
+                    time.sleep(0.1)
+                    continue
                 self._stall_or_go_on(consumer)
                 message = consumer.poll(0.1)
                 if message is not None:
