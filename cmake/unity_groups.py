@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Says which files of a folder may be compiled as one, which saves most of a build from nothing: headers and templates are then read once.
 
-    together.py FILE...        full paths; prints "FILE;GROUP;FILE;GROUP..." for qw_together()
+    unity_groups.py FILE...        full paths; prints "FILE;GROUP;FILE;GROUP..." for qw_unity()
 
 Two files go together only where no name that one keeps to itself is a word of the other. So all means what it means in a file
 alone, and a new name never breaks a build. It relies on clang-format: what a namespace declares begins in the first column, and its end says what ends.
