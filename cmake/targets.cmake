@@ -44,7 +44,20 @@ function(qw_unity target list)
     return()
   endif()
   set(result ${${list}})
-  execute_process(COMMAND ${PYTHON3} ${PROJECT_SOURCE_DIR}/cmake/unity_groups.py ${result} OUTPUT_VARIABLE groups COMMAND_ERROR_IS_FATAL ANY)
+  # Every edit runs CMake again, so the groups of a target are kept until one of its own sources changes.
+  set(script ${PROJECT_SOURCE_DIR}/cmake/unity_groups.py)
+  set(times)
+  foreach(file IN LISTS result script)
+    file(TIMESTAMP ${file} time "%s.%f")
+    string(APPEND times "${file} ${time} ")
+  endforeach()
+  string(MD5 key "${times}")
+  if(NOT key STREQUAL "${QW_UNITY_KEY_${target}}")
+    execute_process(COMMAND ${PYTHON3} ${script} ${result} OUTPUT_VARIABLE groups COMMAND_ERROR_IS_FATAL ANY)
+    set(QW_UNITY_GROUPS_${target} "${groups}" CACHE INTERNAL "")
+    set(QW_UNITY_KEY_${target} ${key} CACHE INTERNAL "")
+  endif()
+  set(groups "${QW_UNITY_GROUPS_${target}}")
   # A name that was added may want another group.
   set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${result} cmake/unity_groups.py)
   set(used)
@@ -103,34 +116,3 @@ endfunction()
 # What waits for the network runs seldom and finds the processor's caches cold: there small code is as fast, and takes less memory.
 add_library(qw_small INTERFACE)
 target_compile_options(qw_small INTERFACE $<$<CONFIG:RelWithDebInfo>:-Os>)
-
-# Test code itself is not what is fast or slow, and optimising it is half of a release build.
-add_library(qw_test_flags INTERFACE)
-target_compile_options(qw_test_flags INTERFACE -O0 -U_FORTIFY_SOURCE)
-
-# qw_test_code(PROGRAM): compiles it without optimisation and with the tests' precompiled headers.
-function(qw_test_code name)
-  target_link_libraries(${name} PRIVATE qw_test_flags)
-  if(TARGET qw_test_headers)
-    target_link_libraries(${name} PRIVATE qw_asio spdlog::spdlog GTest::gmock GTest::gtest)
-    target_precompile_headers(${name} REUSE_FROM qw_test_headers)
-  endif()
-endfunction()
-
-# qw_tests(NAME FOLDER LABEL [OPTIMISED] [LINK targets...]): every *_test.cpp of the folder in one program. OPTIMISED is for what measures:
-# of a template that both use, the linker takes the copy of the test.
-function(qw_tests name folder label)
-  cmake_parse_arguments(ARG "OPTIMISED" "" "LINK" ${ARGN})
-  qw_sources(sources ${folder})
-  if(NOT sources)
-    return()
-  endif()
-  qw_unity(${name} sources)
-  add_executable(${name} ${sources})
-  target_link_libraries(${name} PRIVATE ${ARG_LINK} GTest::gmock GTest::gtest GTest::gtest_main)
-  if(NOT ARG_OPTIMISED)
-    qw_test_code(${name})
-  endif()
-  gtest_discover_tests(${name} TEST_PREFIX "${label}." PROPERTIES LABELS ${label} TIMEOUT 300
-    DISCOVERY_TIMEOUT 60)
-endfunction()

@@ -1,23 +1,11 @@
 # How tests/run schedules the tests that run side by side. Read twice: by CMake for the scripts, and by ctest for the tests
 # that it discovers in programs.
 if(PROJECT_NAME)
-  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_LIST_FILE})
+  get_property(programs GLOBAL PROPERTY QW_TEST_PROGRAMS)
+  list(TRANSFORM programs REPLACE ".+" "\${\\0_TESTS}")
+  file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/discovered.cmake "set(tests ${programs})\n")
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/discovered.cmake ${CMAKE_CURRENT_LIST_FILE})
   get_property(tests DIRECTORY PROPERTY TESTS)
-else()
-  set(tests ${systems_tests_TESTS} ${lab_tests_TESTS} ${loop_hold_tests_TESTS})
-  # Their random histories run in full only without a sanitizer.
-  foreach(test IN LISTS unit_signals_TESTS unit_placement_TESTS)
-    set_tests_properties(${test} PROPERTIES LABELS "unit;optimised")
-  endforeach()
-  # Only `tests/run deep` needs this data. The tokens' own tests compare the signer with AWS's libraries.
-  if(unit_probes_TESTS)
-    set_tests_properties(unit.Sigv4.MatchesTheAwsTestSuite PROPERTIES LABELS vectors)
-  endif()
-  # It runs all shipped rule tests several times, which takes two minutes under the sanitizers.
-  list(FILTER unit_rules_TESTS INCLUDE REGEX "PassesTheShippedFiles")
-  if(unit_rules_TESTS)
-    set_tests_properties(${unit_rules_TESTS} PROPERTIES TIMEOUT 900)
-  endif()
 endif()
 
 function(schedule pattern)
@@ -27,14 +15,20 @@ function(schedule pattern)
   endif()
 endfunction()
 
+# Only `tests/run deep` needs this data. The tokens' own tests compare the signer with AWS's libraries.
+schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
+# It runs all shipped rule tests several times, which takes two minutes under the sanitizers.
+schedule("^unit\\.rules\\..*PassesTheShippedFiles" TIMEOUT 900 COST 100)
+
 # These measure time, and run when no compiler does.
-schedule("^systems\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)
-schedule("^timed\\." RUN_SERIAL ON)
+schedule("^integration\\.[a-z]+\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)
+schedule("^bench\\." LABELS timed RUN_SERIAL ON)
 
 # PROCESSORS is a test's share of the three slots per core; COST starts the long tests first.
-schedule("^setups\\.|^deploy\\.|^e2e\\." COST 50)
-schedule("Kafka|Zookeeper|^e2e\\.(accounts|runbooks_hardened)$|^setups\\.(cassandra|events|managed|queues)$" PROCESSORS 3 COST 100)
+schedule("^integration\\.[a-z_.]+$|^packaging\\.|^e2e\\.|^replay\\.|^smoke$" COST 50)
+schedule("^integration\\..*(Kafka|Zookeeper)|^e2e\\.(accounts|runbooks_hardened)$|^integration\\..*\\.(cassandra|events|managed|queues)$"
+  PROCESSORS 3 COST 100)
 # It first bootstraps a Debian tree.
-schedule("^deploy\\.booted$" TIMEOUT 1800)
+schedule("^packaging\\.booted$" TIMEOUT 1800)
 # A demo keeps more than a core busy.
 schedule("^e2e\\.(dashboards|demo|incident|runbooks)$" PROCESSORS 5 COST 300 RESOURCE_LOCK demo)

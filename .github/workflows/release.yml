@@ -41,7 +41,7 @@ jobs:
         run: |
           mkdir /opt/quorumwatch
           tar -xzf build/release/package/*.tar.gz -C /opt/quorumwatch --strip-components=1
-          tests/deploy/installed /opt/quorumwatch/quorumwatch
+          tests/packaging/installed /opt/quorumwatch/quorumwatch
       - name: Build the image
         id: image
         run: |

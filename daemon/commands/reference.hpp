@@ -6,7 +6,7 @@
 #include "daemon/base/error.hpp"
 #include "daemon/model/metric.hpp"
 
-/// The references that the program prints as Markdown. tests/docs/generate splits them into the pages of
+/// The references that the program prints as Markdown. tests/e2e/docs/generate splits them into the pages of
 /// docs/, and relies on their headings.
 namespace qw {
 

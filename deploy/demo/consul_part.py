@@ -25,7 +25,7 @@ def start(*options: str) -> None:
     except demo.NotToBeHad:
         if not shutil.which("go"):
             raise demo.NotToBeHad("Consul is not available: install micromamba or Go") from None
-        stage.must([os.path.join(demo.ROOT, "tests", "lab", "build-go"), "consul"])
+        stage.must([os.path.join(demo.ROOT, "tests", "support", "lab", "build-go"), "consul"])
         demo.lab(*up)
     _SWITCHES.mkdir()
     shown = demo.lab("show")

@@ -6,8 +6,7 @@ import time
 import demo
 import stage
 
-sys.path.insert(0, os.path.dirname(demo.LAB))
-from qwlab import cassandra, mysql  # noqa: E402  (the path has to be set first)
+from qwlab import cassandra, mysql
 
 PARTS = """\
 mysql-1 mysql-2                         with --databases: a MariaDB source and its replica

@@ -7,13 +7,13 @@ import time
 import urllib.request
 
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-LAB = os.path.join(ROOT, "tests", "lab", "lab")
+LAB = os.path.join(ROOT, "tests", "support", "lab", "lab")
 # One directory, one demo. The end-to-end test has one of its own.
 FOLDER = os.environ.get("QW_DEMO_DIR") or os.path.join(ROOT, "build", "demo")
 STATE = os.path.join(FOLDER, "state")  # of the daemon
-# What is there already, else one that is not optimised: it watches as well, and is built in less than half the time.
+# The release build if there is one, else the unoptimised build that tests/run also uses, which takes half the time.
 BUILD = os.environ.get("QW_BUILD_DIR") or os.path.join(
-    ROOT, "build", "release" if os.path.exists(os.path.join(ROOT, "build", "release", "quorumwatch")) else "quick")
+    ROOT, "build", "release" if os.path.exists(os.path.join(ROOT, "build", "release", "quorumwatch")) else "dev")
 DAEMON_PORT, PROMETHEUS_PORT = 10979, 9090
 SENTINEL_MASTER = "mymaster"
 

@@ -4,7 +4,7 @@ import subprocess
 
 import demo
 
-CLIENT = os.path.join(demo.ROOT, "tests", "lab", "kafka-client")
+CLIENT = os.path.join(demo.ROOT, "tests", "support", "lab", "kafka-client")
 PARTS = """\
 kafka-1 kafka-2 kafka-3                 a KRaft cluster; each node is a broker and a controller
 kafka-producer                          produces 20 messages per second to the topic orders

@@ -5,8 +5,7 @@ import sys
 import demo
 import stage
 
-sys.path.insert(0, os.path.dirname(demo.LAB))
-from qwlab import mongodb  # noqa: E402  (the path has to be set first)
+from qwlab import mongodb
 
 PARTS = """\
 mongodb-1 mongodb-2 mongodb-3           with --mongodb: a MongoDB primary, secondary and arbiter"""

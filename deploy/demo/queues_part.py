@@ -9,7 +9,7 @@ import stage
 
 PARTS = """\
 rabbitmq-1 nats-1 temporal-1 stream-1   with --queues: four queue systems (stream-1 is Redis), each with a producer and a worker"""
-_CLIENT = os.path.join(demo.ROOT, "tests", "lab", "queue-client")
+_CLIENT = os.path.join(demo.ROOT, "tests", "support", "lab", "queue-client")
 _SYSTEMS = {"rabbitmq": "rabbitmq", "nats": "nats", "temporal": "temporal", "stream": "redis"}
 _SETTINGS = {"rabbitmq": "username: guest, password_file: rabbitmq.password, ", "nats": "", "temporal": "task_queues: [jobs], ", "stream": "streams: [jobs], "}
 _POISONED = pathlib.Path(demo.FOLDER, "rabbitmq-poison")

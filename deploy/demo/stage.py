@@ -66,7 +66,7 @@ def build(packages: str) -> None:
     must(["tests/packages", "build", packages])
     step("building the daemon (3 to 5 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
-    with subprocess.Popen(["sh", "-c", 'tests/packages "$0" && { tests/lab/kafka-jars >/dev/null 2>&1 || true; }', packages], cwd=demo.ROOT) as servers:
+    with subprocess.Popen(["sh", "-c", 'tests/packages "$0" && { tests/support/lab/kafka-jars >/dev/null 2>&1 || true; }', packages], cwd=demo.ROOT) as servers:
         compile_all(["ninja", "-C", demo.BUILD, "quorumwatch", "delayline"])
     if servers.returncode != 0:
         raise demo.Trouble(f"tests/packages {packages} failed")

@@ -8,10 +8,7 @@ endforeach()
 # The Kafka round is measured against the scripted brokers of the unit tests.
 target_sources(kafka_round_bench PRIVATE ../unit/systems/kafka/scripted_kafka.cpp ../unit/systems/kafka/scripted_kafka_answers.cpp)
 target_link_libraries(kafka_round_bench PRIVATE GTest::gtest)
+target_link_libraries(promql_bench PRIVATE qw_promql_scripts)
 # What tests/bench/rtt_error holds against the delay line's own record.
 add_executable(rtt_samples rtt_samples.cpp)
 target_link_libraries(rtt_samples PRIVATE qw_probes)
-# Limits on CPU and wall time. They depend on the machine, so only `tests/run deep` checks them.
-qw_tests(cpu_limit_tests tests/bench/limits limits OPTIMISED LINK qw_commands)
-target_sources(cpu_limit_tests PRIVATE ../unit/cost/cost.cpp ../unit/app/support.cpp ../unit/export/exposition.cpp
-  ../unit/status/large_view.cpp ../unit/systems/kafka/scripted_kafka.cpp ../unit/systems/kafka/scripted_kafka_answers.cpp)

@@ -9,7 +9,7 @@
 #include "daemon/promql/evaluator.hpp"
 #include "daemon/promql/parser.hpp"
 #include "daemon/promql/selection_cache.hpp"
-#include "tests/promql/memory_source.hpp"
+#include "tests/support/promql/memory_source.hpp"
 
 namespace {
 

@@ -1,7 +1,7 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Pastes every block of the systems' README.md pages into the real server, asks it through the printed configuration, and again with less.
 
-    QW_BUILD_DIR=build/release tests/e2e/accounts_test.py [Accounts.test_redis]
+    tests/e2e/accounts_test.py [Accounts.test_redis]
 """
 import os
 import pathlib
@@ -11,10 +11,9 @@ import subprocess
 import sys
 import unittest
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-sys.path.insert(0, os.path.join(ROOT, "tests/docs"))
 
-from pasting import ALL_BLOCKS, BLOCKS, SYSTEM_PAGES, WITHIN, Pasting, commands  # noqa: E402  (the path has to be set first)
+from support.pasting import ALL_BLOCKS, BLOCKS, SYSTEM_PAGES, WITHIN, Pasting, commands
+from support.paths import ROOT
 
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
@@ -224,7 +223,7 @@ class Accounts(Pasting):
         self.write("admin.properties", "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config="
                    "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"lab\" password=\"lab-lab\";\n")
         # The lab's own way around the authorizer.
-        client = f"{ROOT}/tests/lab/kafka-client --bootstrap {self.nodes[0]}:9094"
+        client = f"{ROOT}/tests/support/lab/kafka-client --bootstrap {self.nodes[0]}:9094"
         self.shell(f"{client} topic create orders --partitions 1 --copies 1 --set retention.ms=3600000")
         self.shell(f"seq 20 | kcat -P -b {self.nodes[0]}:9094 -t orders && {client} commit --group billing orders/0=1")
 
@@ -333,7 +332,7 @@ class Accounts(Pasting):
 
     def test_every_block_of_the_page_is_used(self):
         text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py"))
-        text += "".join(path.read_text(encoding="utf-8") for path in pathlib.Path(ROOT, "tests/setups").glob("*.py"))
+        text += "".join(path.read_text(encoding="utf-8") for path in pathlib.Path(ROOT, "tests/integration").rglob("*.py"))
         self.assertEqual(len(BLOCKS), len(ALL_BLOCKS), "two blocks have the same name")
         for block in ALL_BLOCKS:
             kind, name, *_ = block.info.split()

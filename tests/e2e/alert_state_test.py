@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """What the daemon remembers of its alerts: over kill -9 at any moment, a full disk and a damaged file.
 
     QW_BUILD_DIR=build/release tests/e2e/alert_state_test.py
@@ -18,8 +18,8 @@ import threading
 import time
 import unittest
 import urllib.request
+from support.paths import DAEMON
 
-DAEMON = os.path.join(os.environ.get("QW_BUILD_DIR", "build/release"), "quorumwatch")
 # Ways in which a daemon starts anew or takes a configuration; QW_RESTARTS=20 for more of them.
 RESTARTS = int(os.environ.get("QW_RESTARTS", "6"))
 # One of each kind that may take "not looked yet" for "it has ended".

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A minimal configuration pages: real Redis servers, the built-in rules, and a real Alertmanager with the shipped alertmanager.yml."""
 import http.server
 import json
@@ -15,10 +15,8 @@ import urllib.request
 
 import yaml
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "bench"))
-from labs import until  # noqa: E402
-from measured import BUILD, ROOT, Daemon, Program  # noqa: E402
+from support.labs import until
+from support.measured import BUILD, ROOT, Daemon, Program
 
 PATIENCE = 90
 SPLIT_BRAIN = "QuorumwatchSplitBrain"

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """What the daemon takes while all is well: it wakes seldom. tests/bench has the figures."""
 import glob
 import json
@@ -9,10 +9,8 @@ import tempfile
 import time
 import unittest
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "bench"))
-from labs import until  # noqa: E402
-from measured import ROOT, Daemon  # noqa: E402
+from support.labs import until
+from support.measured import ROOT, Daemon
 
 
 def wake_ups(daemon):

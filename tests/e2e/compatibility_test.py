@@ -1,5 +1,5 @@
-#!/usr/bin/python3
-"""The configuration and the storage directory of each release still open. See tests/compat/README.md.
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""The configuration and the storage directory of each release still open. See tests/e2e/compat/README.md.
 
     QW_BUILD_DIR=build/release tests/e2e/compatibility_test.py
 """
@@ -14,9 +14,7 @@ import sys
 import time
 import unittest
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "compat"))
-from installation import ALERTMANAGER, DAEMON, HERE, STORED_EVENTS, Installation, enter_own_network, request, total  # noqa: E402
+from e2e.compat.installation import ALERTMANAGER, DAEMON, HERE, STORED_EVENTS, Installation, enter_own_network, request, total
 
 MOST_DOWNTIME = 3600  # seconds; kMostDowntime in daemon/rules/state_file.hpp
 SLACK = 2  # seconds between the save of the state and the modification time of its file
@@ -27,7 +25,7 @@ def seconds(text):
 
 
 class Release:
-    """The checks for every release. A subclass names the directory in tests/compat, and the version that the release reported."""
+    """The checks for every release. A subclass names the directory in tests/e2e/compat, and the version that the release reported."""
 
     name = version = ""
     targets = 3
@@ -219,7 +217,7 @@ class Fixtures(unittest.TestCase):
 
     def test_this_version_has_files(self):
         version = subprocess.run([DAEMON, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
-        self.assertIn(version, [one.version for one in self.releases], "see 'Adding a release' in tests/compat/README.md")
+        self.assertIn(version, [one.version for one in self.releases], "see 'Adding a release' in tests/e2e/compat/README.md")
 
 
 if __name__ == "__main__":

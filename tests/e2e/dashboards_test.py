@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Asks the demo's Prometheus every query of the shipped dashboards, at rest and while things are broken: each must return something,
 and the panel that is for a break must show it.
 
@@ -15,12 +15,9 @@ import time
 import urllib.parse
 import urllib.request
 
-sys.dont_write_bytecode = True
-_HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [_HERE, os.path.join(_HERE, "..", "dashboards")]
 
-import dashboards  # noqa: E402  (the path has to be set first)
-from demo_test import DEMO, LAB, SKIPPED, ended_within, log_of, output, started, until  # noqa: E402
+from support import dashboards
+from e2e.demo_test import DEMO, LAB, SKIPPED, ended_within, log_of, output, started, until
 
 # What Grafana would put there for this demo, which is scraped each second and has run for some minutes.
 WINDOWS = {"__rate_interval": "15s", "__range": "3m", "__interval": "5s"}
@@ -107,7 +104,7 @@ def hold(prometheus, with_kafka):
     for name in ("locks", "queues", "databases", "infrastructure"):
         del boards[name]  # By default the demo has none of these.
     queries = [query for name, board in boards.items() for query in dashboards.queries(name, board)]
-    # The demo's daemon reaches every member. tests/setups/every_node_test.py runs these queries.
+    # The demo's daemon reaches every member. tests/integration/multi_host/every_node_test.py runs these queries.
     queries = [query for query in queries if not any(name in query.expression for name in ("_leader_isolated", "_leader_unfenced"))]
     # By default the demo has neither OpenSearch nor MongoDB.
     queries = [query for query in queries if not any(name in query.expression for name in ("quorumwatch_shards_", "quorumwatch_commits_hanging"))]

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Tries the demo as a new user would: start, look through Prometheus, break, look again, heal, Ctrl-C, nothing left behind."""
 import gzip
 import json
@@ -12,10 +12,9 @@ import tempfile
 import time
 import urllib.parse
 import urllib.request
+from support.paths import DAEMON, LAB, ROOT
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
 DEMO = os.path.join(ROOT, "deploy", "demo")
-LAB = os.path.join(ROOT, "tests", "lab", "lab")
 SKIPPED = 77
 
 
@@ -131,7 +130,7 @@ def pages_without_prometheus(shown, folder):
 
 def is_played_again(folder, shown):
     """What was raised comes out of the recording again, and one that is to be sent names nobody."""
-    daemon, state = os.path.join(demo_build(), "quorumwatch"), f"--storage.path={folder}/state"
+    daemon, state = DAEMON, f"--storage.path={folder}/state"
 
     def all_splits():
         played = output([daemon, "replay", state, "--since=30m", f"--config.file={folder}/quorumwatch.yml"])
@@ -145,12 +144,6 @@ def is_played_again(folder, shown):
     names = {node["address"] for node in shown["nodes"].values() if "address" in node} | {"control-plane", "sessions", "shipping", "ledger"}
     assert told.count("\nround ") > 100, told[:1000]
     assert not [name for name in names if name in told], [name for name in names if name in told]
-
-
-def demo_build():
-    sys.path.insert(0, DEMO)
-    import demo
-    return demo.BUILD
 
 
 def get(address):

@@ -1,7 +1,7 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """`quorumwatch discover` on a machine with real servers: what it prints passes `check`, and every member of it answers the daemon.
 
-    QW_BUILD_DIR=build/release tests/e2e/discover_test.py [Discover.test_kafka]
+    tests/e2e/discover_test.py [Discover.test_kafka]
 
 Other labs may run on this machine; what is found of them is printed too, and left alone here.
 """
@@ -15,10 +15,8 @@ import tempfile
 import time
 import unittest
 import urllib.request
+from support.paths import BUILD, DAEMON, ROOT
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-BUILD = os.path.abspath(os.environ.get("QW_BUILD_DIR", os.path.join(ROOT, "build/release")))
-DAEMON = os.path.join(BUILD, "quorumwatch")
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
 # A machine of two cores may be busy with eight other tests; an answer is waited for, never assumed.
@@ -31,7 +29,7 @@ class Discover(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
 
     def lab(self, *words):
-        done = subprocess.run([os.path.join(ROOT, "tests/lab/lab"), "--dir", self.path("lab"), "--owner", str(os.getpid()), *words],
+        done = subprocess.run([os.path.join(ROOT, "tests/support/lab/lab"), "--dir", self.path("lab"), "--owner", str(os.getpid()), *words],
                               capture_output=True, text=True, check=False, env={**os.environ, "QW_BUILD_DIR": BUILD})
         if done.returncode == 77:
             self.skipTest("Kafka's jars cannot be had here")

@@ -1,7 +1,7 @@
-#!/usr/bin/python3
-"""Every code block of every document is run, or is listed with the test that runs it or the reason why nobody does (tests/docs).
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""Every code block of every document is run, or is listed with the test that runs it or the reason why nobody does (tests/e2e/docs).
 
-    QW_BUILD_DIR=build/release tests/e2e/documents_test.py [Documents.test_blocks]
+    tests/e2e/documents_test.py [Documents.test_blocks]
 """
 import glob
 import os
@@ -9,11 +9,10 @@ import re
 import sys
 import unittest
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-sys.path.insert(0, os.path.join(ROOT, "tests/docs"))
 
-import kinds  # noqa: E402  (the path has to be set first)
-from runner import NO_FOLDERS, Missing, Runner, read  # noqa: E402
+from e2e.docs import kinds
+from e2e.docs.runner import NO_FOLDERS, Missing, Runner, read
+from support.paths import ROOT
 
 
 def documents():
@@ -53,7 +52,7 @@ class Documents(unittest.TestCase):
 
     def test_caps_are_those_of_the_code(self):
         """Each line of caps.tsv has a row of the page, a file, and what stands there."""
-        rows = [line.split("\t") for line in read("tests/docs/caps.tsv").splitlines()]
+        rows = [line.split("\t") for line in read("tests/e2e/docs/caps.tsv").splitlines()]
         self.assertEqual(re.findall(r"(?m)^\| (.*) \| (.*) \|$", read("SECURITY.md"))[1:], [tuple(row[:2]) for row in rows])
         for _, _, path, *words in rows:
             for word in words:

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """One hung, one slow-loris, one gigabyte-sending and one dead-DNS target among 100.
 
 The 96 healthy targets are one real redis-server, asked once a second each. Two daemons run at the same time, so that both
@@ -19,8 +19,8 @@ import threading
 import time
 import unittest
 import urllib.request
+from support.paths import DAEMON
 
-DAEMON = os.path.join(os.environ.get("QW_BUILD_DIR", "build/release"), "quorumwatch")
 HEALTHY = 96
 SECONDS = float(os.environ.get("QW_HOSTILE_SECONDS", "20"))
 REPLY_CAP = 1 << 20

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Plays deploy/demo/incident: its alerts arrive at Alertmanager in their order, and the page, the report and the dashboard of locks tell of them.
 
     QW_BUILD_DIR=build/release tests/e2e/incident_test.py
@@ -14,12 +14,9 @@ import tempfile
 import time
 import urllib.parse
 
-sys.dont_write_bytecode = True
-_HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [_HERE, os.path.join(_HERE, "..", "dashboards")]
 
-import dashboards  # noqa: E402  (the path has to be set first)
-from demo_test import DEMO, LAB, SKIPPED, ended_within, output, page_is_clean, until  # noqa: E402
+from support import dashboards
+from e2e.demo_test import DEMO, LAB, SKIPPED, ended_within, output, page_is_clean, until
 
 ALERTS = ["QuorumwatchElectionStorm", "QuorumwatchLockCanaryFails", "QuorumwatchConsumerLagging", "QuorumwatchLeaderWithoutLock",
           "QuorumwatchEventsOutOfOrder"]

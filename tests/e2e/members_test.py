@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A daemon that finds the members of a real etcd cluster in a file: a member is added, the leader is killed, the file is broken,
 taken away and replaced as Kubernetes replaces it, all without a reload and without a counter that begins anew.
 
@@ -16,11 +16,9 @@ import time
 import unittest
 import urllib.request
 
-import labs
+from support import labs
+from support.paths import BUILD, DAEMON, ROOT
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-BUILD = os.path.abspath(os.environ.get("QW_BUILD_DIR", os.path.join(ROOT, "build/release")))
-DAEMON = os.path.join(BUILD, "quorumwatch")
 # A file is looked at every 5 s; the rest is one round, and what a busy machine adds.
 SEEN_WITHIN = 10
 

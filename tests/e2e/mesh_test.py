@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Three daemons measure each other over the delay line while its links are cut, cut one way and made long one way: the matrix of
 their pages must show each as it is, and none of it as a clock that is wrong.
 
@@ -14,11 +14,9 @@ import time
 import unittest
 import urllib.request
 
-import labs
+from support import labs
+from support.paths import BUILD, DAEMON, ROOT
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-BUILD = os.path.abspath(os.environ.get("QW_BUILD_DIR", os.path.join(ROOT, "build/release")))
-DAEMON = os.path.join(BUILD, "quorumwatch")
 NODES = ("node-1", "node-2", "node-3")
 DELAY_MS = 0.5
 

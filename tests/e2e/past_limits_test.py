@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Servers beyond the daemon's size limits, with the Helm chart's 256 MiB as the limit of its data: it stays up, says what it leaves out and how to fix
 that, and keeps the leaders in view."""
 import contextlib
@@ -12,10 +12,8 @@ import threading
 import unittest
 import urllib.parse
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "bench"))
-from labs import until  # noqa: E402
-from measured import BUILD, Daemon  # noqa: E402
+from support.labs import until
+from support.measured import BUILD, Daemon
 
 PATIENCE = 240
 

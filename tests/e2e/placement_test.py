@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Five daemons share targets that one of them at a time asks: two are killed and come back, and the five are cut in two. Each target must
 be asked all the time, by one daemon unless they cannot see each other, and its alert must stay the same one in a real Alertmanager.
 
@@ -17,11 +17,9 @@ import time
 import unittest
 import urllib.request
 
-import labs
+from support import labs
+from support.paths import BUILD, DAEMON, ROOT
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-BUILD = os.path.abspath(os.environ.get("QW_BUILD_DIR", os.path.join(ROOT, "build/release")))
-DAEMON = os.path.join(BUILD, "quorumwatch")
 NODES = [f"node-{number}" for number in range(1, 6)]
 TARGETS = [f"shop-{number}" for number in range(1, 9)]
 INTERVAL = 2

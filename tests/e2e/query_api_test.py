@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The daemon as a data source of Grafana: what it answers beside a real Prometheus that scrapes it, for the same requests.
 
     QW_BUILD_DIR=build/release tests/e2e/query_api_test.py
@@ -15,8 +15,8 @@ import unittest
 import urllib.error
 import urllib.parse
 import urllib.request
+from support.paths import DAEMON
 
-DAEMON = os.path.join(os.environ.get("QW_BUILD_DIR", "build/release"), "quorumwatch")
 SKIPPED = 77
 # One target that nobody answers: its probe_success is 0 for ever, on both sides.
 CONFIG = r"""

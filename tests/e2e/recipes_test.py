@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The examples in the README.md of probes/systems/kubernetes and probes/systems/application.
 
 Kubernetes and client-go are the real ones. answers/ was recorded from Patroni 4.1.5 and Vault 2.0.1. The answers of Spring Cloud Kubernetes
@@ -15,9 +15,8 @@ import threading
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "docs"))
 
-from pasting import BLOCKS, Pasting  # noqa: E402  (the path has to be set first)
+from support.pasting import BLOCKS, Pasting
 
 
 def recorded(name, **changes):

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The incident report of a cluster that was broken and healed, and of a daemon that was killed in between: each break in order, with
 its time within an interval.
 
@@ -17,11 +17,9 @@ import time
 import unittest
 import urllib.request
 
-import labs
+from support import labs
+from support.paths import BUILD, DAEMON, ROOT
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-BUILD = os.path.abspath(os.environ.get("QW_BUILD_DIR", os.path.join(ROOT, "build/release")))
-DAEMON = os.path.join(BUILD, "quorumwatch")
 INTERVAL = 1.0
 # A round may take as long as its time-out until it is told, and this machine may be busy.
 WITHIN = INTERVAL + 1.0

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The runbooks where nothing is as in the demo: TLS, logins and client certificates, secrets as credentials, settings of one's own.
 Set up as dashboards/runbooks/VARIABLES.md says. ZooKeeper, clocks and the network know no login, and are left to runbooks_test.py.
 
@@ -13,14 +13,12 @@ import sys
 import tempfile
 import unittest
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "..", "lint")]
 
-import labs  # noqa: E402  (the path has to be set first)
-import runbook_pages  # noqa: E402
-import web_config_test  # noqa: E402
+from support import labs
+from support import runbook_pages
+from e2e import web_config_test
+from support.paths import BUILD, ROOT
 
-BUILD = os.path.realpath(os.environ.get("QW_BUILD_DIR", "build/release"))
 PAGES = runbook_pages.pages()
 PASSWORD = "hardened-password"
 PATIENCE = 60
@@ -150,7 +148,7 @@ targets:
             self.assertTrue(self.said(text, ALERTMANAGER_URL="https://" + address), text)
 
     def test_kafka_with_tls_and_a_login(self):
-        if self.paste(f"{HERE}/../lab/kafka-jars", **os.environ).returncode == 77 and not os.environ.get("CI"):
+        if self.paste(f"{ROOT}/tests/support/lab/kafka-jars", **os.environ).returncode == 77 and not os.environ.get("CI"):
             self.skipTest("Kafka's jars cannot be had here")
         self.lab("up", "kafka", "--nodes", "1", "--sasl", "--tls")
         self.addCleanup(self.lab, "kill", "kafka-1")
@@ -159,10 +157,10 @@ targets:
         self.write("tools/admin.properties", "security.protocol=SASL_SSL\nssl.truststore.type=PEM\nssl.truststore.location=lab/certs/ca.crt\nsasl.mechanism=PLAIN\n"
                    'sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="lab" password="lab-lab";\n')
         for tool in {"kafka-leader-election.sh", *re.findall(r"kafka-[a-z-]+\.sh", " ".join(looks))}:
-            (self.home / "tools" / tool).symlink_to(os.path.join(HERE, "../../deploy/demo/kafka-tool"))
+            (self.home / "tools" / tool).symlink_to(os.path.join(ROOT, "deploy/demo/kafka-tool"))
         given = {"KAFKA": f"--bootstrap-server {address}:9092 --command-config tools/admin.properties", "KAFKA_GROUP": "billing", "KAFKA_TOPIC": "own",
                  "KAFKA_CANARY_TOPIC": "own", "PATH": f"{self.home}/tools:{self.given['PATH']}"}
-        client = f"{HERE}/../lab/kafka-client --bootstrap {address}:9094"
+        client = f"{ROOT}/tests/support/lab/kafka-client --bootstrap {address}:9094"
         self.said(f"{client} topic create own --partitions 1 --copies 1 --set retention.ms=2592000000; {client} commit --group billing own/0=0")
         for text in (*looks, *set(self.blocks_of("--election-type preferred", "fix"))):
             self.assertNotIn("Exception", self.said(text, **given), text)

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Runs every command of every runbook in the demo, as printed: exit code 0, and some output. What changes something comes after what only
 looks, and what makes sense only while something is broken, after that break (dashboards/runbooks/README.md).
 Blocks that start one of Kafka's tools run only with QW_DEEP=1."""
@@ -12,11 +12,9 @@ import sys
 import tempfile
 import time
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "..", "lint")]
 
-import demo_test  # noqa: E402  (the path has to be set first)
-import runbook_pages  # noqa: E402
+from e2e import demo_test
+from support import runbook_pages
 
 DEMO = demo_test.DEMO
 # A command may meet a server just as it starts again, or an election; after a break the system takes its time to notice.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The status page in a real browser, of a daemon that watches real servers: what it shows is what the API says, changes arrive
 without a reload, a fault stands at the top of a phone, and the browser has nothing to complain about.
 
@@ -18,13 +18,10 @@ import time
 import urllib.parse
 import urllib.request
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+from support import browser
+from support.labs import lab
+from support.paths import BUILD, ROOT
 
-import browser  # noqa: E402  (the path has to be set first)
-from labs import lab  # noqa: E402
-
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-BUILD = os.environ.get("QW_BUILD_DIR") or os.path.join(ROOT, "build", "release")
 SKIPPED = 77
 HOSTILE = "<img src=x onerror=alert(1)>"
 STREAMS = 200
@@ -276,7 +273,7 @@ def an_unreachable_host_is_one_red_row(url, lab_folder, shown):
 
 
 def many_open_pages_are_all_updated(url):
-    """tests/bench/limits holds what they cost."""
+    """tests/deep/limits holds what they cost."""
     streams = [open_stream(url) for _ in range(STREAMS)]
     for stream in streams:
         stream.settimeout(30)

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The daemon as nobody, without a capability: every method that the kernel allows works, and what it does not allow is named
 together with the setting that would allow it. And without a file: it watches its own host.
 
@@ -14,11 +14,8 @@ import tempfile
 import time
 import unittest
 import urllib.request
+from support.paths import BUILD, DAEMON, LAB, ROOT
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-BUILD = os.path.abspath(os.environ.get("QW_BUILD_DIR", os.path.join(ROOT, "build/release")))
-DAEMON = os.path.join(BUILD, "quorumwatch")
-LAB = os.path.join(ROOT, "tests/lab/lab")
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
 CONFIG = """\

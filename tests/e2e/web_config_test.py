@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """--web.config.file as exporter-toolkit defines it: TLS and basic auth, changed by a reload, never half.
 
     QW_BUILD_DIR=build/release tests/e2e/web_config_test.py
@@ -15,12 +15,12 @@ import unittest
 import urllib.error
 import urllib.request
 import warnings
+from support.paths import DAEMON
 
 with warnings.catch_warnings():
     warnings.simplefilter("ignore", DeprecationWarning)
     import crypt
 
-DAEMON = os.path.join(os.environ.get("QW_BUILD_DIR", "build/release"), "quorumwatch")
 
 
 def bcrypt(password):

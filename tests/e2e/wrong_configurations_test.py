@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Configurations as people get them wrong: each message names the line, the cause and the cure, and none a secret.
 
     QW_BUILD_DIR=build/release tests/e2e/wrong_configurations_test.py
@@ -10,8 +10,8 @@ import subprocess
 import tempfile
 import time
 import unittest
+from support.paths import DAEMON
 
-DAEMON = os.path.join(os.environ.get("QW_BUILD_DIR", "build/release"), "quorumwatch")
 SECRET = "hunter2"
 TARGET = "  - {system: redis, name: a, members: [127.0.0.1]"
 

@@ -8,7 +8,7 @@
 #include "daemon/promql/evaluator.hpp"
 #include "daemon/promql/parser.hpp"
 #include "daemon/store/store.hpp"
-#include "tests/promql/memory_source.hpp"
+#include "tests/support/promql/memory_source.hpp"
 
 namespace {
 

@@ -55,4 +55,5 @@ def is_python(path):
     if os.path.splitext(path)[1]:
         return path.endswith(".py")
     with open(os.path.join(ROOT, path), "rb") as file:
-        return file.readline().rstrip().endswith(b"python3")
+        line = file.readline()
+    return line.startswith(b"#!") and b"python3" in line

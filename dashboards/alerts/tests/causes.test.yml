@@ -1,4 +1,4 @@
-# Causes: their alerts, what is folded under them, and what alerts say about them. tests/e2e/causes_test.py does the same with real faults.
+# Causes: their alerts, what is folded under them, and what alerts say about them. tests/replay/causes_test.py does the same with real faults.
 rule_files:
   - ../daemon.rules.yml
   - ../clock.rules.yml

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {

@@ -6,7 +6,7 @@
 #include "daemon/app/inputs.hpp"
 #include "daemon/app/rule_files.hpp"
 #include "daemon/rules/rule_writer.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {

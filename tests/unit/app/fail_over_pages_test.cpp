@@ -1,14 +1,14 @@
-// Who is paged: fail-overs and splits, as real clusters said them (tests/traces) and made ones, through the
-// signals, the store and the shipped rules. 1,000 clean fail-overs page nobody for a split brain, and every
-// unfenced split that outlives one interval pages.
+// Who is paged: fail-overs and splits, as real clusters said them (tests/replay/traces) and made ones,
+// through the signals, the store and the shipped rules. 1,000 clean fail-overs page nobody for a split brain,
+// and every unfenced split that outlives one interval pages.
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <random>
 
-#include "tests/sanitized.hpp"
-#include "tests/systems/on_call.hpp"
-#include "tests/traces/trace.hpp"
+#include "tests/support/cpp/on_call.hpp"
+#include "tests/support/cpp/sanitized.hpp"
+#include "tests/support/cpp/trace.hpp"
 #include "tests/unit/signals/story.hpp"
 
 namespace qw {

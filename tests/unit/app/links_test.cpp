@@ -10,7 +10,7 @@
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/app/server_plan.hpp"
 #include "daemon/rules/links.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {

@@ -9,7 +9,7 @@
 #include <iterator>
 
 #include "daemon/base/text.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {

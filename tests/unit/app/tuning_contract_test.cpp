@@ -13,7 +13,7 @@
 #include "daemon/rules/rule_file.hpp"
 #include "daemon/rules/selectors.hpp"
 #include "daemon/storage/file_series.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw {
 namespace {

@@ -8,7 +8,7 @@
 #include <memory>
 #include <stdexcept>
 
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 
 namespace qw::async {
 namespace {

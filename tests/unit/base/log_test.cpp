@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 
 namespace qw::log {
 namespace {

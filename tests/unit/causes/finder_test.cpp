@@ -1,4 +1,4 @@
-// What is claimed, and above all what is not. tests/e2e/causes_test.py replays the faults of real servers.
+// What is claimed, and above all what is not. tests/replay/causes_test.py replays the faults of real servers.
 #include "daemon/causes/finder.hpp"
 
 #include <gmock/gmock.h>

@@ -11,7 +11,7 @@ namespace {
 
 using testing::HasSubstr;
 
-// What the shells make of them is tried by tests/deploy/package.
+// What the shells make of them is tried by tests/packaging/package.
 TEST(Completion, AndTheManualKnowWhateverTheHelpKnows) {
   const auto manual = print_manual();
   for (const auto* shell : {"bash", "zsh", "fish"}) {

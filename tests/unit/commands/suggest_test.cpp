@@ -8,7 +8,7 @@
 #include "daemon/app/target_plan.hpp"
 #include "daemon/rules/rule_file.hpp"
 #include "daemon/storage/file_series.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw {
 namespace {

@@ -1,5 +1,6 @@
-// Every tests/golden/config/NAME.yml is a bad configuration; NAME.txt beside it has the problems, exactly as
-// `quorumwatch check` prints them. Adding a case is adding a file; QW_UPDATE_GOLDEN=1 writes the second one.
+// Every tests/unit/config/golden/NAME.yml is a bad configuration; NAME.txt beside it has the problems,
+// exactly as `quorumwatch check` prints them. Adding a case is adding a file; QW_UPDATE_GOLDEN=1 writes the
+// second one.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -12,13 +13,14 @@
 
 #include "config/config.hpp"
 #include "config/web.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "toy_kinds.hpp"
 
 namespace qw::config {
 namespace {
 
-const std::filesystem::path kFolder = std::filesystem::path(qw::test::source_dir()) / "tests/golden/config";
+const std::filesystem::path kFolder =
+    std::filesystem::path(qw::test::source_dir()) / "tests/unit/config/golden";
 
 std::string read(const std::filesystem::path& path) {
   std::ifstream in(path, std::ios::binary);

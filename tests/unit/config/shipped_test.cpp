@@ -13,7 +13,7 @@
 #include "daemon/base/text.hpp"
 #include "probes/probe.hpp"
 #include "scratch_folder.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::config {
 namespace {

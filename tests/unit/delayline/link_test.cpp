@@ -1,4 +1,4 @@
-#include "tests/lab/delayline/link.hpp"
+#include "tests/support/lab/delayline/link.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "tests/lab/delayline/summary.hpp"
+#include "tests/support/lab/delayline/summary.hpp"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "daemon/rules/scripted_source.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -32,13 +32,13 @@ void without_times(json::value& value) {
 }
 
 std::string read_file(std::string_view name) {
-  std::ifstream in(std::filesystem::path(qw::test::source_dir()) / "tests/golden/prometheus" / name);
+  std::ifstream in(std::filesystem::path(qw::test::source_dir()) / "tests/unit/export/golden" / name);
   std::stringstream text;
   text << in.rdbuf();
   return text.str();
 }
 
-/// The engine with the rules and series of which tests/golden/prometheus has Prometheus' own answers.
+/// The engine with the rules and series of which tests/unit/export/golden has Prometheus' own answers.
 class ApiRules : public testing::Test {
  protected:
   ApiRules() {

@@ -10,7 +10,7 @@
 #include <set>
 
 #include "daemon/rules/rule_file.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::exporting {
 namespace {

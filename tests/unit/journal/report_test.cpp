@@ -1,5 +1,5 @@
-// The report of a story that everybody can follow is held against tests/golden/report; QW_UPDATE_GOLDEN=1
-// writes it.
+// The report of a story that everybody can follow is held against tests/unit/journal/golden;
+// QW_UPDATE_GOLDEN=1 writes it.
 #include "daemon/journal/report.hpp"
 
 #include <gmock/gmock.h>
@@ -14,7 +14,7 @@
 #include "daemon/journal/excerpt.hpp"
 #include "daemon/journal/incidents.hpp"
 #include "daemon/journal/open_events.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/journal/rounds.hpp"
 
 namespace qw::journal {
@@ -101,7 +101,7 @@ ReportOptions options(int from, int to, std::string target = "") {
 }
 
 void hold_against(const std::string& name, const std::string& printed) {
-  const auto path = qw::test::source_dir() + "/tests/golden/report/" + name;
+  const auto path = qw::test::source_dir() + "/tests/unit/journal/golden/" + name;
   if (std::getenv("QW_UPDATE_GOLDEN")) {
     std::ofstream(path) << printed;
     return;

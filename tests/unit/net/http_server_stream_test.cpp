@@ -11,7 +11,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "daemon/net/http_server.hpp"
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 
 namespace qw::net {
 namespace {

@@ -23,8 +23,8 @@
 
 #include "daemon/base/gzip.hpp"
 #include "daemon/base/http_date.hpp"
-#include "tests/patience.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/cpp/patience.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::net {
 namespace {

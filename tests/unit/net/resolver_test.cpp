@@ -1,7 +1,7 @@
 #include "daemon/net/resolver.hpp"
 
 #include "daemon/net/stream.hpp"
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/net/dns_server.hpp"
 
 namespace qw::net {

@@ -2,7 +2,7 @@
 
 #include <sys/resource.h>
 
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/net/loopback.hpp"
 
 namespace qw::net {

@@ -20,7 +20,7 @@
 #include "probes/probe.hpp"
 #include "probes/target.hpp"
 #include "probes/wire/ntp_time.hpp"
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/network/loop.hpp"
 
 namespace {

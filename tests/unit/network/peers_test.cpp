@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/net/dns_server.hpp"
 
 namespace qw::probes {

@@ -6,8 +6,8 @@
 #include "probes/network/nodes/stamp.hpp"
 #include "probes/network/nodes/tcp.hpp"
 #include "probes/wire/ntp_time.hpp"
-#include "tests/patience.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/cpp/patience.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 #include "tests/unit/network/loop.hpp"
 
 namespace qw::probes {

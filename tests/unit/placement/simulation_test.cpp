@@ -8,7 +8,7 @@
 #include <random>
 
 #include "daemon/placement/placement.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::placement {
 namespace {

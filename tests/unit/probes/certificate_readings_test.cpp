@@ -1,6 +1,6 @@
 #include "probes/common/certificate_readings.hpp"
 #include <gmock/gmock.h>
-#include "tests/judged.hpp"
+#include "tests/support/cpp/judged.hpp"
 
 namespace qw::probes {
 namespace {

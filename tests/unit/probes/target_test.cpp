@@ -1,7 +1,7 @@
 #include "probes/target.hpp"
 #include "daemon/model/tuning.hpp"
 #include "daemon/model/warnings.hpp"
-#include "tests/round_values.hpp"
+#include "tests/support/cpp/round_values.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@
 #include "daemon/promql/parser.hpp"
 #include "daemon/promql/printer.hpp"
 #include "same_tree.hpp"
-#include "tests/promql/script.hpp"
+#include "tests/support/promql/script.hpp"
 #include "tests/unit/upstream.hpp"
 
 namespace qw::promql {

@@ -1,4 +1,4 @@
-// What Prometheus' own scripts (tests/promql) do not ask: limits, sources, and what rules need.
+// What Prometheus' own scripts (tests/support/promql) do not ask: limits, sources, and what rules need.
 #include "daemon/promql/evaluator.hpp"
 
 #include <fmt/format.h>
@@ -13,7 +13,7 @@
 #include "daemon/promql/selection_cache.hpp"
 #include "daemon/promql/table.hpp"
 #include "daemon/store/store.hpp"
-#include "tests/promql/memory_source.hpp"
+#include "tests/support/promql/memory_source.hpp"
 
 namespace qw::promql {
 namespace {

@@ -11,7 +11,7 @@
 #include "daemon/recording/reader.hpp"
 #include "daemon/recording/renamer.hpp"
 #include "daemon/recording/writer.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/journal/scratch.hpp"
 #include "tests/unit/recording/filled.hpp"
 

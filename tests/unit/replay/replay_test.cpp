@@ -7,7 +7,7 @@
 #include "daemon/recording/files.hpp"
 #include "daemon/rules/rule_file.hpp"
 #include "daemon/storage/file_series.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::replay {
 namespace {
@@ -28,7 +28,7 @@ rules::GroupSettings every_second() {
   return out;
 }
 Result<Outcome> play_trace(const std::string& name, WallTime since, const std::stop_token& stop = {}) {
-  const auto path = qw::test::source_dir() + "/tests/traces/" + name;
+  const auto path = qw::test::source_dir() + "/tests/replay/traces/" + name;
   const auto read = [&path](recording::Reader& into) { return recording::read_file(path, into); };
   return play(read, since, {read_rules(kRules), read_rules("groups: []")}, every_second(), stop);
 }

@@ -1,5 +1,5 @@
-// Today's signals against what members of real clusters said while they were broken (tests/traces).
-#include "tests/traces/trace.hpp"
+// Today's signals against what members of real clusters said while they were broken (tests/replay/traces).
+#include "tests/support/cpp/trace.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 #include "daemon/recording/writer.hpp"
 #include "daemon/replay/families.hpp"
 #include "daemon/replay/signal_player.hpp"
-#include "tests/systems/on_call.hpp"
+#include "tests/support/cpp/on_call.hpp"
 
 namespace qw::replay {
 namespace {

@@ -9,7 +9,7 @@
 #include <regex>
 #include <sstream>
 
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/upstream.hpp"
 
 namespace qw::rules {

@@ -6,7 +6,7 @@
 #include <stdexcept>
 
 #include "daemon/schedule/scheduler.hpp"
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 
 /// Fake probes, and a loop to schedule them on.
 namespace qw::schedule {

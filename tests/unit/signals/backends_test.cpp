@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "tests/judged.hpp"
+#include "tests/support/cpp/judged.hpp"
 
 namespace qw::probes {
 namespace {

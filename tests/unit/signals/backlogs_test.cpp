@@ -2,7 +2,7 @@
 #include <functional>
 #include "daemon/model/tuning.hpp"
 #include "daemon/model/warnings.hpp"
-#include "tests/judged.hpp"
+#include "tests/support/cpp/judged.hpp"
 
 namespace qw::signals {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 #include "clock_world.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::signals {
 namespace {

@@ -9,7 +9,7 @@
 #include <random>
 
 #include "consumer_story.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::signals {
 namespace {

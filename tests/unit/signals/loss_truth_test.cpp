@@ -5,7 +5,7 @@
 #include <cstdlib>
 
 #include "loss_link.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::signals {
 namespace {

@@ -6,7 +6,7 @@
 #include <random>
 
 #include "story.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::signals {
 namespace {

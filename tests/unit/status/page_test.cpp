@@ -9,7 +9,7 @@
 #include "daemon/model/tuning.hpp"
 #include "daemon/status/history.hpp"
 #include "daemon/status/sections.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 #include "tests/unit/status/markup.hpp"
 
 namespace qw::status {

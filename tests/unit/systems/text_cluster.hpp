@@ -17,7 +17,7 @@
 
 #include "config/config.hpp"
 #include "probes/target.hpp"
-#include "tests/round_values.hpp"
+#include "tests/support/cpp/round_values.hpp"
 
 namespace qw::probes {
 

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <random>
 
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::wire {
 namespace {

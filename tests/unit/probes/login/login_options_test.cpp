@@ -9,7 +9,7 @@
 
 #include "config/config.hpp"
 #include "probes/probe.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::probes {
 namespace {
@@ -28,7 +28,7 @@ std::vector<std::string> login_problems(const std::string& system, const std::st
   const std::string members = system == "kafka" ? "bootstrap: [a], " : "";
   const auto loaded = config::load_text(
       "targets: [{system: " + system + ", name: x, " + members + options + "}]",
-      std::string(qw::test::source_dir()) + "/tests/golden/config/login.yml", std::span(&table, 1));
+      std::string(qw::test::source_dir()) + "/tests/unit/config/golden/login.yml", std::span(&table, 1));
   std::vector<std::string> problems;
   for (const auto& problem : loaded.problems) problems.push_back(problem.path + ": " + problem.text);
   return problems;

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 #include "probes/systems/cassandra/cassandra_ring.hpp"
-#include "tests/judged.hpp"
+#include "tests/support/cpp/judged.hpp"
 
 namespace qw::probes {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "daemon/base/text.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
-#include "tests/judged.hpp"
+#include "tests/support/cpp/judged.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "probes/systems/elasticsearch/wire/elasticsearch_reply.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {

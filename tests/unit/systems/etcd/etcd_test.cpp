@@ -13,8 +13,8 @@
 
 #include "config/config.hpp"
 #include "probes/probe.hpp"
-#include "tests/patience.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/patience.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/systems/scripted_http.hpp"
 
 namespace qw::probes {
@@ -201,7 +201,7 @@ TEST_F(EtcdProbe, TakesPositionsFromEachMemberAndFromTheLeader) {
 }
 
 TEST_F(EtcdProbe, ANewLeaderThatHasHeardOfNothingYetTakesNoPositionFromAnybody) {
-  // As the successor of a leader that was killed shows it until that one is back (tests/traces).
+  // As the successor of a leader that was killed shows it until that one is back (tests/replay/traces).
   auto replies = member("leader");
   auto& vars = at(replies, kVars).body;
   for (const std::string_view peer : {"4999ba532caeb48b", "bb7d371eb677b2bf"}) {

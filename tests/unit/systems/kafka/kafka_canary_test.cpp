@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "probes/systems/kafka/kafka_canary_client.hpp"
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/systems/kafka/kafka_fixture.hpp"
 
 namespace qw::probes {

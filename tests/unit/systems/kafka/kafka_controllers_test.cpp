@@ -1,7 +1,7 @@
 // The controllers of a KRaft quorum, scripted.
 #include <gmock/gmock.h>
 
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/systems/kafka/kafka_controllers_fixture.hpp"
 
 namespace qw::probes {

@@ -4,8 +4,8 @@
 #include <random>
 
 #include "probes/target.hpp"
-#include "tests/patience.hpp"
-#include "tests/round_values.hpp"
+#include "tests/support/cpp/patience.hpp"
+#include "tests/support/cpp/round_values.hpp"
 #include "tests/unit/ahead_clock.hpp"
 #include "tests/unit/systems/kafka/kafka_fixture.hpp"
 #include "tests/unit/systems/kafka/scripted_kafka_faults.hpp"

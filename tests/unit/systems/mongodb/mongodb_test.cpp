@@ -1,4 +1,5 @@
-// Situations that last only moments on a real replica set. tests/setups/mongodb_test.py has the others.
+// Situations that last only moments on a real replica set. tests/integration/mongodb/mongodb_test.py has the
+// others.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

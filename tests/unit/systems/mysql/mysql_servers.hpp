@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/systems/mysql/mysql_replication.hpp"
-#include "tests/judged.hpp"
+#include "tests/support/cpp/judged.hpp"
 
 namespace qw::probes {
 

@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "probes/systems/postgres/postgres_parameters.hpp"
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/systems/postgres/postgres_fixture.hpp"
 
 namespace qw::probes {

@@ -11,7 +11,7 @@
 #include "probes/systems/redis/redis_connection.hpp"
 #include "probes/systems/redis/redis_names.hpp"
 #include "probes/wire/resp.hpp"
-#include "tests/patience.hpp"
+#include "tests/support/cpp/patience.hpp"
 #include "tests/unit/systems/redis/redis_fixture.hpp"
 
 namespace qw::probes {

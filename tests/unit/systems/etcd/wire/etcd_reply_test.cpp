@@ -6,7 +6,7 @@
 #include <iterator>
 #include <limits>
 
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::wire {
 namespace {

@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "daemon/base/text.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::wire::kafka {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "probes/systems/mongodb/wire/mongodb_message.hpp"
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::wire::mongodb {
 namespace {

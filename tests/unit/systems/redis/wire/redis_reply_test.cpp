@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "tests/source_dir.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::wire {
 namespace {

@@ -1,0 +1,88 @@
+# Declares test programs and scripts. Their names come from their paths: the tests of tests/unit/systems/etcd are
+# unit.systems.etcd.SUITE.CASE, in the program unit_systems_etcd.
+
+# Test code itself is not what is fast or slow, and optimising it is half of a release build.
+add_library(qw_test_flags INTERFACE)
+target_compile_options(qw_test_flags INTERFACE -O0 -U_FORTIFY_SOURCE)
+
+# qw_test_code(TARGET): compiles it without optimisation and with the tests' precompiled headers.
+function(qw_test_code name)
+  target_link_libraries(${name} PRIVATE qw_test_flags)
+  if(TARGET qw_test_headers)
+    target_link_libraries(${name} PRIVATE qw_asio spdlog::spdlog GTest::gmock GTest::gtest)
+    target_precompile_headers(${name} REUSE_FROM qw_test_headers)
+  endif()
+endfunction()
+
+# qw_test_library(NAME [OBJECT] sources... LINK targets...): fixtures that several programs share. qw_tests() leaves these sources out.
+function(qw_test_library name)
+  cmake_parse_arguments(ARG "OBJECT" "" "LINK" ${ARGN})
+  set(type STATIC)
+  if(ARG_OBJECT)
+    set(type OBJECT)
+  endif()
+  list(TRANSFORM ARG_UNPARSED_ARGUMENTS PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE sources)
+  set_property(GLOBAL APPEND PROPERTY QW_FIXTURE_SOURCES ${sources})
+  add_library(${name} ${type} ${sources})
+  target_link_libraries(${name} PUBLIC ${ARG_LINK} GTest::gmock GTest::gtest)
+  # The precompiled headers are built for programs.
+  target_compile_options(${name} PRIVATE -fPIE)
+  qw_test_code(${name})
+endfunction()
+
+# qw_test_directories(OUT PARENT): the subdirectories of tests/PARENT that contain C++ tests.
+function(qw_test_directories out parent)
+  file(GLOB found CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/tests/${parent}/*/*_test.cpp)
+  list(TRANSFORM found REPLACE "/[^/]*$" "")
+  list(REMOVE_DUPLICATES found)
+  set(${out} ${found} PARENT_SCOPE)
+endfunction()
+
+# qw_test_needs(NAME targets...): the tests whose name is NAME, or begins with "NAME.", need these targets.
+function(qw_test_needs name)
+  list(JOIN ARGN " " targets)
+  set_property(GLOBAL APPEND_STRING PROPERTY QW_TEST_LIST "${name}\t${targets}\n")
+endfunction()
+
+# qw_list_tests(FILE): writes all that qw_test_needs() was given, so that tests/run builds only what it runs.
+function(qw_list_tests file)
+  get_property(text GLOBAL PROPERTY QW_TEST_LIST)
+  file(CONFIGURE OUTPUT ${file} CONTENT "${text}")
+endfunction()
+
+# qw_tests(DIRECTORY [OPTIMISED] [TIMEOUT seconds] [LINK targets...] [NEEDS targets...]): all sources below tests/DIRECTORY in one
+# program. OPTIMISED is for what measures: of a template that both use, the linker takes the copy of the test.
+function(qw_tests directory)
+  cmake_parse_arguments(ARG "OPTIMISED" "TIMEOUT" "LINK;NEEDS" ${ARGN})
+  if(NOT ARG_TIMEOUT)
+    set(ARG_TIMEOUT 300)
+  endif()
+  string(REPLACE / _ program ${directory})
+  string(REPLACE / . name ${directory})
+  string(REGEX MATCH "^[^/]+" label ${directory})
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${directory}/*.cpp)
+  get_property(fixtures GLOBAL PROPERTY QW_FIXTURE_SOURCES)
+  list(REMOVE_ITEM sources ${fixtures})
+  qw_unity(${program} sources)
+  add_executable(${program} ${sources})
+  target_link_libraries(${program} PRIVATE ${ARG_LINK} GTest::gmock GTest::gtest GTest::gtest_main)
+  if(NOT ARG_OPTIMISED)
+    qw_test_code(${program})
+  endif()
+  gtest_discover_tests(${program} TEST_PREFIX "${name}." PROPERTIES LABELS ${label} TIMEOUT ${ARG_TIMEOUT} DISCOVERY_TIMEOUT 60)
+  qw_test_needs(${name} ${program} ${ARG_NEEDS})
+  # For tests/schedule.cmake, which cannot list the discovered tests itself.
+  set_property(GLOBAL APPEND PROPERTY QW_TEST_PROGRAMS ${program})
+endfunction()
+
+# qw_script_test(PATH SCRIPT arguments... [NEEDS targets...]): one test, named after PATH. The script finds the build in
+# QW_BUILD_DIR, and skips with exit code 77.
+function(qw_script_test path script)
+  cmake_parse_arguments(ARG "" "" "NEEDS" ${ARGN})
+  string(REPLACE / . name ${path})
+  string(REGEX MATCH "^[^/]+" label ${path})
+  add_test(NAME ${name} COMMAND ${PROJECT_SOURCE_DIR}/tests/${script} ${ARG_UNPARSED_ARGUMENTS} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 900 SKIP_RETURN_CODE 77
+    ENVIRONMENT "QW_BUILD_DIR=${PROJECT_BINARY_DIR};PYTHONDONTWRITEBYTECODE=1")
+  qw_test_needs(${name} quorumwatch delayline ${ARG_NEEDS})
+endfunction()

@@ -1,0 +1,143 @@
+# shellcheck shell=bash
+# The parts of `tests/run deep`. tests/run sources this file, and builds the release preset before the first part.
+
+parts=(suite tidy optimised promql versions conformance long packages platforms tsan asan fuzz)
+
+select_parts() {
+  local part
+  for part; do
+    declare -F "deep_$part" >/dev/null || { echo "tests/run deep: unknown part '$part'; choose from: ${parts[*]}" >&2; return 1; }
+  done
+  [ $# -eq 0 ] || parts=("$@")
+}
+
+deep() {
+  local part
+  export QW_HANDOVERS=40 QW_ALERTMANAGER_AWAY=75
+  for part in "${parts[@]}"; do "deep_$part"; done
+}
+
+deep_suite() { QW_DEEP=1 suite; }
+
+deep_tidy() { might "lint: clang-tidy on all new files" tidy --all; }
+
+deep_optimised() {
+  check "build release, the rest" build release all
+  tests "unit optimised, all" build/release -L unit -LE vectors -j "$jobs"
+  tests "AWS test vectors" build/release -L vectors
+  tests "CPU limits" build/release -L limits
+}
+
+deep_promql() {
+  local binary
+  check "promql beside Prometheus 2.42" tests/integration/prometheus/differential --queries 20000
+  binary=$(tests/support/lab/build-prometheus) || { absent 77 "Prometheus 3, which could not be built"; return; }
+  check "promql beside Prometheus 3" tests/integration/prometheus/differential --queries 20000 --server "$binary"
+}
+
+# with_server NAME TESTS VARIABLE COMMAND...: runs the tests that match TESTS, with VARIABLE set to the output of COMMAND, which fetches the server.
+# Tests that match $except are left out.
+with_server() {
+  local name=$1 pattern=$2 variable=$3 value
+  shift 3
+  value=$("$@") || { absent $? "$name"; return; }
+  local -x "$variable=$value"
+  tests "real servers, $name" build/release -L 'systems|setups' -R "$pattern" ${except:+-E "$except"} -j "$jobs"
+}
+
+# The jars are fetched before the tests, whose timeouts do not allow for a download.
+kafka_version() { tests/support/lab/kafka-jars "$1" >&2 && echo "$1"; }
+
+# The versions under "Tested with" on the systems' pages that the suite does not start.
+deep_versions() {
+  local redis='^systems\.(Redis|ClusterOfSix)|^setups\.redis_queues'
+  with_server "etcd 3.6" '[Ee]tcd' QW_ETCD_BINARY tests/support/lab/build-go etcd36
+  with_server "Consul 1.14" Consul QW_CONSUL_BINARY tests/support/lab/build-go consul
+  with_server "Kafka 4.3" Kafka QW_KAFKA_VERSION kafka_version 4.3.1
+  might "Kafka in other modes" tests/deep/kafka_modes
+  # These tests reconfigure a running standby, which PostgreSQL 12 does not support.
+  except='AStandbyOfAStandby|AStandbyThatLivesFromAnArchive|AStandbyClusterByItself' with_server "PostgreSQL 12" Postgres QW_POSTGRES_BINARIES tests/support/lab/postgres-binaries 12
+  with_server "PostgreSQL 18" Postgres QW_POSTGRES_BINARIES tests/support/lab/postgres-binaries 18
+  with_server "Redis 8.8" "$redis" QW_REDIS_BINARY tests/support/lab/conda-program redis-server 8.8.0
+  with_server "Valkey 9.1" "$redis" QW_REDIS_BINARY tests/support/lab/conda-program valkey-server 9.1.0
+  with_server "NATS 2.15" '^setups\.queues' QW_NATS_BINARY tests/support/lab/build-go nats215
+  with_server "RabbitMQ 4.2" '^setups\.queues' QW_RABBITMQ_VERSION echo 4.2.5
+  with_server "MongoDB 4.2" '^setups\.mongodb' QW_MONGODB_VERSION echo 4.2.15
+  with_server "MongoDB 5.0" '^setups\.mongodb' QW_MONGODB_VERSION echo 5.0.3
+}
+
+deep_conformance() { QW_HANG_SECONDS=600 might "conformance" tests/integration/conformance/run ${QW_RECORD:+--record}; }
+
+deep_long() {
+  might "one fault, one page" tests/deep/multi_host
+  might "rare faults" tests/deep/rare_faults
+  might "healthy set-ups" tests/deep/healthy
+  might "a Celery application" tests/deep/celery
+  check "short of memory" tests/deep/short_of_memory
+  check "the large demo" tests/deep/large_demo
+  might "an hour of trouble" tests/deep/trouble
+}
+
+deep_packages() {
+  check "Debian package, compiled twice" tests/packaging/package --deep build/release
+  might "package formats" tests/deep/formats build/release
+  might "container image" tests/deep/image
+  might "Dockerfile" tests/deep/image --from-source=quick
+}
+
+deep_platforms() {
+  might "GCC 14 on Debian 13" tests/deep/platforms/debian13
+  might "arm64 under QEMU" tests/deep/platforms/arm64
+}
+
+deep_tsan() {
+  local before=$failed
+  check "build tsan" build tsan unit_programs lab_programs
+  [ "$failed" -eq "$before" ] || return
+  # librdkafka cannot run under TSan, and a skipped test is a failure in CI.
+  tests "unit tsan" build/tsan -L unit -LE vectors -E '^unit\.KafkaCanary(InACluster|Alone|OfATarget\.IsSilent)' -j "$jobs"
+  tests "systems tsan" build/tsan -L systems -j "$jobs"
+}
+
+deep_asan() {
+  local before=$failed
+  check "build asan for systems" build asan lab_programs
+  [ "$failed" -ne "$before" ] || QW_CHAOS_ROUNDS=1000 tests "systems asan" build/asan -L systems -j "$jobs"
+}
+
+deep_fuzz() {
+  local before=$failed
+  check "build fuzz" build fuzz fuzz_programs
+  [ "$failed" -ne "$before" ] || fuzz
+}
+
+# fuzz_one NAME: 60 s of one fuzz target on a copy of its corpus; what it finds stays in build/fuzz/found/.
+fuzz_one() {
+  local name=$1 work=build/fuzz/work/$1
+  mkdir -p "$work" build/fuzz/found
+  "build/fuzz/tests/fuzz/${name}_fuzz" -max_total_time=60 -timeout=10 -rss_limit_mb=2048 -print_final_stats=1 \
+    -artifact_prefix="build/fuzz/found/$name-" "$work" "tests/fuzz/corpus/$name" >"build/fuzz/$name.log" 2>&1 ||
+    { tail -n 40 "build/fuzz/$name.log"; return 1; }
+  grep -h 'number_of_executed_units' "build/fuzz/$name.log" | sed "s|^|$name: |"
+}
+export -f fuzz_one
+
+fuzz_all() {
+  local name
+  for name in tests/fuzz/*_fuzz.cpp; do basename "$name" _fuzz.cpp; done |
+    xargs -P 2 -I{} bash -c 'fuzz_one {} && touch build/fuzz/{}.clean'
+}
+
+fuzz() {
+  local name
+  rm -f build/fuzz/*.clean
+  stage "fuzzing, 60 s each" fuzz_all
+  for name in tests/fuzz/*_fuzz.cpp; do
+    name=$(basename "$name" _fuzz.cpp)
+    if [ -e "build/fuzz/$name.clean" ]; then
+      passed=$((passed + 1))
+    else
+      failed=$((failed + 1)) failures+=("fuzz $name")
+    fi
+  done
+}

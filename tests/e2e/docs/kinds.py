@@ -1,0 +1,190 @@
+"""What becomes of each code block of a document, and of each command in one. Read by tests/e2e/documents_test.py."""
+import dataclasses
+import re
+
+
+@dataclasses.dataclass
+class Run:
+    """As printed, to the end: exit code 0."""
+
+
+@dataclasses.dataclass
+class Daemon:
+    """Runs until it is stopped; good once it is ready."""
+
+
+@dataclasses.dataclass
+class Instead:
+    """Another command does the same without a cluster: what `pattern` finds is replaced, `tool` must be had."""
+    tool: str
+    changes: list
+
+
+@dataclasses.dataclass
+class Elsewhere:
+    """Run by another test, which has these words."""
+    test: str
+    words: str
+
+
+@dataclasses.dataclass
+class ByHand:
+    """Run by nobody. A program of ours that it starts must exist."""
+    reason: str
+
+
+@dataclasses.dataclass
+class Config:
+    """Goes through `quorumwatch check`, with the files that it names."""
+
+
+@dataclasses.dataclass
+class WebConfig:
+    """Goes through `quorumwatch check --web.config.file`, and promtool's check."""
+
+
+@dataclasses.dataclass
+class Rules:
+    """Goes through `quorumwatch check-rules`, and promtool's check."""
+
+
+@dataclasses.dataclass
+class Prometheus:
+    """A configuration of Prometheus: goes through promtool's check."""
+
+
+@dataclasses.dataclass
+class Alertmanager:
+    """An Alertmanager configuration: goes through `amtool check-config`."""
+
+
+@dataclasses.dataclass
+class Written:
+    """A file that the commands after it read, named after the backticks."""
+
+
+@dataclasses.dataclass
+class Cpp:
+    """Compiles, `...` taken out."""
+
+
+@dataclasses.dataclass
+class Shell:
+    """Commands, each by COMMANDS."""
+
+
+@dataclasses.dataclass
+class Figure:
+    """No command and no configuration."""
+    reason: str
+
+
+# Documents whose blocks have a test of their own, which reads them.
+OWN_TEST = [
+    (r"(docs/accounts|probes/(systems/\w+|network/\w+|host)/README)\.md", Elsewhere("tests/support/pasting.py", '("docs/accounts.md", *SYSTEM_PAGES)')),
+    (r"docs/systems/\w+\.md", Elsewhere("tests/e2e/docs/generate", "readme_for_users(READMES[system])")),
+    (r"dashboards/runbooks/Quorumwatch\w+\.md", Elsewhere("tests/e2e/runbooks_test.py", "runbook_pages.pages()")),
+    (r"probes/README\.md", Elsewhere("tests/unit/toy/CMakeLists.txt", "extract.py ${PROJECT_SOURCE_DIR}/probes/README.md")),
+]
+
+# No documents: what programs print, and what lints must find.
+NOT_DOCUMENTS = [r"tests/.*/golden/", r"tests/lint/samples/"]
+
+# (document, how the block begins, what it is). The first that fits.
+BLOCKS = [
+    (r"daemon/README\.md", r"target --\(protocol\)-->", Figure("how data flows")),
+    (r"probes/network/README\.md", r"nodes -> peers", Figure("which part hands what to which")),
+    (r"tests/support/lab/delayline/README\.md", r"ARRIVED LEFT\|lost", Figure("the fields of a line")),
+    (r"README\.md", r"etcd control-plane", Figure("what `quorumwatch once` prints")),
+    (r"docs/operations\.md", r"ARGS=", Figure("a line of /etc/default/quorumwatch")),
+    (r"docs/getting-started\.md", r"\[Service\]", Figure("a systemd drop-in; tests/packaging/booted starts the service with one like it")),
+    (r"daemon/recording/README\.md", r"quorumwatch-recording 1", Figure("lines of a recording, which tests/unit/recording writes and reads")),
+    (r"tests/replay/traces/README\.md", r"# expect last", Figure("lines of a trace, which tests/unit/replay/trace_test.cpp reads from every file")),
+    (r"docs/managed-services\.md", r"prometheus\.scrape |receivers:", Figure("for Alloy and the OpenTelemetry Collector, which Debian does not package")),
+    (r"docs/kubernetes\.md", r"image:", Written()),
+    (r".*", r"(#.*\n)*tls_server_config:", WebConfig()),
+    (r".*", r"(#.*\n)*(defaults|targets|target_files|rules|alertmanagers|alerting|reflector|journal|placement|causes):", Config()),
+    (r".*", r"(#.*\n)*groups:", Rules()),
+    (r".*", r"(#.*\n)*scrape_configs:", Prometheus()),
+    (r".*", r"(#.*\n)*route:", Alertmanager()),
+    (r".*", r"TEST\(", Cpp()),
+]
+
+# (how the command begins, what becomes of it). The first that fits; a command that no line fits fails the test.
+COMMANDS = [
+    (r"quorumwatch run\b", Daemon()),
+    # What it finds here is no configuration for the commands that follow.
+    (r"quorumwatch discover >quorumwatch.yml$", Instead("quorumwatch", [(r">.*", "")])),
+    (r"quorumwatch (check|once|discover|rules|check-rules|test-rules|explain|report|metrics|probes|reference|routes|man|completion|--version|--help)\b", Run()),
+    (r"quorumwatch test-alert\b", Elsewhere("tests/e2e/alerting_test.py", '"test-alert", target')),
+    (r"quorumwatch replay\b", Elsewhere("tests/e2e/report_test.py", '[DAEMON, "replay", ')),
+    (r"quorumwatch record\b", Elsewhere("tests/e2e/report_test.py", '[DAEMON, "record", ')),
+    (r"deploy/demo/run( --list)?$", Elsewhere("tests/fresh", "deploy/demo/run >/tmp/demo.log")),
+    (r"deploy/demo/break --list$", Run()),
+    (r"deploy/demo/break etcd-partition$", Elsewhere("tests/e2e/demo_test.py", '"break"), "etcd-partition"]')),
+    (r"deploy/demo/incident$", Elsewhere("tests/e2e/incident_test.py", '"incident"), "--no-build"]')),
+    (r"deploy/demo/heal$", Elsewhere("tests/fresh", "deploy/demo/heal")),
+    (r"tests/e2e/docs/generate build/release$", Elsewhere("tests/CMakeLists.txt", "docs/generate --check")),
+    (r"tests/run$", Elsewhere("tests/fresh", "inside tests/run")),
+    (r"tests/run (fast|deep)$", ByHand("this is what runs the tests")),
+    (r"tests/fresh$", ByHand("90 minutes, in a tree that it makes; it runs tests/run itself")),
+    (r"cmake --preset release$", Elsewhere("tests/fresh", "cmake --preset release")),
+    (r"tests/packages$", Elsewhere("tests/run", 'check "packages" tests/packages')),
+    (r"tests/lint/tidy build/dev", Elsewhere("tests/run", "tests/lint/tidy build/dev")),
+    (r"ctest .*", Instead("ctest", [(r"^ctest", "ctest -N")])),
+    (r"lab=tests/support/lab/lab$", Run()),
+    (r"\$lab --dir /tmp/\w+ (up|show|cut|heal|down)\b", Run()),
+    (r"(build/release/tests|tests)/bench/\w+$", ByHand("minutes on a quiet machine; docs/performance.md has the results")),
+    (r"deploy/image/build$", Elsewhere("tests/deep/image", '"deploy/image/build")')),
+    (r"skopeo copy .* docker://YOUR-REGISTRY/", ByHand("a registry is yours to have")),
+    (r"docker run .* YOUR-REGISTRY/", ByHand("it needs a container engine; tests/deep/image runs the image in runc")),
+    (r"docker build -f deploy/image/Dockerfile ", Elsewhere("tests/deep/image", "--file={ROOT}/deploy/image/Dockerfile")),
+    (r"docker compose -f deploy/compose/compose\.yaml ", ByHand("it needs a container engine; tests/packaging/compose runs the services without one")),
+    (r"ninja -C build/release deb$", Elsewhere("tests/packaging/package", 'run("ninja", "-C", BUILD, "deb")')),
+    (r"ninja -C build/release (deb )?tarball( rpm)?$", Elsewhere("tests/deep/formats", '"deb", "rpm"]')),
+    (r"(sha256sum -c quorumwatch-|(mkdir|tar|ln|test|cp) .*/opt/quorumwatch)", Elsewhere("tests/deep/formats", 'documented("sha256sum")')),
+    (r"dnf install \S*quorumwatch\S*\.rpm$", ByHand("it needs an RPM-based distribution; tests/deep/formats installs the package with rpm")),
+    (r"tests/packages build$", Elsewhere("tests/run", "tests/packages build all")),
+    (r"cmake (-B|--build|--install) build\b", ByHand("it installs into this machine's /usr/local; tests/deep/platforms/debian13 builds and installs in a chroot")),
+    (r"(QW_UPDATE_GOLDEN=1 )?tests/packaging/manifests\b", Elsewhere("tests/CMakeLists.txt", "deploy/manifests")),
+    (r"ninja -C build/release deb && tests/packaging/booted\b", Elsewhere("tests/CMakeLists.txt", "packaging/booted")),
+    (r"apt(-get)? install (-\S+ )*\S*quorumwatch\S*\.deb$", Elsewhere("tests/packaging/booted", '"apt-get", "install", "-y"')),
+    (r"apt(-get)? (remove|purge) quorumwatch$", Elsewhere("tests/packaging/booted", '"apt-get", "remove", "-y"')),
+    (r"systemctl (status|enable|start|stop|reload|restart)( --now)? quorumwatch", Elsewhere("tests/packaging/booted", '"systemctl", "reload", UNIT')),
+    (r"systemctl daemon-reload$", Elsewhere("tests/packaging/booted", '"systemctl", "daemon-reload"')),
+    (r"install .* /etc/", ByHand("it changes this machine's /etc")),
+    (r"amtool --alertmanager", ByHand("it silences an alert of an Alertmanager that pages")),
+    (r'curl -nsS "\$QUORUMWATCH_URL', Elsewhere("tests/e2e/runbooks_test.py", "check_variables")),
+    (r"curl .*http://127\.0\.0\.1:10979/", Run()),
+    (r"helm (install|upgrade) ", Instead("helm", [(r"^helm (install|upgrade)", "helm template --kube-version 1.30.0"), (r" --create-namespace", "")])),
+    (r"kubectl -n \S+ create secret ", ByHand("a control plane is yours to have; tests/packaging renders what reads the Secret")),
+    (r"kubectl apply -k ", Instead("kustomize", [(r"^kubectl apply -k", "kustomize build")])),
+]
+
+
+def block_kind(document, block):
+    """Nothing where no line says what it is."""
+    words = block.info.split()
+    if words[:1] in (["sh"], ["console"]):
+        return Shell()
+    for path, begin, kind in BLOCKS:
+        if re.fullmatch(path, document) and re.match(begin, block.text):
+            return kind
+    # A block without a word on it holds commands.
+    return Shell() if not words else None
+
+
+def command_kind(command):
+    for begin, kind in COMMANDS:
+        if re.match(begin, command):
+            return kind
+    return None
+
+
+def commands(text):
+    """The commands of a block as they are printed, each on a line, without what is said about them."""
+    joined = re.sub(r"\\\n\s*", "", text)
+    for line in joined.splitlines():
+        command = re.split(r"\s+#\s|\s{3,}", line.strip())[0]
+        if command and not command.startswith("#"):
+            yield command

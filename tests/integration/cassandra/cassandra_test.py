@@ -1,0 +1,78 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""A ring of Cassandra through a cut with a change of schema, the replacement of a node, and the loss of two nodes."""
+import functools
+import os
+import unittest
+
+from support.watching import PATIENCE, Watching, ask, cassandra, main, printed, until
+
+
+class Cassandra(Watching):
+    def run_until_taken(self, address, statement):
+        """A ring that has just formed refuses some."""
+        refusals = []
+
+        def taken():
+            try:
+                cassandra.cql(address, statement)
+            except ask.NotReady as refusal:
+                refusals.append(str(refusal))
+                return "already exist" in refusals[-1]
+            return True
+
+        until(taken, PATIENCE, lambda: refusals[-1])
+
+    def test_least_role(self):
+        address, = self.servers("cassandra", "--members", "1", "--auth")
+        self.variables = {"CQLSH": "cat"}
+        role, *rest = self.paste("cassandra").replace("': 3", "': 1").split(";")[:-1]
+        self.run_until_taken(address, role)
+        daemon = self.watch(printed("cassandra", [address, "", ""]).replace(", , ", ""))
+        daemon.says("GRANT SELECT ON system_views.gossip_info")
+        daemon.shows("q_cassandra_schema_versions", 1)
+        daemon.shows("q_members_down")
+        for statement in rest:
+            self.run_until_taken(address, statement)
+        for query in ("q_target_warnings", "q_members_down", "q_cassandra_stale_seconds"):
+            daemon.shows(query, 0)
+        daemon.is_quiet()
+
+    @unittest.skipUnless(os.environ.get("QW_DEEP"), "takes minutes of CPU; tests/run deep runs it")
+    def test_cut_and_replacement(self):
+        first, second, third = self.servers("cassandra")
+        run = functools.partial(self.run_until_taken, first)
+        self.variables = {"CQLSH": "grep -E KEYSPACE|TABLE"}
+        for statement in self.paste("cassandra").splitlines():
+            run(statement)
+        daemon = self.watch(printed("cassandra", [first, second, third]))
+        for query in ("q_members_unseen", "q_cassandra_schema_odd", "q_cassandra_stale_seconds"):
+            daemon.shows(query, 0, 0, 0)
+        daemon.is_quiet()
+
+        self.lab("cut", "cassandra-3")
+        run("ALTER TABLE quorumwatch.staleness WITH comment = 'changed'")
+        daemon.shows("q_members_unseen", 1, 1, 2)
+        daemon.shows("q_quorum_failures_tolerated", 0)
+        daemon.raises("ViewsDiffer")
+        daemon.raises("StaleReads", third)
+        daemon.raises("SchemaDisagreement", third)
+        daemon.shows('count(ALERTS{alertname="QuorumwatchSchemaDisagreement"})', 1)
+        self.assert_metrics_are_sound(daemon)
+
+        self.lab("kill", "cassandra-3")
+        daemon.shows("q_members_down", 1, 1)
+        daemon.raises("MemberUnanswered")
+        self.lab("kill", "daemon")
+        fourth, = self.servers("cassandra", "--replace", "cassandra-3")
+        daemon = self.watch(printed("cassandra", [first, second, fourth]), name="after")
+        daemon.shows("q_members_down + q_members_unseen + q_cassandra_schema_odd + q_cassandra_failed_replacements + q_cassandra_stale_seconds", 0, 0, 0)
+        daemon.is_quiet()
+
+        for node in ("cassandra-2", "cassandra-4"):
+            self.lab("kill", node)
+        daemon.raises("QuorumLost")
+        daemon.shows("q_cassandra_quorum_write_success", 0)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,107 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""MariaDB through switch-overs, a cut, a second writer and TLS. QW_HANDOVERS: the number of switch-overs (default 15)."""
+import os
+import socket
+
+from integration.mysql.mysql_cluster import WRITE, MysqlCluster, sql
+from support.watching import main, mysql
+
+# A multiple of three, so that the first server is the source again.
+SWITCH_OVERS = max(15, int(os.environ.get("QW_HANDOVERS") or 0) // 3 * 3)
+FREEZES = """import socket, sys
+server, kept = socket.create_server(("", 3306)), []
+while True:
+    kept.append(server.accept()[0])
+    kept[-1].send(bytes.fromhex(sys.argv[1]))
+"""
+
+
+class Mariadb(MysqlCluster):
+    def test_mariadb_switch_overs_and_a_second_writer(self):
+        daemon = self.cluster(interval="250ms")
+        daemon.is_quiet()
+        for turn in range(SWITCH_OVERS):
+            old, new, other = (self.at[(turn + step) % 3] for step in range(3))
+            position = sql(old, WRITE + "SET GLOBAL read_only = 1; SELECT @@gtid_binlog_pos")
+            sql(other, f"SELECT MASTER_GTID_WAIT('{position}')")
+            sql(new, f"SELECT MASTER_GTID_WAIT('{position}'); STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0;" + WRITE)
+            for replica in (old, other):
+                mysql.follow(replica, new)
+            daemon.shows(f'q_leader_claim{{member="{new}:3306"}}', 1)
+        daemon.shows("q_replication_lag_entries", 0, 0)
+        daemon.shows("q_split_brain_overlaps_total", 0, 0)
+        daemon.shows("sum(q_leader_elections_total)", SWITCH_OVERS)
+        daemon.is_quiet(ElectionStorm="more than ten switch-overs in a minute")
+        self.second_writer(daemon)
+        self.semi_sync_without_replicas(daemon, "rpl_semi_sync_master")
+        self.dual_primary_pair(daemon)
+
+    def dual_primary_pair(self, daemon):
+        first, second, _ = self.at
+        split = 'q_split_brain{kind="unfenced"} == 1'
+        mysql.follow(first, second)
+        daemon.shows(f'q_replication_link_up{{member="{first}:3306"}}', 1)
+        for member in (first, second):
+            sql(member, "SET GLOBAL read_only = 0")
+        daemon.shows("q_leader_claim")
+        for member in (first, second):
+            sql(member, "STOP REPLICA")
+        for row, member in enumerate((first, second), 1000):
+            sql(member, f"SET gtid_domain_id = {row}; INSERT INTO lab.t VALUES ({row})")
+        daemon.shows(split, 1)
+        for member in (first, second):
+            sql(member, "START REPLICA")
+        daemon.shows(split)
+        daemon.shows('ALERTS{alertname=~"Quorumwatch(SplitBrain|NoLeader)"}')
+
+    def test_mariadb_with_tls_and_without_rights(self):
+        self.at = first, _, third = self.servers("mysql", "--tls")
+        sql(first, "CREATE USER quorumwatch IDENTIFIED BY 'none' REQUIRE SSL")
+        self.write("mysql.password", "none")
+
+        def configure(tls):
+            self.configure("mysql", self.at, lambda text: text.replace("}", f", tls: {{{tls}}}}}"))
+
+        configure("ca_file: lab/certs/ca.crt, server_name: localhost")
+        self.all_answered()
+        sql(third, "STOP REPLICA")
+        sql(first, WRITE * 4)
+        seen = self.until(lambda one: sorted(one.values("replication_lag_entries")) == [0, 4] and len(one.values("certificate_expiry_seconds")) == 6, "the lag")
+        self.assertEqual((seen.values("leaders"), len(seen.warned("REPLICA MONITOR"))), ([1], 3))
+        for wrong in ("ca_file: lab/certs/other-ca.crt", "ca_file: lab/certs/ca.crt, server_name: other.example", ""):
+            configure(wrong)
+            self.until(lambda one: one.reasons.count("TLS/SSL error") == 3, wrong)
+
+    def test_mariadb_at_a_unix_socket(self):
+        address, = self.servers("mysql", "--members", "1")
+        path = self.lab("show")["nodes"]["mysql-1"]["socket"]
+        # The installation creates root with socket authentication.
+        daemon = self.watch(f"- {{system: mysql, name: shop, members: [{path}, {path}.typo], username: root}}\n", interval="500ms")
+        daemon.shows(f'q_leader_claim{{member="{path}"}}', 1)
+        daemon.says("cannot connect to the socket: No such file")
+        before = int(sql(address, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'").split()[1])
+        self.lab("stop", "mysql-1")
+        daemon.shows("q_mysql_writable")
+        daemon.rounds(8)
+        self.lab("cont", "mysql-1")
+        daemon.shows("q_mysql_writable", 1)
+        self.assertLessEqual(int(sql(address, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'").split()[1]) - before, 3)
+
+    def test_a_server_that_freezes_in_the_handshake_holds_nobody(self):
+        address, = self.servers("mysql", "--tls", "--members", "1")
+        with socket.create_connection((address, 3306)) as real:
+            greeting = real.recv(1000)
+        frozen = self.lab("run", "frozen", "--", "/usr/bin/python3", "-c", FREEZES, greeting.hex())["address"]
+        self.write("mysql.password", "lab")
+        daemon = self.watch(f"- {{system: mysql, name: shop, members: [{address}, {frozen}], username: lab, password_file: mysql.password,\n"
+                            "   tls: {ca_file: lab/certs/ca.crt}}\n")
+        daemon.says("timed out while connecting")
+        daemon.raises("MemberUnanswered")
+        for verb, writable in (("stop", []), ("cont", [1])):
+            daemon.rounds(2)
+            self.lab(verb, "mysql-1")
+            daemon.shows("q_mysql_writable", *writable)
+
+
+if __name__ == "__main__":
+    main()

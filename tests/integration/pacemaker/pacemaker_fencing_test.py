@@ -1,0 +1,20 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""Two nodes of Pacemaker with fencing lose the link between them."""
+from integration.pacemaker.pacemaker_pair import READER, PacemakerPair
+from support.watching import main
+
+
+class PacemakerFencing(PacemakerPair):
+    def test_with_fencing_nobody_is_paged(self):
+        daemon = self.pair("--fencing")
+        daemon.shows("q_pacemaker_fencing_ready", 1, 1)
+        self.lab("cut", "pacemaker-2")
+        daemon.says("the most recently fenced node is pacemaker-2")
+        daemon.shows('q_leader_claim{scope="vip", member="pacemaker-1"}', 1)
+        daemon.is_quiet(MemberUnanswered="the daemon of the fenced node is gone with it")
+        stranger = [*self.inside[0], "env", "-C", self.folder, *READER[:5], "--clear-groups"]
+        self.assertIn("haclient", self.once(stranger).reasons)
+
+
+if __name__ == "__main__":
+    main()

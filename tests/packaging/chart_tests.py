@@ -1,0 +1,163 @@
+"""The chart itself: its lint, its version, its package, and the values that it refuses."""
+import json
+import os
+import subprocess
+import tempfile
+import unittest
+
+import yaml
+
+from support.packaging import rendering as r
+
+with open(os.path.join(r.CHART, "values.schema.json"), encoding="utf-8") as schema_file:
+    SCHEMA = json.load(schema_file)
+# What others check: the program itself, Kubernetes, a chart around this one.
+FREE = {".config", ".config.rules", ".config.reflector", ".config.placement", ".config.targets[]", ".global", ".mesh.target",
+        ".podMonitor.endpoint", ".extraVolumes[]", ".extraManifests[]", ".env[].valueFrom", ".affinity.nodeAffinity", ".affinity.podAffinity",
+        ".affinity.podAntiAffinity", ".networkPolicy.httpFrom[].podSelector", ".networkPolicy.httpFrom[].namespaceSelector",
+        ".networkPolicy.httpFrom[].ipBlock"}
+
+
+class Chart(unittest.TestCase):
+    def test_lint(self):
+        for values in r.VALUES:
+            done = r.run([r.tool("helm"), "lint", "--strict", "--kube-version", r.KUBERNETES, r.CHART, *r.values_file(values)])
+            self.assertEqual(0, done.returncode, f"{values}: {done.stdout}{done.stderr}")
+
+    def test_may_get_the_named_leases_and_no_more(self):
+        targets = [{"system": "kubernetes", "name": "own", "leases": ["kube-system/kube-scheduler", "jobs/a", "jobs/b"]},
+                   {"system": "kubernetes", "name": "one", "leases": "jobs/a"},
+                   {"system": "kubernetes", "name": "other", "members": ["other:6443"], "leases": ["elsewhere/c"]}]
+        done = r.helm("minimal", "--set-json", "config.targets=" + json.dumps(targets))
+        self.assertEqual(0, done.returncode, done.stderr)
+        documents = r.objects(done.stdout)
+        rule = {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": ["get"]}
+        self.assertEqual({"jobs": [{**rule, "resourceNames": ["a", "b"]}], "kube-system": [{**rule, "resourceNames": ["kube-scheduler"]}]},
+                         {role["metadata"]["namespace"]: role["rules"] for role in r.of_kind(documents, "Role")})
+        account = {"kind": "ServiceAccount", "name": r.pod_spec(documents)["serviceAccountName"], "namespace": r.NAMESPACE}
+        self.assertEqual([[account]] * 2, [binding["subjects"] for binding in r.of_kind(documents, "RoleBinding")])
+        self.assertIs(True, r.pod_spec(documents)["automountServiceAccountToken"])
+
+    def test_may_list_and_watch_pods_only_where_the_configuration_discovers_them(self):
+        def render(*sources, more=()):
+            targets = [{"system": "redis", "name": f"r{i}", key: {"kubernetes": source}} for i, (key, source) in enumerate(sources)]
+            done = r.helm("minimal", "--set-json", "config.targets=" + json.dumps(targets), *more)
+            self.assertEqual(0, done.returncode, done.stderr)
+            documents = r.objects(done.stdout)
+            self.assertEqual([], r.of_kind(documents, "ClusterRole"))
+            return ([(role["metadata"]["namespace"], role["rules"]) for role in r.of_kind(documents, "Role")],
+                    r.pod_spec(documents)["automountServiceAccountToken"])
+
+        rules = [{"apiGroups": [""], "resources": ["pods"], "verbs": ["list", "watch"]}]
+        remote, own_token = {"namespace": "far", "api_server": "https://other"}, {"namespace": "shop", "token_file": "t"}
+        self.assertEqual(([("cache", rules), ("shop", rules)], True),
+                         render(("members", {"namespace": "shop"}), ("members", own_token), ("sentinels", {"namespace": "cache"}), ("members", remote)))
+        self.assertEqual(([], False), render(("members", remote)))
+        self.assertEqual(([], True), render(("members", own_token)))
+        self.assertEqual(([("team", rules)], True), render(more=("--set", "serviceAccount.podNamespaces={team}")))
+
+    def test_overrides_apply_to_the_daemon_and_the_prometheus_rules(self):
+        overrides = {"QuorumwatchReplicationLag": {"for": "5m", "labels": {"severity": "critical", "tier": 1}},
+                     "QuorumwatchClockUnproved": {"enabled": False}}
+
+        def render(*more):
+            done = r.helm("default", "--set", "prometheusRule.enabled=true", *more)
+            self.assertEqual(0, done.returncode, done.stderr)
+            documents = r.objects(done.stdout)
+            rules = [rule for one in r.of_kind(documents, "PrometheusRule") for group in one["spec"]["groups"] for rule in group["rules"]]
+            return rules, yaml.safe_load(r.configuration(documents))["rules"]
+
+        expected = [rule for rule in render()[0] if rule.get("alert") != "QuorumwatchClockUnproved"]
+        (lag,) = [rule for rule in expected if rule.get("alert") == "QuorumwatchReplicationLag"]
+        lag.update({"for": "5m", "labels": {"severity": "critical", "tier": "1"}})
+        given = ["--set-json", "config.rules.overrides=" + json.dumps(overrides)]
+        self.assertEqual((expected, {"files": ["/etc/quorumwatch/rules/*.rules.yml"], "overrides": overrides}), render(*given))
+        self.assertEqual((expected, {"builtin": False}), render(*given, "--set", "rules.enabled=false"))
+        self.assertEqual({"builtin": True}, render("--set", "config.rules.builtin=true")[1])
+        self.assertIn("unknown alert ClockUnproved", r.helm("default", "--set", "config.rules.overrides.ClockUnproved.enabled=false").stderr)
+
+    def test_the_platform_may_hand_out_the_user(self):
+        done = r.helm("minimal", "--set", "runAsUser=null")
+        self.assertEqual(0, done.returncode, done.stderr)
+        context = r.pod_spec(r.objects(done.stdout))["securityContext"]
+        self.assertEqual((True, set()), (context["runAsNonRoot"], {"runAsUser", "runAsGroup", "fsGroup"} & set(context)))
+
+    def test_is_the_programs_version(self):
+        with open(os.path.join(r.CHART, "Chart.yaml"), encoding="utf-8") as file:
+            chart = yaml.safe_load(file)
+        self.assertEqual((r.VERSION, r.VERSION), (chart["version"], chart["appVersion"]))
+        self.assertEqual(f"quorumwatch:{r.VERSION}", r.container(r.render("kustomize", "base"))["image"])
+
+    def test_package_is_the_folder(self):
+        """Helm follows the links into dashboards/, and leaves out what is not rendered. A release is stored in one Secret."""
+        with tempfile.TemporaryDirectory() as folder:
+            done = r.run([r.tool("helm"), "package", r.CHART, "--destination", folder])
+            self.assertEqual(0, done.returncode, done.stderr)
+            (name,) = os.listdir(folder)
+            package = os.path.join(folder, name)
+            self.assertLess(os.path.getsize(package), 500_000)
+            listed = subprocess.run(["tar", "tzf", package], check=True, capture_output=True, text=True).stdout.split()
+            files = [one.removeprefix("quorumwatch/files/") for one in listed if one.startswith("quorumwatch/files/")]
+            expected = ["dashboards/" + one for one in r.shipped(r.SHIPPED_DASHBOARDS, ".json")]
+            expected += ["rules/" + one for one in r.shipped(r.SHIPPED_RULES, ".rules.yml")]
+            self.assertEqual(sorted(expected), sorted(files))
+            rendered = r.helm("full", chart=package)
+            self.assertEqual(r.text_of("helm", "full"), rendered.stdout, rendered.stderr)
+
+    def test_says_what_it_needs(self):
+        done = r.run([r.tool("helm"), "template", r.RELEASE, r.CHART, "--kube-version", r.KUBERNETES, "--set", "image.repository="])
+        self.assertNotEqual(0, done.returncode)
+        self.assertIn("image.repository must name where your nodes find the image", done.stderr)
+
+    def test_kubeadms_etcd(self):
+        """The example: on the control plane alone, with its own key, and without a mesh."""
+        done = r.helm("default", "--values", os.path.join(r.ROOT, "deploy/helm/kubeadm-etcd.yaml"))
+        self.assertEqual(0, done.returncode, done.stderr)
+        documents = r.objects(done.stdout)
+        spec = r.pod_spec(documents)
+        self.assertIn("node-role.kubernetes.io/control-plane", spec["nodeSelector"])
+        (target,) = yaml.safe_load(r.configuration(documents))["targets"]
+        mounts = [mount["mountPath"] for mount in r.container(documents)["volumeMounts"]]
+        self.assertEqual({"/etc/quorumwatch/secrets/etcd-client"}, {os.path.dirname(file) for file in target["tls"].values()} & set(mounts))
+
+    def test_a_typo_is_refused(self):
+        for wrong, named in (("tolerationz[0].operator=Exists", "tolerationz"), ("image.repo=x", "repo"), ("mesh.prot=10862", "prot"),
+                             ("rules.enable=false", "enable"), ("podMonitor.intervall=5s", "intervall"), ("secret[0]=x", "secret"),
+                             ("networkPolicy.httpfrom[0].podSelector.matchLabels.a=b", "httpfrom"), ("resources.limit.memory=1Gi", "limit"),
+                             ("livenessProbe.period=5", "period"), ("tolerations[0].operater=Exists", "operater"),
+                             ("serviceAccount.automount=true", "automount"), ("dashboards.namespaces=x", "namespaces"),
+                             ("port=80", "port"), ("mesh.port=862", "port"), ("runAsUser=0", "runAsUser"), ("hostNetwork=yes", "hostNetwork"),
+                             ("podMonitor.interval=15", "interval"), ("web.scheme=https", "scheme"), ("log.level=warning", "level"),
+                             ("state.hostPath=var/lib", "hostPath"), ("config.targets[0].system=etcd", "name")):
+            with self.subTest(wrong):
+                done = r.helm("default", "--set", wrong)
+                self.assertNotEqual(0, done.returncode, f"{wrong} was taken")
+                self.assertIn("don't meet the specifications of the schema", done.stderr)
+                self.assertIn(named, done.stderr)
+
+    def test_the_schema_knows_every_value_and_no_other(self):
+        with open(os.path.join(r.CHART, "values.yaml"), encoding="utf-8") as file:
+            values = yaml.safe_load(file)
+        self.assertEqual(FREE, set(self.open_objects(SCHEMA, "")))
+        self.compare_keys(SCHEMA, values, "")
+
+    def open_objects(self, schema, path):
+        if "$ref" in schema:
+            schema = SCHEMA["definitions"][schema["$ref"].rsplit("/", 1)[-1]]
+        if "object" in schema.get("type", []) and "additionalProperties" not in schema:
+            yield path
+        for name, one in schema.get("properties", {}).items():
+            yield from self.open_objects(one, f"{path}.{name}")
+        if "items" in schema:
+            yield from self.open_objects(schema["items"], path + "[]")
+
+    def compare_keys(self, schema, values, path):
+        if "$ref" in schema:
+            schema = SCHEMA["definitions"][schema["$ref"].rsplit("/", 1)[-1]]
+        if schema.get("additionalProperties") is not False or not isinstance(values, dict):
+            return
+        known = set(schema["properties"]) - {"global", "initialDelaySeconds"}
+        if path != ".affinity":
+            self.assertEqual(known, set(values) - {"initialDelaySeconds"}, f"values.yaml and its schema differ at '{path}'")
+        for name, one in values.items():
+            self.compare_keys(schema["properties"][name], one, f"{path}.{name}")

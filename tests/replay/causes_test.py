@@ -1,0 +1,81 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""One fault, one page: the recordings of tests/support/multi_host, replayed through the built-in rules."""
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from support.conformance import cell
+from support.multi_host import recordings
+from support.multi_host.estate import LAYOUTS, configuration
+from support.multi_host.faults import FAULTS, differences, name_of
+from support.paths import DAEMON
+
+ALERT_ROW = re.compile(r"^  (Quorumwatch\w+)((?: \w+=\S+)*) +(?:[a-z]+ (\w+) +)?(\d{4}-\S+)", re.M)
+
+
+def replay(fault, host, **changes):
+    return replay_with(configuration(recordings.ADDRESS, host) | changes, recordings.load(fault, host))
+
+
+def replay_with(settings, recorded):
+    with tempfile.TemporaryDirectory() as folder:
+        config, recording = pathlib.Path(folder, "quorumwatch.yml"), pathlib.Path(folder, "rec")
+        config.write_text(json.dumps(settings))
+        recording.write_bytes(recorded)
+        return subprocess.run([DAEMON, "replay", f"--config.file={config}", recording], stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
+def alerts_in(output):
+    """The labels of each time that an alert fired."""
+    return [{"alertname": name, "target": target, **dict(pair.split("=", 1) for pair in labels.split())}
+            for name, labels, target, _ in ALERT_ROW.findall(output)]
+
+
+def names_in(output):
+    return [name_of(labels) for labels in alerts_in(output) if name_of(labels)]
+
+
+class Causes(unittest.TestCase):
+    def test_each_fault_raises_its_alerts_and_no_others(self):
+        for name, fault in FAULTS.items():
+            for layout, (hosts, _) in LAYOUTS.items():
+                with self.subTest(fault=name, layout=layout):
+                    outputs = [replay(name, host) for host in hosts]
+                    # Alertmanager merges equal alerts of several daemons.
+                    distinct = {json.dumps(labels, sort_keys=True): name_of(labels) for output in outputs for labels in alerts_in(output)}
+                    self.assertEqual(differences(fault, layout, distinct.values()), [], "\n".join(outputs))
+
+    def test_no_healthy_cluster_of_the_conformance_suite_has_a_cause(self):
+        healthy = [(column.name, scenario) for column in cell.RECORDINGS.iterdir() for scenario in ("idle", "load") if cell.path(column.name, scenario).exists()]
+        self.assertGreater(len(healthy), 10)
+        for column, scenario in healthy:
+            with self.subTest(column=column, scenario=scenario):
+                self.assertNotRegex(replay_with({"targets": []}, cell.load(column, scenario).watched.encode()), r"\n  CAUSE ")
+
+    def test_without_explain_the_symptoms_alert_beside_the_cause(self):
+        output = replay("power-loss", "monitor", causes={})
+        self.assertLessEqual({"HostUnreachable node-1", "NoLeader orders", "ReplicationLinkDown orders", "QuorumAtRisk control"}, set(names_in(output)))
+        self.assertRegex(output, r"\n  host_unreachable .* Host node-1 is ")
+
+    def test_disabling_the_alert_of_a_cause_loses_no_page(self):
+        for change in ({"enabled": False}, {"labels": {"severity": "warning"}}, {"for": "1h"}):
+            for fault, alert, pages in (("monitor-cut-off", "MonitorIsolated", {"TargetDown control", "TargetDown orders"}),
+                                        ("clock", "HostClockSkewed", {"ClockSkewed sessions", "ClocksApart ntp"})):
+                with self.subTest(alert=alert, change=change):
+                    self.assertLessEqual(pages, set(names_in(replay(fault, "monitor", rules={"overrides": {"Quorumwatch" + alert: change}}))))
+
+    def test_each_affected_team_gets_the_alert(self):
+        targets = configuration(recordings.ADDRESS, "monitor")["targets"]
+        for target in targets:
+            target["labels"] = {"team": "data" if target["system"] in ("redis", "postgres") else "platform"}
+        alerts = alerts_in(replay("power-loss", "monitor", targets=targets))
+        self.assertEqual(sorted(one["team"] for one in alerts if one["alertname"] == "QuorumwatchHostUnreachable"), ["data", "platform"])
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

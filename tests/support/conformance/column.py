@@ -1,0 +1,236 @@
+"""What a system supplies to the suite: how to start, break and heal a cluster. The defaults suit three members that elect a leader."""
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+from support.watching import PATIENCE, ROOT, Round, Watching, ask
+
+QUEUE_CLIENT = os.path.join(ROOT, "tests/support/lab/queue-client")
+_TLS_PORT = 8443
+
+
+def wait(condition, what, pause=1.0):
+    """The first true result. A server that refuses counts as false. Polls slowly, because all columns run side by side."""
+    deadline, refusal = time.monotonic() + PATIENCE, ""
+    while True:
+        try:
+            if result := condition():
+                return result
+        except ask.NotReady as problem:
+            refusal = f": {problem}"
+        if time.monotonic() > deadline:
+            raise AssertionError(f"timed out waiting for {what() if callable(what) else what}{refusal}")
+        time.sleep(pause)
+
+
+@contextlib.contextmanager
+def repeating(action, period):
+    """Calls `action` in the background at a fixed rate."""
+    done, errors = threading.Event(), []
+
+    def repeat():
+        due = time.monotonic()
+        try:
+            while not done.wait(max(0, due - time.monotonic())):
+                action()
+                due += period
+        except Exception as problem:  # Raised below, in the cell's thread.
+            errors.append(problem)
+
+    thread = threading.Thread(target=repeat)
+    thread.start()
+    try:
+        yield
+    finally:
+        done.set()
+        thread.join()
+    if errors:
+        raise errors[0]
+
+
+class Column(Watching):
+    system = ""  # the directory in probes/systems
+    setup = ""  # for the manual
+    up = ""  # the arguments of `lab up`
+    skips = {}  # scenario: why it does not apply
+    known_gaps = {}  # scenario: (a pattern for the problems that the cell must have, their explanation)
+    rebuilt_after = ()  # scenarios after which a new cluster is cheaper than a repair
+    needs_history = ()  # scenarios in which a daemon that did not see the fault begin need only warn
+    split_brain = False  # whether both sides accept writes after partition()
+    leader_scope = None  # the `scope` label of the leadership to break
+    stop_signal = signal.SIGTERM
+    load_period = 0.1  # seconds between calls of write_once()
+    secret = None  # the file with the password or token
+    named = None  # what delete() deletes
+    permission = None  # a pattern for the message after revoke()
+
+    # Start.
+
+    def start(self):
+        self.names = self.lab("up", *self.up.split(), skip=f"{self.system} is not available")["started"]
+        self.prepare()
+
+    def prepare(self):
+        """Creates the account, and whatever the target names."""
+
+    def keys(self):
+        """The target's keys, besides `system` and `name`."""
+        return {"members": self.members()}
+
+    def home_of(self, daemon):
+        """The lab host of a daemon, and a prefix for its command."""
+        return daemon, []
+
+    def tls_keys(self):
+        """A target that verifies lab/certs/server.crt. By default HAProxy terminates TLS in front of one member."""
+        name = self.names[0]
+        self.shell(f"[ -e lab/certs ] || {ROOT}/tests/support/lab/certs lab/certs {self.address(name)}; cat lab/certs/server.{{crt,key}} >tls.pem")
+        self.write("tls.cfg", "global\n maxconn 50\ndefaults\n timeout client 1m\n timeout server 1m\n timeout connect 5s\n"
+                              f"listen tls\n bind :{_TLS_PORT} ssl crt {self.path('tls.pem')}\n server member {self.members()[0]}\n")
+        self.run("tls", "haproxy", "-db", "-f", self.path("tls.cfg"), at=self.node(name)["host"])
+        return self.keys() | {"members": [f"{self.address(name)}:{_TLS_PORT}"]}
+
+    # Routine work. A column may also define write_once(), replace(name), delete(), restore(), revoke(), grant() and failed_logins().
+
+    def load(self):
+        """A context in which clients are at work."""
+        wait(lambda: self.write_once() or True, "the first write")
+        return repeating(self.write_once, self.load_period)
+
+    def restartable(self):
+        return self.names
+
+    def stop_member(self, name):
+        self.shut_down(name, self.node(name)["port"], self.stop_signal)
+
+    def start_member(self, name):
+        self.lab("start", name)
+
+    def restart(self, name):
+        self.stop_member(name)
+        time.sleep(4)  # At least one probe round finds the member down.
+        self.start_member(name)
+
+    def fail_over(self):
+        """Without a command for it, leadership is handed over by a clean shutdown."""
+        self.restart(self.leader())
+
+    # Faults.
+
+    def kill(self, name):
+        self.lab("kill", name)
+
+    def hang(self, name):
+        self.lab("stop", name)
+
+    def probe_traffic(self):
+        """An nftables match for the packets that the daemons send to a member."""
+        network = self.addresses()[0].rpartition(".")[0]
+        return f"ip saddr {network}.100-{network}.199"
+
+    def outage(self):
+        self.lab("kill", *self.names[:2])
+
+    def partition(self):
+        self.lab("cut", self.leader())
+
+    def heal(self):
+        self.lab("heal")
+        for name, node in self.lab("show")["nodes"].items():
+            if name in self.names and node["state"] == "stopped":
+                self.lab("cont", name)
+            elif name in self.names and node["state"] == "dead":
+                self.start_member(name)
+
+    # Helpers.
+
+    def target(self, keys=None):
+        return {"system": self.system, "name": "cluster", **(keys or self.keys())}
+
+    def node(self, name):
+        """As of the lab's last change, so `state` may be outdated."""
+        return json.loads(Path(self.path("lab/state.json")).read_text(encoding="utf-8"))["nodes"][name]
+
+    def address(self, name):
+        return self.node(name)["address"]
+
+    def addresses(self):
+        return [self.address(name) for name in self.names]
+
+    def members(self, port="port"):
+        return [f"{self.address(name)}:{self.node(name)[port]}" for name in self.names]
+
+    def run(self, name, *command, at=None):
+        return self.lab("run", "--at", at or name, name, "--", *command)
+
+    def in_network_of(self, name, *command):
+        return subprocess.run(["nsenter", f"--target={self.node(name)['pid']}", "--net", *command], capture_output=True, text=True, check=True).stdout
+
+    def listener(self, name, port):
+        """The process that listens on a port. The lab may have started it through a wrapper."""
+        return int(wait(lambda: re.search(r"pid=(\d+)", self.in_network_of(name, "ss", "-Htlnp", f"sport = :{port}")), f"{name} to listen", pause=0.2)[1])
+
+    def shut_down(self, name, port, number=signal.SIGTERM):
+        ended = Path(f"/proc/{self.node(name)['pid']}/stat")
+        os.kill(self.listener(name, port), number)
+        wait(lambda: not ended.exists() or ") Z " in ended.read_text(encoding="utf-8"), f"{name} to stop", pause=0.2)
+
+    def erase(self, name, *kept, below=""):
+        """Deletes a stopped member's data."""
+        for entry in Path(self.path("lab/data"), name, below).iterdir():
+            if entry.name not in kept:
+                shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
+
+    def probe(self, *flags):
+        self.write("once.yml", json.dumps({"defaults": {"interval": "10s", "timeout": "10s"}, "targets": [self.target()]}))
+        return subprocess.run([*self.home_of("once")[1], self.daemon, "once", f"--config.file={self.path('once.yml')}", *flags],
+                              capture_output=True, text=True, check=False)
+
+    def settle(self):
+        """Waits until the cluster is healthy."""
+        wait(lambda: self.probe("--fail-on=warning").returncode == 0, lambda: "a healthy cluster:\n" + "".join(
+            (done := self.probe("--fail-on=warning")).stdout + done.stderr), pause=2)
+
+    def samples(self, metric):
+        return Round(json.loads(self.probe("--output=json").stdout)).samples(metric)
+
+    def end_load(self, producer, consumer):
+        nodes = self.lab("show")["nodes"]
+        self.assertEqual((nodes[producer]["state"], nodes[consumer]["state"]), ("running", "running"))
+        self.lab("kill", "--in-order", producer)
+        wait(lambda: {sample["value"] for sample in self.samples("consumer_lag_messages")} == {0}, "the consumer to catch up")
+        self.lab("kill", "--in-order", consumer)
+
+    def leaders(self):
+        claimed = [sample["labels"]["member"].split(":")[0] for sample in self.samples("leader_claim")
+                   if sample["value"] == 1 and self.leader_scope in (None, sample["labels"].get("scope", ""))]
+        return [name for name in self.names if name in claimed or self.address(name) in claimed]
+
+    def leader(self):
+        return wait(self.leaders, "a leader")[0]
+
+    def follower(self):
+        leaders = self.leaders()
+        return [name for name in self.names if name not in leaders][-1]
+
+
+class QueueColumn(Column):
+    """A system that tests/support/lab/queue-client speaks to. Its queue is `jobs`."""
+
+    def client(self, *words):
+        subprocess.run([QUEUE_CLIENT, self.system, self.addresses()[0], "jobs", *words], check=True, timeout=PATIENCE)
+
+    @contextlib.contextmanager
+    def load(self):
+        for name, *words in (("worker", "work"), ("producer", "send", "0")):
+            self.run(name, QUEUE_CLIENT, self.system, self.addresses()[0], "jobs", *words)
+        yield
+        self.end_load("producer", "worker")

@@ -1,0 +1,53 @@
+from support.conformance.column import Column, wait
+from support.watching import cassandra
+
+
+class Cassandra(Column):
+    system, setup, up = "cassandra", "3 nodes with authentication, and the staleness check", "cassandra --auth"
+    secret, named, permission = "cassandra.password", "staleness", "GRANT SELECT ON system_views.gossip_info"
+    skips = {"failover": "The cluster has no leader."}
+    rebuilt_after = ("replaced",)
+
+    def prepare(self):
+        self.variables = {"CQLSH": "cat"}
+        self.statements = self.paste("cassandra").split(";")[:-1]
+        # With the default of one replica, no client can log in while that node is down.
+        self.cql("ALTER KEYSPACE system_auth WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}")
+        # Reading at ALL repairs the new replicas, which the lab has no nodetool for.
+        wait(lambda: cassandra.cql(self.addresses()[0], "SELECT * FROM system_auth.roles", cassandra.ALL), "the repair")
+        self.cql(*self.statements, "CREATE TABLE quorumwatch.load (id uuid PRIMARY KEY)")
+
+    def cql(self, *statements):
+        for statement in statements:
+            repeatable = statement.replace("CREATE ROLE", "CREATE ROLE IF NOT EXISTS").replace("CREATE KEYSPACE", "CREATE KEYSPACE IF NOT EXISTS").replace(
+                "CREATE TABLE", "CREATE TABLE IF NOT EXISTS")
+            wait(lambda repeatable=repeatable: cassandra.cql(self.addresses()[0], repeatable), statement)
+
+    def keys(self):
+        return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "staleness": {}}
+
+    def write_once(self):
+        cassandra.cql(self.addresses()[0], "BEGIN UNLOGGED BATCH " + "INSERT INTO quorumwatch.load (id) VALUES (uuid()); " * 5 + "APPLY BATCH")
+
+    load_period = 1  # Each write logs in, which costs a bcrypt hash.
+
+    def replace(self, name):
+        self.stop_member(name)
+        self.names[self.names.index(name)], = self.lab("up", *self.up.split(), "--replace", name)["started"]
+
+    def outage(self):
+        self.lab("kill", *self.names[1:])
+
+    def partition(self):
+        self.lab("cut", self.names[-1])
+
+    def delete(self):
+        self.cql("DROP TABLE IF EXISTS quorumwatch.staleness")
+
+    def restore(self):
+        self.cql(*self.statements[1:])
+
+    def revoke(self):
+        self.cql("REVOKE SELECT ON system_views.gossip_info FROM quorumwatch")
+
+    grant = restore

@@ -1,0 +1,32 @@
+import socket
+
+from support.conformance.column import ROOT, Column
+
+
+class Certificates(Column):
+    system, setup = "certificates", "2 TLS servers"
+    skips = {"replaced": "The instances have no disk.", **dict.fromkeys(("failover", "partition"), "The cluster has no leader."),
+             **dict.fromkeys(("permission", "password"), "The probe needs no account."), "deleted": "The target names nothing but its members.",
+             "flaky": "The probe contacts a member only every 30 or 60 s, too rarely for a random sample within one cell."}
+
+    def start(self):
+        self.names = ["api-1", "api-2"]
+        self.shell(f"{ROOT}/tests/support/lab/certs lab/certs")
+        for name in self.names:
+            self.run(name, "openssl", "s_server", "-quiet", "-www", "-accept", "443",
+                     "-cert", self.path("lab/certs/server.crt"), "-key", self.path("lab/certs/server.key"))
+
+    def node(self, name):
+        return super().node(name) | {"port": 443}
+
+    def keys(self):
+        return {"members": self.members(), "server_name": "localhost", "tls": {"ca_file": "lab/certs/ca.crt"}}
+
+    tls_keys = keys
+
+    def write_once(self):
+        for address in self.addresses():
+            socket.create_connection((address, 443), timeout=30).close()
+
+    def leaders(self):
+        return []

@@ -1,0 +1,57 @@
+import json
+import urllib.request
+
+from support.conformance.column import Column, ask, wait
+from support.lab.qwlab.consul import TOKEN
+
+
+class Consul(Column):
+    system, setup, up = "consul", "3 servers with ACLs, and a lock", "consul --acl --multiplier 2"
+    leader_scope, secret, named, permission = "", "consul.token", "service/transcode/leader", "key:read"
+
+    def prepare(self):
+        self.shell(f"ln -s $(realpath /proc/{self.node(self.names[0])['pid']}/exe) consul")
+        self.variables = {"CONSUL_HTTP_ADDR": self.members()[0], "CONSUL_HTTP_TOKEN": TOKEN, "PATH": f"{self.folder}:/usr/bin:/bin"}
+        self.paste("consul")
+        self.policy = next(one for one in self.request("GET", "acl/policies") if one["Name"] == "quorumwatch")
+        self.policy = self.request("GET", f"acl/policy/{self.policy['ID']}")
+        # The session belongs to a node outside the cluster, so that no fault of a server releases the lock.
+        self.request("PUT", "catalog/register", {"Node": "worker", "Address": "192.0.2.1"})
+        self.session = self.request("PUT", "session/create", {"Node": "worker", "Name": "transcode", "Checks": [], "LockDelay": "0s"})["ID"]
+        self.restore()
+
+    def keys(self):
+        return {"members": self.members(), "token_file": self.secret, "locks": [self.named]}
+
+    def request(self, method, path, body=None):
+        request = urllib.request.Request(f"http://{self.members()[0]}/v1/{path}", body and json.dumps(body).encode(), {"X-Consul-Token": TOKEN}, method=method)
+        try:
+            with urllib.request.urlopen(request, timeout=30) as reply:
+                return json.load(reply)
+        except OSError as problem:
+            raise ask.NotReady(f"{path}: {problem}") from None
+
+    def write_once(self):
+        self.request("PUT", "kv/load", {"n": id(object())})
+
+    def replace(self, name):
+        self.shell(f"consul leave -http-addr={self.address(name)}:8500")
+        self.lab("kill", name)
+        self.erase(name, "consul.json")
+        self.start_member(name)
+        wait(lambda: sum(server["Voter"] for server in self.request("GET", "operator/raft/configuration")["Servers"]) == 3, "three voters")
+
+    def delete(self):
+        self.request("DELETE", f"kv/{self.named}")
+
+    def restore(self):
+        wait(lambda: self.request("PUT", f"kv/{self.named}?acquire={self.session}"), "the lock")
+
+    def set_rules(self, rules):
+        self.request("PUT", f"acl/policy/{self.policy['ID']}", {"Name": "quorumwatch", "Rules": rules})
+
+    def revoke(self):
+        self.set_rules(self.policy["Rules"].replace(self.named, "other"))
+
+    def grant(self):
+        self.set_rules(self.policy["Rules"])

@@ -1,0 +1,82 @@
+import os
+import shutil
+
+from support.conformance.column import Column, wait
+from support.lab.qwlab import elasticsearch, opensearch
+
+
+class Opensearch(Column):
+    system, setup, up = "elasticsearch", "3 OpenSearch nodes, and an index with one replica", "opensearch"
+    skips = {"deleted": "The target names nothing but its members.",
+             **dict.fromkeys(("permission", "password"), "The lab's OpenSearch has no security plugin. The `elasticsearch` column covers this.")}
+    load_period = 0.5
+
+    def request(self, method, path, body=None):
+        return opensearch.request(self.addresses()[0], method, path, body)
+
+    def prepare(self):
+        self.request("PUT", "/load", {"settings": {"number_of_shards": 3, "number_of_replicas": 1}})
+
+    def write_once(self):
+        self.request("POST", "/load/_doc", {"text": "load"})
+
+    def settle(self):
+        """An operator also waits for the replicas before stopping the next node."""
+        super().settle()
+        wait(lambda: self.request("GET", "/_cluster/health")["status"] == "green", "the replicas to recover")
+
+    def replace(self, name):
+        self.stop_member(name)
+        self.erase(name, "config")
+        self.start_member(name)
+
+    def hang(self, name):
+        super().hang(name)
+        self.await_removal(name)
+
+    def partition(self):
+        leader = self.leader()
+        self.lab("cut", leader)
+        self.await_removal(leader)
+
+    def await_removal(self, name):
+        """The cluster shows no fault for 33 s. That phase must not be taken for the steady one, and slowed down."""
+        other = next(self.address(one) for one in self.names if one != name)
+        wait(lambda: len(opensearch.request(other, "GET", "/_cluster/state/nodes?local=true")["nodes"]) == 2, f"the cluster to remove {name}", pause=3)
+
+
+class Elasticsearch(Column):
+    system, setup, up = "elasticsearch", "a yellow Elasticsearch node with TLS and authentication", "elasticsearch"
+    secret, permission = "elasticsearch.password", "cluster:monitor/health"
+    skips = {"deleted": "The target names nothing but its members.",
+             **dict.fromkeys(("rolling_restart", "failover", "replaced", "killed", "hung", "flaky", "partition"),
+                             "The lab has only one Elasticsearch node. The `opensearch` column covers this.")}
+    rebuilt_after = ("outage",)
+    load_period = 0.5
+
+    def request(self, method, path, body=None):
+        return elasticsearch.request(self.addresses()[0], self.certificates, method, path, body)
+
+    def prepare(self):
+        self.certificates = self.lab("show")["certificates"]
+        shutil.copy(self.certificates["ca"], self.path("http_ca.crt"))
+        self.write(".netrc", "default login {} password {}\n".format(*elasticsearch.ADMIN.split(":")))
+        self.variables = {"ES_URL": f"https://{self.members()[0]}", "HOME": self.folder, "CURL_CA_BUNDLE": "http_ca.crt"}
+        self.grant()
+        self.write_once()
+
+    def keys(self):
+        return {"members": self.members(), "tls": {"ca_file": "http_ca.crt"}, "username": "quorumwatch", "password_file": self.secret}
+
+    tls_keys = keys
+
+    def write_once(self):
+        self.request("POST", "/load/_doc", {"text": "load"})
+
+    def revoke(self):
+        self.request("PUT", "/_security/role/quorumwatch", {"cluster": ["cluster:monitor/state", "cluster:monitor/nodes/stats"]})
+        # The health is requested only after the cluster state has changed.
+        self.request("PUT", f"/index-{os.getpid()}")
+
+    def grant(self):
+        self.paste("elasticsearch")

@@ -1,0 +1,57 @@
+import contextlib
+import os
+
+from support.conformance.column import ROOT, Column
+
+
+class Kafka(Column):
+    system, setup = "kafka", "3 KRaft nodes with TLS, SASL and ACLs, a consumer group and an event check"
+    up = ("kafka --tls --sasl --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer "
+          "--set super.users=User:lab;User:ANONYMOUS --set allow.everyone.if.no.acl.found=true --set replica.lag.time.max.ms=10000")
+    secret, named, permission = "kafka.password", "videos", "Describe"
+
+    def prepare(self):
+        self.write(self.secret, "lab-monitor")
+        self.client("topic create orders --partitions 3 --set min.insync.replicas=2")
+        self.client("commit --group billing orders/0=0 orders/1=0 orders/2=0")
+        self.restore()
+
+    def keys(self):
+        return {"bootstrap": self.members(), "controllers": self.members("controller_port"), "tls": {"ca_file": "lab/certs/ca.crt"},
+                "sasl": {"mechanism": "PLAIN", "username": "monitor", "password_file": self.secret}, "events": [{"topic": self.named, "sequence": "/seq"}]}
+
+    tls_keys = keys
+
+    def command(self, words):
+        return [os.path.join(ROOT, "tests/support/lab/kafka-client"), "--bootstrap", ",".join(self.members("peer_port")), *words.split()]
+
+    def client(self, words):
+        self.shell(" ".join(self.command(words)))
+
+    @contextlib.contextmanager
+    def load(self):
+        self.run("consumer", *self.command("consume orders --group billing"))
+        self.run("producer", *self.command("produce orders --rate 50"))
+        yield
+        self.end_load("producer", "consumer")
+
+    def replace(self, name):
+        self.stop_member(name)
+        self.erase(name, "meta.properties", "bootstrap.checkpoint", below="log")
+        self.start_member(name)
+
+    def delete(self):
+        self.client(f"topic delete {self.named}")
+
+    def restore(self):
+        self.client(f"topic create {self.named} --partitions 1")
+
+    def acl(self, change):
+        self.shell(f"ln -sf {ROOT}/deploy/demo/kafka-tool kafka-acls.sh; ./kafka-acls.sh --bootstrap-server {self.members('peer_port')[0]} "
+                   f"{change} --deny-principal User:monitor --operation Describe --group '*'")
+
+    def revoke(self):
+        self.acl("--add")
+
+    def grant(self):
+        self.acl("--remove --force")

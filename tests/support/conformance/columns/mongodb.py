@@ -1,0 +1,48 @@
+from support.conformance.column import Column, wait
+from support.lab.qwlab import mongodb
+
+
+class Mongodb(Column):
+    system, setup, up = "mongodb", "A replica set of 3 members with access control", "mongodb --tls"
+    secret, permission = "mongodb.password", "replSetGetStatus"
+    load_period = 0.5
+    skips = {"deleted": "The target names nothing but its members."}
+
+    def prepare(self):
+        self.variables = {"MONGOSH": f"{mongodb.shell()} --host {self.primary()}"}
+        self.paste("mongodb")
+
+    def keys(self):
+        return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret}
+
+    def tls_keys(self):
+        return self.keys()
+
+    def primary(self):
+        return wait(lambda: mongodb.primaries(self.addresses()), "a primary")[0]
+
+    def write_once(self):
+        mongodb.write(self.primary())
+
+    def fail_over(self):
+        mongodb.run(self.primary(), {"replSetStepDown": 15})
+
+    def replace(self, name):
+        self.stop_member(name)
+        self.erase(name)
+        self.start_member(name)
+        wait(lambda: mongodb.hello(self.address(name)).get("secondary"), "the initial sync")
+
+    def change_role(self, command):
+        mongodb.run(self.primary(), {command: "quorumwatch", "privileges": [{"resource": {"cluster": True}, "actions": [self.permission]}]})
+
+    def revoke(self):
+        self.change_role("revokePrivilegesFromRole")
+
+    def grant(self):
+        self.change_role("grantPrivilegesToRole")
+
+    def failed_logins(self):
+        """`hello` needs no login, and continues."""
+        with open(self.node(self.names[0])["log"], encoding="utf-8") as log:
+            return log.read().count("Failed to authenticate")

@@ -1,0 +1,97 @@
+from support.conformance.column import Column, wait
+from support.watching import mysql
+
+WRITE = "INSERT INTO lab.t VALUES ();"
+
+
+class _Mysql(Column):
+    system, secret, permission = "mysql", "mysql.password", "REPLICA MONITOR"
+    skips = {"deleted": "The target names nothing but its members."}
+
+    def prepare(self):
+        self.variables = {"MYSQL": f"mariadb --no-defaults -h {self.addresses()[0]} -ulab -plab"}
+        self.paste("mariadb")
+
+    def keys(self):
+        return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret}
+
+    tls_keys = keys
+
+    def sql(self, name, statements):
+        return mysql.sql(self.address(name), statements)
+
+    def write_once(self):
+        self.sql(self.names[0], WRITE * 10)
+
+    def set_privilege(self, statement):
+        """A global privilege applies from the next login."""
+        self.sql(self.names[0], statement)
+        wanted = self.sql(self.names[0], "SHOW GRANTS FOR quorumwatch")
+        for name in self.names:
+            wait(lambda name=name: self.sql(name, "SHOW GRANTS FOR quorumwatch") == wanted, "the privilege to replicate")
+            self.sql(name, "KILL USER quorumwatch")
+
+    def revoke(self):
+        self.set_privilege("REVOKE REPLICA MONITOR ON *.* FROM quorumwatch")
+
+    def grant(self):
+        self.set_privilege("GRANT REPLICA MONITOR ON *.* TO quorumwatch")
+
+
+class Mariadb(_Mysql):
+    setup, up = "a primary and 2 replicas", "mysql --tls"
+    split_brain, needs_history, rebuilt_after = True, ("partition",), ("failover", "partition")
+
+    def start_member(self, name):
+        self.lab("start", name, *([] if name == self.names[0] else ["--flag=--read-only"]))
+
+    def promote(self, name):
+        self.sql(name, "STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0;" + WRITE)
+
+    def fail_over(self):
+        old, new, other = self.names
+        position = self.sql(old, "SET GLOBAL read_only = 1; SELECT @@gtid_binlog_pos")
+        for name in (new, other):
+            self.sql(name, f"SELECT MASTER_GTID_WAIT('{position}')")
+        self.promote(new)
+        for name in (old, other):
+            mysql.follow(self.address(name), self.address(new))
+
+    def replace(self, name):
+        """The primary still has its whole binary log."""
+        self.stop_member(name)
+        self.erase(name, below="data")
+        self.shell(f"mariadb-install-db --no-defaults --user=root --datadir=$PWD/lab/data/{name}/data --tmpdir=$PWD/lab/data/{name} "
+                   "--innodb-log-file-size=8M --skip-test-db --skip-name-resolve")
+        self.start_member(name)
+        wait(lambda: self.sql(name, "SELECT 1"), "the new server")
+        mysql.follow(self.address(name), self.addresses()[0])
+
+    def outage(self):
+        self.lab("kill", self.names[0])
+
+    def partition(self):
+        self.lab("cut", self.names[0])
+        self.promote(self.names[1])
+        for _ in range(3):
+            self.shell("sleep 2")  # Both sides write in several probe rounds.
+            for name in self.names[:2]:
+                self.sql(name, WRITE)
+
+
+class Galera(_Mysql):
+    setup, up = "3 Galera nodes", "mysql --galera --tls"
+    skips = _Mysql.skips | {"failover": "The cluster has no leader.", "permission": "The probe needs no privilege in a Galera cluster."}
+    rebuilt_after = ("outage",)
+
+    def start_member(self, name):
+        self.lab("start", name)
+        wait(lambda: self.sql(name, "SELECT count(*) FROM lab.t"), "the node to join", pause=2)
+
+    def replace(self, name):
+        self.stop_member(name)
+        self.erase(name, below="data")
+        self.start_member(name)
+
+    def partition(self):
+        self.lab("cut", self.names[0])

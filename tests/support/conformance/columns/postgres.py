@@ -1,0 +1,52 @@
+import glob
+import signal
+
+from support.conformance.column import Column
+
+
+class Postgres(Column):
+    system, setup, up = "postgres", "a primary and 2 standbys, with TLS", "postgres --standbys 2 --tls --password lab --set wal_sender_timeout=10s"
+    secret, permission, stop_signal, split_brain = "postgres.password", "GRANT pg_monitor", signal.SIGINT, True
+    skips = {"deleted": "The target names nothing but its members."}
+    rebuilt_after = ("failover", "partition")
+
+    def prepare(self):
+        self.write(self.secret, "lab")
+
+    def keys(self):
+        return {"members": self.members(), "username": "monitor", "password_file": self.secret, "tls": {"ca_file": "lab/certs/ca.crt"}}
+
+    tls_keys = keys
+
+    def sql(self, name, statement):
+        # /usr/bin/psql is a Perl wrapper that costs ten times the CPU of the client itself.
+        self.shell(f"{max(glob.glob('/usr/lib/postgresql/*/bin/psql'))} -X 'host={self.address(name)} user=postgres sslmode=disable' -c '{statement}'")
+
+    def write_once(self, name="postgres-1"):
+        self.sql(name, "INSERT INTO lab SELECT generate_series(1, 100)")
+
+    def fail_over(self):
+        old, new, other = self.names
+        self.stop_member(old)
+        self.sql(new, "SELECT pg_promote()")
+        self.stop_member(other)
+        self.lab("start", old, other, "--follow", new)
+
+    def replace(self, name):
+        self.stop_member(name)
+        self.lab("start", name, "--follow", self.names[0], "--rebuild")
+
+    def outage(self):
+        self.lab("kill", self.names[0])
+
+    def partition(self):
+        self.lab("cut", self.names[0])
+        self.sql(self.names[1], "SELECT pg_promote()")
+        for name in self.names[:2]:
+            self.write_once(name)
+
+    def revoke(self):
+        self.sql(self.names[0], "REVOKE pg_monitor FROM monitor")
+
+    def grant(self):
+        self.sql(self.names[0], "GRANT pg_monitor TO monitor")

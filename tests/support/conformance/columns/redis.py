@@ -1,0 +1,138 @@
+from support.conformance.column import Column, QueueColumn, ask, wait
+
+
+class _Redis(Column):
+    system, secret = "redis", "redis.password"
+    accounts = ()  # the blocks of the README that create the account
+
+    def command(self, name, *words):
+        with ask.Redis(self.address(name), self.node(name)["port"], timeout=30) as server:
+            return server.ask(*words)
+
+    def grant(self):
+        self.variables = {"REDIS_NODES": " ".join(self.members())}
+        for block in self.accounts:
+            self.paste(block)
+        for name in self.names:
+            self.command(name, "CONFIG", "REWRITE")
+
+    def deny(self, permission):
+        for name in self.names:
+            self.command(name, "ACL", "SETUSER", "quorumwatch", permission)
+
+
+class Redis(_Redis, QueueColumn):
+    setup, up = "a primary, 2 replicas and 3 Sentinels, and a stream", "redis --down-after 3000 --sentinels-apart"
+    accounts, named, permission, split_brain = ("redis", "redis-streams"), "jobs", "(?i)xinfo", True
+    rebuilt_after = ("rolling_restart", "failover", "outage", "partition")
+
+    def prepare(self):
+        self.names, self.sentinels = self.names[:3], self.names[3:]
+        self.variables = {"SENTINELS": " ".join(f"{self.address(name)}:26379" for name in self.sentinels)}
+        self.shell("cp redis.password sentinel.password")
+        self.paste("sentinel")
+        self.grant()
+        self.restore()
+
+    def keys(self):
+        return {"members": self.members(), "sentinels": [f"{self.address(name)}:26379" for name in self.sentinels], "streams": [self.named],
+                "username": "quorumwatch", "password_file": self.secret, "sentinel_username": "quorumwatch", "sentinel_password_file": self.secret}
+
+    def tls_keys(self):
+        return {key: value for key, value in super().tls_keys().items() if not key.startswith("sentinel")}
+
+    def stop_member(self, name):
+        self.command(name, "SAVE")
+        super().stop_member(name)
+
+    def fail_over(self):
+        old = self.leader()
+        wait(lambda: self.command(self.sentinels[0], "SENTINEL", "FAILOVER", "mymaster"), "the failover to begin")
+        wait(lambda: self.command(old, "ROLE")[0] == "slave", "the old primary to follow")
+
+    def replace(self, name):
+        self.stop_member(name)
+        self.erase(name, "redis.conf")
+        self.start_member(name)
+
+    def outage(self):
+        self.lab("kill", *self.sentinels[:2], self.leader())
+
+    def partition(self):
+        old = self.leader()
+        self.lab("cut", old)
+        promoted = wait(lambda: [name for name in self.names if name != old and self.command(name, "ROLE")[0] == "master"], "a new primary")
+        for name in (old, *promoted):
+            self.command(name, "SET", "written-on", name)
+
+    def delete(self):
+        self.command(self.leader(), "DEL", self.named)
+
+    def restore(self):
+        self.command(self.leader(), "XGROUP", "CREATE", self.named, "workers", "$", "MKSTREAM")
+
+    def revoke(self):
+        self.deny("-xinfo")
+
+
+class RedisCluster(_Redis):
+    setup, up = "Redis Cluster with 3 shards of 2 nodes, and a lock", "redis-cluster --down-after 3000"
+    accounts, named, permission, leader_scope = ("redis", "redis-cluster"), "jobs:leader", r"cluster\|nodes", "0-5460"
+
+    def prepare(self):
+        self.grant()
+        self.restore()
+
+    def keys(self):
+        return {"members": self.members(), "shards": "all", "username": "quorumwatch", "password_file": self.secret, "locks": [self.named]}
+
+    def tls_keys(self):
+        """The other nodes would be discovered at their plain ports."""
+        return super().tls_keys() | {"shards": "given", "locks": []}
+
+    def routed(self, words):
+        self.shell(f"redis-cli -e -c -h {self.addresses()[0]} {words}")
+
+    def write_once(self):
+        self.routed("incr load-$RANDOM")
+
+    def follower(self):
+        leader = self.address(self.leader())
+        return wait(lambda: [name for name in self.names if self.command(name, "ROLE")[:2] == ["slave", leader]], "a replica")[0]
+
+    def stop_member(self, name):
+        self.command(name, "SAVE")
+        super().stop_member(name)
+
+    def fail_over(self):
+        new = self.follower()
+        self.command(new, "CLUSTER", "FAILOVER")
+        wait(lambda: self.command(new, "ROLE")[0] == "master", "the replica to take over")
+
+    def replace(self, name):
+        leader, old = self.leader(), self.command(name, "CLUSTER", "MYID")
+        self.stop_member(name)
+        for other in set(self.names) - {name}:
+            self.command(other, "CLUSTER", "FORGET", old)
+        self.erase(name, "redis.conf")
+        self.start_member(name)
+        wait(lambda: self.command(name, "CLUSTER", "MEET", self.address(leader), 6379), "the new node")
+        wait(lambda: self.command(name, "CLUSTER", "REPLICATE", self.command(leader, "CLUSTER", "MYID")), "the new node to replicate")
+
+    def outage(self):
+        self.lab("kill", self.follower(), self.leader())
+
+    def heal(self):
+        super().heal()
+        # A node that was killed has lost its keys.
+        wait(lambda: all("cluster_state:ok" in self.command(name, "CLUSTER", "INFO") for name in self.names), "all slots to be served")
+        self.restore()
+
+    def delete(self):
+        self.routed(f"del {self.named}")
+
+    def restore(self):
+        self.routed(f"set {self.named} job-1")
+
+    def revoke(self):
+        self.deny("-cluster|nodes")

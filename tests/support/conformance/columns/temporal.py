@@ -1,0 +1,27 @@
+from support.conformance.column import QueueColumn, ask, wait
+
+
+class Temporal(QueueColumn):
+    system, setup, up = "temporal", "the development server, and a task queue", "temporal"
+    named = "billing"
+    skips = {**dict.fromkeys(("rolling_restart", "failover", "replaced", "killed", "hung", "flaky", "partition"), "The lab has only one server of this system."),
+             **dict.fromkeys(("permission", "password"), "The development server has no authorizer.")}
+    rebuilt_after = ("outage",)
+
+    def keys(self):
+        return {"members": self.members(), "namespaces": ["default", self.named], "task_queues": ["jobs"]}
+
+    def namespace(self, words):
+        self.shell(f"/proc/{self.node(self.names[0])['pid']}/exe operator namespace {words} --namespace {self.named} --address {self.addresses()[0]}:7233")
+
+    def prepare(self):
+        self.namespace("create")
+        wait(lambda: ask.get(self.addresses()[0], 7243, f"/api/v1/namespaces/{self.named}/task-queues/jobs", {}), "the namespace")
+
+    def outage(self):
+        self.lab("kill", *self.names)
+
+    def delete(self):
+        self.namespace("delete --yes")
+
+    restore = prepare

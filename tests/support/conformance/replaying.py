@@ -1,0 +1,95 @@
+"""Runs `quorumwatch replay` with the rule files of this checkout, and parses the alerts that it prints."""
+import bisect
+import json
+import math
+import os
+import re
+import subprocess
+import tempfile
+from dataclasses import dataclass
+from datetime import datetime
+from pathlib import Path
+
+import yaml
+from support.paths import DAEMON, ROOT
+
+RULES = {rule["alert"]: rule for file in sorted(Path(ROOT).glob("dashboards/alerts/*.rules.yml"))
+         for group in yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader)["groups"] for rule in group["rules"] if "alert" in rule}
+# These report that the machine is busy, which it is when tests run side by side.
+_DISABLED = {f"Quorumwatch{name}": {"enabled": False} for name in ("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow")}
+# Every alert that would be pending fires.
+WITHOUT_DELAYS = {name: {"for": "0s"} for name, rule in RULES.items() if "for" in rule}
+# Replay takes a gap of a minute for downtime of the daemon.
+_LONGEST_GAP_NS = 50 * 10**9
+
+
+@dataclass(frozen=True, repr=False)
+class Alert:
+    name: str  # without the prefix
+    labels: str
+    start: float = 0
+    end: float = math.inf
+
+    @property
+    def severity(self):
+        return RULES["Quorumwatch" + self.name]["labels"]["severity"]
+
+    def __repr__(self):
+        return f"{self.name}{{{self.labels}}}"
+
+
+def rule_settings(overrides):
+    """The value of `rules` in a configuration."""
+    return {"files": [f"{ROOT}/dashboards/alerts/*.rules.yml"], "overrides": overrides | _DISABLED}
+
+
+def replay(*arguments):
+    done = subprocess.run([DAEMON, "replay", *arguments], capture_output=True, text=True, check=False)
+    if done.returncode != 0 or done.stderr:
+        raise AssertionError(f"quorumwatch replay: {done.stderr}")
+    return done.stdout
+
+
+def rows(table):
+    """Each alert of a table that replay printed, with the rest of its line."""
+    for name, labels, start, end, rest in re.findall(r"(?m)^ *Quorumwatch(\w+)(.*?)  +(?:[a-z]+ \S+ +)?(\d{4}-\S+Z) +(\S+)(.*)", table):
+        yield Alert(name, labels.strip(), _unix(start), math.inf if end == "ongoing" else _unix(end)), rest
+
+
+def _unix(text):
+    return datetime.fromisoformat(text).timestamp()
+
+
+@dataclass
+class Replayed:
+    alerts: list
+    rounds: list  # for each probe round, its real and its simulated time
+
+    def time_of(self, real):
+        """The simulated time of the last round before a real time."""
+        return self.rounds[max(0, bisect.bisect(self.rounds, (real,)) - 1)][1]
+
+    def firing_at(self, real):
+        return [alert for alert in self.alerts if alert.start <= self.time_of(real) < alert.end]
+
+
+def in_simulated_time(cell, recording, slowdown, overrides=None):
+    """Replays a recording with the rounds of its steady phase moved apart, as if the probe interval had been longer.
+
+    No round is invented or changed, and the transitions before and after the steady phase keep their real speed."""
+    rounds, shift, last = [], 0, None
+
+    def moved(head):
+        nonlocal shift, last
+        started, at = int(head[1]), int(head[2])
+        if last and cell.steady <= last / 1e9 < cell.repaired:
+            shift += max(0, min((at - last) * slowdown, _LONGEST_GAP_NS) - (at - last))
+        last = at
+        rounds.append((at / 1e9, (at + shift) / 1e9))
+        return f" started={started + shift} at={at + shift}"
+
+    with tempfile.TemporaryDirectory(prefix="qw-replay-") as directory:
+        config, file = Path(directory, "quorumwatch.yml"), Path(directory, "recording")
+        config.write_text(json.dumps({"targets": [], "rules": rule_settings(overrides or {})}), encoding="utf-8")
+        file.write_text(re.sub(r" started=(\d+) at=(\d+)", moved, recording), encoding="utf-8")
+        return Replayed([alert for alert, _ in rows(replay(f"--config.file={config}", file))], rounds)

@@ -1,0 +1,116 @@
+"""The rows of the suite, and the check of a cell's alerts. live.py causes the faults."""
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from support.conformance import replaying
+
+
+@dataclass(frozen=True)
+class Scenario:
+    title: str
+    expected: str
+    wanted: Callable | None = None  # (alert, cell): whether this alert reports the fault; None for routine work
+    may_page: bool = False
+    silent: bool = False  # not even a warning is pending
+    slowdown: int = 10  # of the steady phase, when it is replayed
+
+
+def _has_subject(alert, cell):
+    return any(re.search(re.escape(subject) + r"(?!\d)", alert.labels) for subject in cell.subjects)
+
+
+def _warns_of_subject(alert, cell):
+    return alert.severity == "warning" and _has_subject(alert, cell)
+
+
+def _names_subject(alert, cell):
+    # The name of what is missing is in the target's warning, which `cell.message` checks.
+    return alert.name == "MonitoringIncomplete" or _has_subject(alert, cell)
+
+
+def _pages(alert, _):
+    return alert.severity == "critical"
+
+
+def _is_true_verdict(alert, cell):
+    return alert.name == "SplitBrain" if cell.split_brain else alert.name != "SplitBrain"
+
+
+def _reports_blindness(alert, _):
+    return alert.name in ("TargetDown", "MemberUnanswered", "MonitoringIncomplete", "CertificateInvalid")
+
+
+_NO_PAGE = "No page, unless its replication lag reaches the critical threshold (10 minutes)."
+SCENARIOS = {
+    "idle": Scenario("The cluster is healthy and idle.", "No alert is pending.", silent=True),
+    "load": Scenario("The cluster is healthy and under load.", "No alert is pending.", silent=True),
+    "rolling_restart": Scenario("All members are restarted, one at a time.", "No page."),
+    "failover": Scenario("Leadership is handed over as planned.", "No page."),
+    "replaced": Scenario("One member is replaced by one with an empty disk.", "No page."),
+    "killed": Scenario("One member is killed.", "A warning names the member. " + _NO_PAGE, _warns_of_subject),
+    "hung": Scenario("One member hangs.", f"A warning names the member. {_NO_PAGE} The daemon's connections stay bounded.", _warns_of_subject),
+    "flaky": Scenario("One member fails half of its probes, at random.", "One warning names the member, fires on time and does not flap. No page.",
+                      _warns_of_subject, slowdown=5),
+    "deleted": Scenario("A lock, queue, stream or record that the configuration names is deleted.", "An alert names it.", _names_subject, may_page=True),
+    "outage": Scenario("The majority or the only leader is lost.", "A critical alert.", _pages, may_page=True),
+    "partition": Scenario("The leader is cut off from its peers.", "An alert. It is `QuorumwatchSplitBrain` if, and only if, both sides accept writes.",
+                          _is_true_verdict, may_page=True),
+    "permission": Scenario("The account loses a permission.", "An alert, and a message that names the permission.", _reports_blindness, may_page=True),
+    "password": Scenario("The password or token is wrong.", "An alert, and a message that names the cause. Retries back off.", _reports_blindness, may_page=True),
+    "ca": Scenario("The CA is wrong.", "An alert, and a message that names the cause. Retries back off.", _reports_blindness, may_page=True),
+}
+# The `for:` of QuorumwatchMemberUnanswered, after the window of its failure ratio has filled.
+ON_TIME_SECONDS = 10 * 60
+# The default of `replication_lag_critical`. Only a fault that QW_HANG_SECONDS extends lasts this long in real time.
+CRITICAL_LAG_SECONDS = 10 * 60
+
+
+def is_wanted_without_state(alert, cell):
+    return cell.needs_history or SCENARIOS[cell.scenario].wanted(alert, cell)
+
+
+def problems(cell):
+    """Replays a cell through the shipped rules. Returns every way in which it misses its expectation."""
+    scenario = SCENARIOS[cell.scenario]
+    watched = replaying.in_simulated_time(cell, cell.watched, scenario.slowdown)
+    found = _false_alerts(cell, watched.alerts)
+    if scenario.silent:
+        pending = replaying.in_simulated_time(cell, cell.watched, scenario.slowdown, replaying.WITHOUT_DELAYS)
+        found += [f"{alert} is pending" for alert in pending.firing_at(cell.repaired)]
+    if scenario.wanted:
+        fresh = replaying.in_simulated_time(cell, cell.fresh, scenario.slowdown)
+        found += _missed_alerts(cell, watched)
+        found += [f"without stored state, {problem}" for problem in _false_alerts(cell, fresh.alerts)]
+        if not any(is_wanted_without_state(alert, cell) for alert in fresh.firing_at(cell.repaired)):
+            found.append(f"without stored state, the expected alert is missing; fired: {fresh.alerts}")
+    return found
+
+
+def _is_true_lag(alert, cell):
+    return alert.name == "ReplicationLagLong" and _has_subject(alert, cell) and cell.repaired - cell.broken > CRITICAL_LAG_SECONDS
+
+
+def _false_alerts(cell, alerts):
+    scenario = SCENARIOS[cell.scenario]
+    return [f"{alert} fired" for alert in alerts
+            if scenario.silent or (alert.severity == "critical" and not scenario.may_page and not _is_true_lag(alert, cell))
+            or (alert.name == "SplitBrain" and not cell.split_brain)]
+
+
+def _missed_alerts(cell, watched):
+    before, after = watched.firing_at(cell.restarted), watched.firing_at(cell.repaired)
+    wanted = [alert for alert in watched.alerts if SCENARIOS[cell.scenario].wanted(alert, cell)]
+    found = [f"{alert} resolved after the restart of the daemon" for alert in before if alert not in after and not (cell.needs_history and after)]
+    if not set(wanted) & set(before):
+        found.append(f"the expected alert is missing; fired: {watched.alerts}")
+    elif cell.scenario == "flaky":
+        # A Kafka node is two members: a broker and a controller.
+        if len(wanted) > len(set(re.findall(r"member=\S+", " ".join(alert.labels for alert in wanted)))):
+            found.append(f"more than one warning fired: {wanted}")
+        if (delay := wanted[0].start - watched.time_of(cell.broken)) > ON_TIME_SECONDS:
+            found.append(f"{wanted[0]} fired only after {delay:.0f} s")
+    named = any(_has_subject(alert, cell) for alert in wanted)
+    if cell.message and not named and not any(re.search(cell.message, text) for text in cell.messages()):
+        found.append(f"no message matches '{cell.message}': {cell.messages()}")
+    return found

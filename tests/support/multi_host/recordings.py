@@ -1,0 +1,65 @@
+"""The estate's recordings: one archive for each fault, with the recording of each daemon."""
+import collections
+import gzip
+import io
+import pathlib
+import re
+import tarfile
+
+from support.multi_host.estate import MACHINES
+from support.paths import ROOT
+
+_FOLDER = pathlib.Path(ROOT, "tests/replay/multi_host")
+# Every lab has its own subnet.
+ADDRESS = {machine: f"10.0.0.{number}" for number, machine in enumerate(MACHINES, 1)}
+# How many of these facts are kept for each member in a round. Loss is counted in `train` lines, which all stay.
+_KEPT = {"trip": 4, "clock": 1, "state": 0}
+_STEP = 10_000_000
+
+
+def _coarse(word, line):
+    """Digits below 10 ms are noise that does not compress. Clock readings stay true, as wider intervals."""
+    def down(number):
+        return str(int(number[0]) // _STEP * _STEP)
+
+    line = re.sub(r"\b(asked|took|ended|last_sent|lost_at|remote)=(\S+)", lambda field: field[1] + "=" + re.sub(r"-?\d+", down, field[2]), line)
+    if word == "round":
+        started, at = (int(re.search(rf" {name}=(\d+)", line)[1]) for name in ("started", "at"))
+        return line.replace(f" started={started}", f" started={started - started % _STEP}").replace(f" at={at}", f" at={round(at - started, -6) + started - started % _STEP}")
+    if word == "clock":
+        fields = dict(field.split("=") for field in line.split()[1:])
+        sent, took = map(int, fields.get("asked", "0+0").split("+"))
+        took += 2 * _STEP
+        return (f"clock member={fields['member']} source={fields['source']} asked={sent}+{took} local_sent={sent} local_received={sent + took} "
+                f"remote={fields.get('remote', 0)} resolution={int(fields.get('resolution', 0)) + _STEP}")
+    if word == "trip":
+        return re.sub(r"(?<=value=)(\d)(\d+)", lambda value: value[1] + "0" * len(value[2]), re.sub(r" (error|held|send_lag)=\d+", "", line))
+    return line
+
+
+def _thinned(recording):
+    seen = collections.Counter()
+    for line in recording.splitlines():
+        word, _, rest = line.partition(" ")
+        if word == "round":
+            seen.clear()
+        key = (word, rest.partition(" ")[0])
+        seen[key] += 1
+        if seen[key] > _KEPT.get(word, seen[key]):
+            continue
+        yield _coarse(word, line)
+
+
+def save(fault, packed_by_host, address, folder=_FOLDER):
+    subnet = address[MACHINES[0]].rpartition(".")[0] + "."
+    with tarfile.open(pathlib.Path(folder, f"{fault}.tar.xz"), "w:xz") as archive:
+        for host, packed in packed_by_host.items():
+            text = ("\n".join(_thinned(gzip.decompress(packed).decode().replace(subnet, "10.0.0."))) + "\n").encode()
+            entry = tarfile.TarInfo(f"{host}.rec")
+            entry.size = len(text)
+            archive.addfile(entry, io.BytesIO(text))
+
+
+def load(fault, host):
+    with tarfile.open(_FOLDER / f"{fault}.tar.xz") as archive:
+        return archive.extractfile(f"{host}.rec").read()

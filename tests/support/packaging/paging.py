@@ -1,0 +1,100 @@
+"""The first thing that an installed daemon must do: watch a real Redis, and page through a real Alertmanager when it has a split brain."""
+import contextlib
+import http.server
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import threading
+
+from support.labs import lab, until
+from support.paths import ROOT
+
+PATIENCE = int(os.environ.get("QW_PATIENCE") or 120)
+NOBODY = 65534
+SPLIT_BRAIN = "QuorumwatchSplitBrain"
+
+
+class Webhooks(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.received += [(self.path.lstrip("/"), alert["labels"]) for alert in body["alerts"] if alert["status"] == "firing"]
+        self.send_response(200)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+class Paging(contextlib.ExitStack):
+    """A Redis primary and replica, and Alertmanager with the shipped routes. The daemon is to run in `namespace` with `configuration`."""
+
+    def __init__(self):
+        super().__init__()
+        with contextlib.ExitStack() as stack:
+            self.directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="qw-installed-"))
+            os.chmod(self.directory, 0o755)
+            self.lab("host", "daemon")
+            stack.callback(self.lab, "down", "--remove")
+            self.lab("up", "redis", "--replicas", "1", "--sentinels", "0")
+            shown = self.lab("show")
+            self.namespace = shown["hosts"]["daemon"]["namespace"]
+            self._redis = [shown["nodes"][name]["address"] for name in ("redis-1", "redis-2")]
+            self._webhooks = stack.enter_context(http.server.ThreadingHTTPServer((shown["monitor"], 0), Webhooks))
+            self._webhooks.received = []
+            threading.Thread(target=self._webhooks.serve_forever, daemon=True).start()
+            stack.callback(self._webhooks.shutdown)
+            alertmanager = self._start_alertmanager()
+            self.push(stack.pop_all())
+        self.configuration = (f"targets: [{{system: redis, name: sessions, members: [{', '.join(self._redis)}]}}]\n"
+                              f"alertmanagers: [{{url: 'http://{alertmanager}:9093'}}]\n")
+
+    def lab(self, *words):
+        return lab(os.path.join(self.directory, "lab"), *words)
+
+    def _start_alertmanager(self):
+        with open(os.path.join(ROOT, "deploy/alertmanager.yml"), encoding="utf-8") as file:
+            routes = file.read().replace("https://hooks.example", "http://{}:{}".format(*self._webhooks.server_address))
+        path = os.path.join(self.directory, "alertmanager.yml")
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(routes.replace("group_wait: 10s", "group_wait: 0s"))
+        return self.lab("run", "alertmanager", "--", "prometheus-alertmanager", f"--config.file={path}", "--cluster.listen-address=",
+                        f"--storage.path={self.directory}/alertmanager")["address"]
+
+    def _received(self, receiver):
+        return [labels for to, labels in self._webhooks.received if to == receiver]
+
+    def check(self, log):
+        """Expects the watchdog and no page, then promotes the replica and expects the page. `log` returns the daemon's output."""
+        def redis(address, *command):
+            subprocess.run(["redis-cli", "-e", "-h", address, *command], check=True, stdout=subprocess.DEVNULL)
+
+        def paged():
+            for address in self._redis:
+                redis(address, "incr", "counter")
+            return any(labels["alertname"] == SPLIT_BRAIN and labels["target"] == "sessions" for labels in self._received("pager"))
+
+        until(lambda: self._received("dead-mans-switch"), PATIENCE, lambda: f"the watchdog alert did not arrive\n{log()}")
+        if self._received("pager"):
+            raise AssertionError(f"a healthy Redis paged: {self._received('pager')}\n{log()}")
+        redis(self._redis[1], "replicaof", "no", "one")
+        until(paged, PATIENCE, lambda: f"{SPLIT_BRAIN} did not page: {self._webhooks.received}\n{log()}")
+
+
+def check_program(program, root="/"):
+    """Runs the program without privileges and with an empty environment, in a chroot if `root` is given."""
+    with Paging() as paging, tempfile.TemporaryDirectory(prefix="qw-installed-", dir=os.path.join(root, "tmp")) as directory:
+        os.chown(directory, NOBODY, NOBODY)
+        with open(os.path.join(directory, "quorumwatch.yml"), "w", encoding="utf-8") as file:
+            file.write(paging.configuration)
+        inside = "/" + os.path.relpath(directory, root)
+        paging.lab("run", "--at", "daemon", "daemon", "--", "env", "-i", "/usr/sbin/chroot", f"--userspec={NOBODY}:{NOBODY}", root,
+                   program, "run", f"--config.file={inside}/quorumwatch.yml", f"--storage.path={inside}/state")
+
+        def log():
+            with open(paging.lab("show")["nodes"]["daemon"]["log"], encoding="utf-8") as file:
+                return file.read()
+        paging.check(log)
+        paging.lab("kill", "daemon")

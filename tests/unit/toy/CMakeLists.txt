@@ -1,0 +1,18 @@
+set(toy ${CMAKE_CURRENT_BINARY_DIR})
+add_custom_command(
+  OUTPUT ${toy}/toy.cpp ${toy}/toy_test.cpp ${toy}/registry.cpp
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/extract.py ${PROJECT_SOURCE_DIR}/probes/README.md
+          ${PROJECT_SOURCE_DIR}/probes/registry.cpp ${toy}
+  DEPENDS extract.py ${PROJECT_SOURCE_DIR}/probes/README.md ${PROJECT_SOURCE_DIR}/probes/registry.cpp
+  VERBATIM)
+# Its own registry is linked before the library's, which then stays out.
+add_executable(quorumwatch_toy ${PROJECT_SOURCE_DIR}/daemon/main.cpp ${toy}/toy.cpp ${toy}/registry.cpp)
+target_link_libraries(quorumwatch_toy PRIVATE qw_commands)
+add_executable(unit_toy ${toy}/toy.cpp ${toy}/toy_test.cpp)
+target_link_libraries(unit_toy PRIVATE qw_probes GTest::gmock GTest::gtest GTest::gtest_main)
+qw_test_code(quorumwatch_toy)
+qw_test_code(unit_toy)
+add_test(NAME unit.toy COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/toy_system.py
+         $<TARGET_FILE:quorumwatch_toy> $<TARGET_FILE:unit_toy>)
+set_tests_properties(unit.toy PROPERTIES LABELS unit TIMEOUT 60)
+qw_test_needs(unit.toy quorumwatch_toy unit_toy)
