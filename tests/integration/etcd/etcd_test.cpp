@@ -637,18 +637,16 @@ TEST(EtcdCluster, VotersThatNobodyConfiguredAreNoDeadOnes) {
   EXPECT_FALSE(watch.on_call().raised("QuorumwatchQuorumLost"));
 }
 
-TEST(EtcdCluster, WithUsersIsReadByOneWithoutRights) {
+TEST(EtcdCluster, AcceptsAUserWithoutRolesAndReportsAWrongPassword) {
   START(cluster, "--auth");
-  ::setenv("QW_LAB_PASSWORD", "lab-monitor", 1);
-  Watch watch(cluster.members(), "username: monitor, password_file: env:QW_LAB_PASSWORD");
-  const Round round = watch.settled(3);
-  EXPECT_EQ(round.facts.memberships.size(), 3U);
-  EXPECT_TRUE(round.facts.unanswered.empty());
-  expect_quiet(watch);
-}
-
-TEST(EtcdCluster, SaysThatAPasswordIsWrongWhereItIsWanted) {
-  START(cluster, "--auth");
+  {
+    ::setenv("QW_LAB_PASSWORD", "lab-monitor", 1);
+    Watch watch(cluster.members(), "username: monitor, password_file: env:QW_LAB_PASSWORD");
+    const Round round = watch.settled(3);
+    EXPECT_EQ(round.facts.memberships.size(), 3U);
+    EXPECT_TRUE(round.facts.unanswered.empty());
+    expect_quiet(watch);
+  }
   const auto member = cluster.members().front();
   const bool wanted = !wire::parse_etcd_status(post(member, "/v3/maintenance/status", "{}"));
   ::setenv("QW_LAB_PASSWORD", "wrong", 1);
