@@ -1,10 +1,13 @@
 """Starts chronyd, each in a namespace of its own, whose served clock is off by an exact amount. `-x` keeps it from touching
 the clock of this machine: it believes a reference clock that a feeder tells it of ten times a second."""
+import filecmp
 import os
+import shutil
 import sys
 
 from . import ask
 from .command import run
+from .conda import CACHE
 from .errors import LabError
 
 PORT, COMMAND_PORT, DATE_PORT = 123, 323, 8080
@@ -19,6 +22,22 @@ cmdallow all
 refclock SOCK {folder}/reference.sock refid FAKE poll -1 filter 1 precision 1e-6
 pidfile {folder}/chronyd.pid
 """
+
+
+def program():
+    """The path of a copy of chronyd, with the same name.
+
+    AppArmor attaches a profile to /usr/sbin/chronyd, even in a privileged container, and that profile denies access to the lab's files.
+    """
+    installed = shutil.which("chronyd")
+    if not installed:
+        raise LabError("chronyd is not installed (tests/packages installs it)")
+    copy = os.path.join(CACHE, "chrony", "chronyd")
+    if not (os.path.exists(copy) and filecmp.cmp(installed, copy)):
+        os.makedirs(os.path.dirname(copy), exist_ok=True)
+        # Another lab may be running or writing the copy.
+        os.replace(shutil.copy2(installed, f"{copy}.{os.getpid()}"), copy)
+    return copy
 
 
 def add_arguments(parser):
@@ -55,7 +74,7 @@ def _start(keeper, name, date):
     with open(configuration, "w", encoding="utf-8") as file:
         file.write(_CONFIGURATION.format(port=PORT, command_port=COMMAND_PORT, folder=folder))
     address = keeper.network.hosts[name]["address"]
-    server = keeper.process(name, "chrony", name, ["chronyd", "-x", "-d", "-u", "root", "-f", configuration])
+    server = keeper.process(name, "chrony", name, [program(), "-x", "-d", "-u", "root", "-f", configuration])
     server.facts = {"address": address, "port": PORT, "command_port": COMMAND_PORT}
     keeper.start(server)
     feeder = keeper.process(f"{name}-reference", "reference clock", name, [sys.executable, os.path.join(_FOLDER, "feed"), folder])
