@@ -24,7 +24,7 @@ jobs:
     steps:
       - name: Install security updates, because the tarball bundles the installed libraries
         run: apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Trust the checkout, which belongs to the runner's user
@@ -48,7 +48,7 @@ jobs:
           deploy/image/build --output build/release/package --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
           name=$(deploy/image/name)
           echo "name=$name" >>"$GITHUB_OUTPUT"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: build/release/package/quorumwatch*
@@ -61,10 +61,10 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: packages
           path: build/package

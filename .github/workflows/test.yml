@@ -11,6 +11,20 @@ permissions:
 
 jobs:
   test:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: default
+            command: tests/run
+          # The parts of the full tier.
+          - name: servers
+            command: tests/run servers
+          - name: sanitizers
+            command: tests/run sanitizers
+          - name: tidy
+            command: tests/run tidy
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
@@ -18,30 +32,45 @@ jobs:
       # The tests start servers in network namespaces, and an init process must reap them.
       options: --privileged --init
     env:
+      # A skipped test is a failure.
+      CI: "true"
       CCACHE_DIR: /var/cache/ccache
+      # The four caches share the repository's quota of 10 GB.
+      CCACHE_MAXSIZE: 2G
     steps:
-      - name: Install what the actions need
-        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git zstd
-      - uses: actions/checkout@v4
+      - name: Install what the steps before the tests need
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git python3 zstd
+      - uses: actions/checkout@v7
         with:
           # The lints use the history to identify new files.
           fetch-depth: 0
           persist-credentials: false
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: /var/cache/ccache
-          key: ccache-${{ github.sha }}
-          restore-keys: ccache-
+          key: ccache-${{ matrix.name }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.name }}-
+      - name: Download the public test data
+        run: tests/support/public-data /var/cache/public-data >>"$GITHUB_ENV"
+      - name: Select the commit that clang-tidy compares with
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        # A tag, a new branch (all zeros) and a force push have no usable base. Use the previous release, or else the first commit.
+        run: |
+          if [ "$GITHUB_REF_TYPE" = tag ] || ! git cat-file -e "$BASE^{commit}" 2>/dev/null; then
+            BASE=$(git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null || git rev-list --max-parents=0 HEAD | tail -n 1)
+          fi
+          echo "QW_LINT_BASE=$(git rev-parse "$BASE^{commit}")" >>"$GITHUB_ENV"
       - name: Run the tests
-        # With CI set, the tests that need the public test data (tests/README.md) would fail instead of being skipped.
-        run: env -u CI tests/run
-      - uses: actions/upload-artifact@v4
+        run: ${{ matrix.command }}
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
-          name: junit
+          name: junit-${{ matrix.name }}
           path: build/junit
+          if-no-files-found: ignore
