@@ -1,6 +1,5 @@
 """The demo's MariaDB, Galera and Cassandra, and what can be broken about them."""
 import os
-import sys
 import time
 
 import demo

@@ -1,6 +1,5 @@
 """The demo's MongoDB: a primary, a secondary and an arbiter, and what can be broken about them."""
 import os
-import sys
 
 import demo
 import stage

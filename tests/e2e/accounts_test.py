@@ -11,9 +11,9 @@ import subprocess
 import sys
 import unittest
 
-
 from support.pasting import ALL_BLOCKS, BLOCKS, SYSTEM_PAGES, WITHIN, Pasting, commands
 from support.paths import ROOT
+from support.lab.qwlab import chrony
 
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
@@ -238,7 +238,7 @@ class Accounts(Pasting):
                           "the controllers to refuse, and no partition to be seen")
         self.assertEqual(less.values("leaders"), [])
         self.until_page(self.start(), r"(?m)^quorumwatch_kafka_partitions\{.*\} 0$", "no partition to be seen")
-        with open(self.path("log"), encoding="utf-8") as file:
+        with open(self.path("quorumwatch.log"), encoding="utf-8") as file:
             self.assertIn("kafka lists no topics", file.read())
         self.shell(groups)
         self.until(lambda one: one.values("kafka_partitions") == [0], "no partition to be seen")
@@ -283,7 +283,7 @@ class Accounts(Pasting):
         own = f"local stratum 8\npidfile {self.path('chronyd.pid')}\nallow all\n"
         for name, text in (("without", own), ("with", own + lines)):
             self.write("chrony.conf", text)
-            self.lab("run", "--at", "clock", name, "--", "chronyd", "-x", "-d", "-u", "root", "-f", self.path("chrony.conf"))
+            self.lab("run", "--at", "clock", name, "--", chrony.program(), "-x", "-d", "-u", "root", "-f", self.path("chrony.conf"))
             if name == "with":
                 self.all_answered()
                 break

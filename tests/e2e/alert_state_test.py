@@ -11,14 +11,16 @@ import os
 import random
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 import threading
 import time
 import unittest
 import urllib.request
+
 from support.paths import DAEMON
+from support.ports import free_port
+from support.waiting import until
 
 # Ways in which a daemon starts anew or takes a configuration; QW_RESTARTS=20 for more of them.
 RESTARTS = int(os.environ.get("QW_RESTARTS", "6"))
@@ -37,11 +39,6 @@ KINDS = {
 }
 # What one save does to its files, in order; each is where the machine may stop.
 SAVE = ["openat", "write", "fsync", "close", "rename"]
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
 
 
 def seconds(text):
@@ -143,10 +140,7 @@ class AlertState(unittest.TestCase):
         return max((float(line.split()[-1]) for line in lines if line.startswith("quorumwatch_leader_absent_seconds{")), default=0)
 
     def until(self, holds, within=10):
-        deadline = time.monotonic() + within
-        while not holds():
-            self.assertLess(time.monotonic(), deadline, self.tail())
-            time.sleep(0.02)
+        until(holds, within, self.tail, pause=0.02)
 
     def tail(self):
         self.log.flush()

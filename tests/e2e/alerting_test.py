@@ -5,9 +5,7 @@ import json
 import os
 import re
 import signal
-import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import unittest
@@ -15,16 +13,14 @@ import urllib.request
 
 import yaml
 
-from support.labs import until
-from support.measured import BUILD, ROOT, Daemon, Program
+from support.daemon import LocalDaemon
+from support.measured import Program
+from support.paths import BUILD, ROOT
+from support.ports import free_port
+from support.waiting import until
 
 PATIENCE = 90
 SPLIT_BRAIN = "QuorumwatchSplitBrain"
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
 
 
 def redis(port, *command):
@@ -107,7 +103,7 @@ class Alerting(unittest.TestCase):
         target = f"{{system: redis, name: sessions, members: ['127.0.0.1:{primary}', '127.0.0.1:{replica}']}}"
         self.configure(target)
         self.command(0, "once", "--fail-on=warning")
-        daemon = Daemon(self.folder, self.config)
+        daemon = LocalDaemon(self.folder, self.config)
         self.addCleanup(daemon.stop)
         self.notified("dead-mans-switch", alertname="QuorumwatchWatchdog")
 
@@ -130,7 +126,7 @@ class Alerting(unittest.TestCase):
         self.configure(target, f"rules: {{overrides: {{{SPLIT_BRAIN}: {{enabled: false}}}}}}")
         daemon.process.send_signal(signal.SIGHUP)
         self.notified("payments-pager", "resolved", alertname=SPLIT_BRAIN)
-        self.assertNotIn(f'"{SPLIT_BRAIN}"', daemon.get("/api/v1/rules").decode())
+        self.assertNotIn(f'"{SPLIT_BRAIN}"', daemon.get("/api/v1/rules"))
 
         # One member down is a warning. No leader is critical, and so is a failed probe, whose exit code would otherwise be 1.
         replica_server.stop()

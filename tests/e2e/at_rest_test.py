@@ -4,13 +4,13 @@ import glob
 import json
 import os
 import re
-import sys
 import tempfile
 import time
 import unittest
 
-from support.labs import until
-from support.measured import ROOT, Daemon
+from support.daemon import LocalDaemon
+from support.paths import ROOT
+from support.waiting import until
 
 
 def wake_ups(daemon):
@@ -25,7 +25,7 @@ class AtRest(unittest.TestCase):
         config = os.path.join(self.folder, "quorumwatch.yml")
         with open(config, "w", encoding="utf-8") as file:
             json.dump(configuration, file)
-        daemon = Daemon(self.folder, config)
+        daemon = LocalDaemon(self.folder, config)
         self.addCleanup(daemon.stop)
         return daemon
 

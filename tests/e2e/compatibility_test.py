@@ -6,7 +6,6 @@
 import datetime
 import gzip
 import json
-import os
 import re
 import shutil
 import subprocess

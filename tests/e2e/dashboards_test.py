@@ -15,9 +15,10 @@ import time
 import urllib.parse
 import urllib.request
 
-
+from e2e.demo_test import DEMO, SKIPPED, ended_within, log_of, output, started
 from support import dashboards
-from e2e.demo_test import DEMO, LAB, SKIPPED, ended_within, log_of, output, started, until
+from support.paths import LAB
+from support.waiting import until
 
 # What Grafana would put there for this demo, which is scraped each second and has run for some minutes.
 WINDOWS = {"__rate_interval": "15s", "__range": "3m", "__interval": "5s"}

@@ -12,7 +12,9 @@ import tempfile
 import time
 import urllib.parse
 import urllib.request
+
 from support.paths import DAEMON, LAB, ROOT
+from support.waiting import until
 
 DEMO = os.path.join(ROOT, "deploy", "demo")
 SKIPPED = 77
@@ -269,16 +271,6 @@ def value(prometheus, expression):
 def number(found):
     """A value as something that is true even when it is zero."""
     return None if found is None else (found,)
-
-
-def until(condition, seconds, what):
-    deadline = time.monotonic() + seconds
-    while True:
-        result = condition()
-        if result:
-            return result
-        assert time.monotonic() < deadline, f"waiting for {what}: not within {seconds} s"
-        time.sleep(0.1)
 
 
 def output(command):

@@ -5,7 +5,6 @@
 
 Other labs may run on this machine; what is found of them is printed too, and left alone here.
 """
-import json
 import os
 import re
 import shutil
@@ -15,7 +14,10 @@ import tempfile
 import time
 import unittest
 import urllib.request
-from support.paths import BUILD, DAEMON, ROOT
+
+from support import labs
+from support.daemon import LocalDaemon
+from support.paths import DAEMON
 
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
@@ -29,12 +31,10 @@ class Discover(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
 
     def lab(self, *words):
-        done = subprocess.run([os.path.join(ROOT, "tests/support/lab/lab"), "--dir", self.path("lab"), "--owner", str(os.getpid()), *words],
-                              capture_output=True, text=True, check=False, env={**os.environ, "QW_BUILD_DIR": BUILD})
-        if done.returncode == 77:
-            self.skipTest("Kafka's jars cannot be had here")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return json.loads(done.stdout) if done.stdout.strip() else {}
+        try:
+            return labs.lab(self.path("lab"), *words)
+        except labs.Unavailable:
+            return self.skipTest("Kafka's jars cannot be had here")
 
     def up(self, *words):
         self.lab("up", *words)
@@ -76,19 +76,9 @@ class Discover(unittest.TestCase):
 
     def start(self, name="quorumwatch.yml"):
         """The daemon with what was printed, and the address of its page."""
-        log = open(self.path("log"), "w+", encoding="utf-8")
-        self.addCleanup(log.close)
-        daemon = subprocess.Popen([DAEMON, "run", f"--config.file={self.path(name)}", "--web.listen-address=127.0.0.1:0"], stderr=log)
-        self.addCleanup(lambda: (daemon.kill(), daemon.wait()))
-        deadline = time.monotonic() + WITHIN
-        while True:
-            log.seek(0)
-            text = log.read()
-            found = re.search(r"listening.*?address=\"?([0-9.]+:[0-9]+)", text)
-            if found:
-                return f"http://{found[1]}/metrics"
-            self.assertLess(time.monotonic(), deadline, text)
-            time.sleep(0.02)
+        daemon = LocalDaemon(self.folder, self.path(name), stores=False)
+        self.addCleanup(daemon.stop)
+        return daemon.url + "/metrics"
 
     def everybody_answers(self, targets):
         """Until between two looks of the page every target has had a round, and no member of any was left unasked."""

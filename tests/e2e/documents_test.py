@@ -9,7 +9,6 @@ import re
 import sys
 import unittest
 
-
 from e2e.docs import kinds
 from e2e.docs.runner import NO_FOLDERS, Missing, Runner, read
 from support.paths import ROOT

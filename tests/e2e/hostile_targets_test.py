@@ -18,8 +18,11 @@ import tempfile
 import threading
 import time
 import unittest
-import urllib.request
+from pathlib import Path
+
+from support.daemon import LocalDaemon
 from support.paths import DAEMON
+from support.ports import free_port
 
 HEALTHY = 96
 SECONDS = float(os.environ.get("QW_HOSTILE_SECONDS", "20"))
@@ -80,16 +83,6 @@ def gigabyte(server, client):
         server.most_sent = max(server.most_sent, sent)
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
-
-
-def scrape(port):
-    with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=5) as reply:
-        return reply.read().decode()
-
-
 def values(page, name):
     """All values of a series name, with their label text."""
     found = re.findall(rf"^{name}(?:\{{(.*)\}})? (\S+)$", page, re.M)
@@ -113,39 +106,13 @@ def quantile(page, name, q):
     return low
 
 
-class Daemon:
-    def __init__(self, folder, config):
-        self.port = free_port()
-        path = os.path.join(folder, "quorumwatch.yml")
-        resolv = os.path.join(folder, "resolv.conf")
-        with open(path, "w") as out:
-            out.write(config)
-        with open(resolv, "w") as out:
-            out.write(f"nameserver {MUTE_RESOLVER}\n")
-        command = [os.path.abspath(DAEMON), "run", f"--config.file={path}", f"--web.listen-address=127.0.0.1:{self.port}"]
-        # A mount namespace of its own, so that the daemon asks a name server that never answers.
-        target = os.path.realpath("/etc/resolv.conf")
-        with open(os.path.join(folder, "log"), "w") as log:
-            self.process = subprocess.Popen(
-                ["unshare", "-m", "sh", "-c", f'mount --bind "{resolv}" "{target}" && exec "$@"', "sh", *command],
-                stderr=log)
-        deadline = time.monotonic() + 10
-        while True:
-            try:
-                scrape(self.port)
-                return
-            except OSError:
-                if time.monotonic() > deadline or self.process.poll() is not None:
-                    raise
-                time.sleep(0.02)
-
-    def peak_kib(self):
-        with open(f"/proc/{self.process.pid}/status") as status:
-            return int(re.search(r"VmHWM:\s+(\d+)", status.read()).group(1))
-
-    def stop(self):
-        self.process.terminate()
-        return self.process.wait(timeout=10)
+def start(folder, config):
+    path, resolv = Path(folder, "quorumwatch.yml"), Path(folder, "resolv.conf")
+    path.write_text(config)
+    resolv.write_text(f"nameserver {MUTE_RESOLVER}\n")
+    # A mount namespace of its own, so that the daemon asks a name server that never answers.
+    mount = f'mount --bind "{resolv}" "{os.path.realpath("/etc/resolv.conf")}" && exec "$@"'
+    return LocalDaemon(folder, path, program=["unshare", "-m", "sh", "-c", mount, "sh", DAEMON], stores=False)
 
 
 class HostileTargets(unittest.TestCase):
@@ -174,10 +141,10 @@ class HostileTargets(unittest.TestCase):
         with contextlib.ExitStack() as running:
             daemons = []
             for targets in ({}, bad):
-                daemons.append(Daemon(tempfile.mkdtemp(dir=self.folder), self.config(targets)))
+                daemons.append(start(tempfile.mkdtemp(dir=self.folder), self.config(targets)))
                 running.callback(lambda daemon=daemons[-1]: self.assertEqual(daemon.stop(), 0))
             time.sleep(SECONDS)
-            return [(scrape(daemon.port), daemon.peak_kib()) for daemon in daemons]
+            return [(daemon.get("/metrics", timeout=5), round(daemon.take_peak() * 1024)) for daemon in daemons]
 
     def test_the_other_96_are_unaffected(self):
         """Only the comparison of lateness is repeated: harm would show in every run, while a machine that stalls spoils one."""

@@ -14,9 +14,10 @@ import tempfile
 import time
 import urllib.parse
 
-
+from e2e.demo_test import DEMO, SKIPPED, ended_within, output, page_is_clean
 from support import dashboards
-from e2e.demo_test import DEMO, LAB, SKIPPED, ended_within, output, page_is_clean, until
+from support.paths import LAB
+from support.waiting import until
 
 ALERTS = ["QuorumwatchElectionStorm", "QuorumwatchLockCanaryFails", "QuorumwatchConsumerLagging", "QuorumwatchLeaderWithoutLock",
           "QuorumwatchEventsOutOfOrder"]

@@ -17,7 +17,8 @@ import unittest
 import urllib.request
 
 from support import labs
-from support.paths import BUILD, DAEMON, ROOT
+from support.paths import DAEMON
+from support.waiting import until
 
 # A file is looked at every 5 s; the rest is one round, and what a busy machine adds.
 SEEN_WITHIN = 10
@@ -96,13 +97,7 @@ class Members(unittest.TestCase):
         return sum(self.values("leader_elections_total").values())
 
     def until(self, condition, seconds, what):
-        deadline = time.monotonic() + seconds
-        while True:
-            result = condition()
-            if result:
-                return result
-            self.assertLess(time.monotonic(), deadline, f"{what}\n{self.log() if hasattr(self, 'log') else ''}")
-            time.sleep(0.1)
+        return until(condition, seconds, lambda: f"{what}\n{self.log() if hasattr(self, 'log') else ''}")
 
     def test_members_come_and_go_without_a_reload(self):
         one, two, three = self.members

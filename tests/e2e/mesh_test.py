@@ -15,7 +15,8 @@ import unittest
 import urllib.request
 
 from support import labs
-from support.paths import BUILD, DAEMON, ROOT
+from support.paths import BUILD, DAEMON
+from support.waiting import until
 
 NODES = ("node-1", "node-2", "node-3")
 DELAY_MS = 0.5
@@ -91,7 +92,7 @@ targets:
             return seen is expected
         return expected * 0.9 <= seen <= expected + 1
 
-    until = staticmethod(labs.until)
+    until = staticmethod(until)
 
     def healthy(self):
         return {(one, other): 2 * DELAY_MS for one in NODES for other in NODES if one != other}

@@ -6,14 +6,14 @@ import http.server
 import itertools
 import json
 import os
-import sys
 import tempfile
 import threading
 import unittest
 import urllib.parse
 
-from support.labs import until
-from support.measured import BUILD, Daemon
+from support.daemon import LocalDaemon
+from support.paths import BUILD
+from support.waiting import until
 
 PATIENCE = 240
 
@@ -88,7 +88,7 @@ class PastLimits(unittest.TestCase):
         with open(folder + "/quorumwatch.yml", "w", encoding="utf-8") as file:
             json.dump({"defaults": {"interval": "10s", "timeout": "10s"}, "targets": targets,
                        "rules": {"overrides": {"QuorumwatchMonitoringIncomplete": {"for": "1s"}}}}, file)
-        daemon = Daemon(folder, file.name, program=["prlimit", f"--data={256 << 20}", os.path.join(BUILD, "quorumwatch")])
+        daemon = LocalDaemon(folder, file.name, program=["prlimit", f"--data={256 << 20}", os.path.join(BUILD, "quorumwatch")])
         self.addCleanup(daemon.stop)
 
         def query(text):

@@ -18,7 +18,8 @@ import unittest
 import urllib.request
 
 from support import labs
-from support.paths import BUILD, DAEMON, ROOT
+from support.paths import BUILD, DAEMON
+from support.waiting import until
 
 NODES = [f"node-{number}" for number in range(1, 6)]
 TARGETS = [f"shop-{number}" for number in range(1, 9)]
@@ -176,7 +177,7 @@ alerting: {{watchdog: false, resend_interval: 2s}}
         return len(some) == len(others) and all(one[0] == other[0] and abs(began(one) - began(other)) < 0.05
                                                 for one, other in zip(some, others))
 
-    until = staticmethod(labs.until)
+    until = staticmethod(until)
 
     def settled(self, seconds=10 * INTERVAL):
         """All five agree, and all alerts fire."""

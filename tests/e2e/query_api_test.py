@@ -6,7 +6,6 @@
 import json
 import os
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
@@ -15,7 +14,9 @@ import unittest
 import urllib.error
 import urllib.parse
 import urllib.request
+
 from support.paths import DAEMON
+from support.ports import free_port
 
 SKIPPED = 77
 # One target that nobody answers: its probe_success is 0 for ever, on both sides.
@@ -31,11 +32,6 @@ scrape_configs:
     static_configs: [{{targets: ["127.0.0.1:{port}"]}}]
     metric_relabel_configs: [{{action: labeldrop, regex: job|instance}}]
 """
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
 
 
 def ask(port, path, parameters=(), post=False):

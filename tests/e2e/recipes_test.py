@@ -14,9 +14,9 @@ import sys
 import threading
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-
 from support.pasting import BLOCKS, Pasting
+
+HERE = pathlib.Path(__file__).resolve().parent
 
 
 def recorded(name, **changes):

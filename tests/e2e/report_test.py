@@ -18,7 +18,8 @@ import unittest
 import urllib.request
 
 from support import labs
-from support.paths import BUILD, DAEMON, ROOT
+from support.paths import BUILD, DAEMON
+from support.waiting import until
 
 INTERVAL = 1.0
 # A round may take as long as its time-out until it is told, and this machine may be busy.
@@ -84,13 +85,7 @@ class Report(unittest.TestCase):
         return None
 
     def until(self, condition, within, what):
-        deadline = time.monotonic() + within
-        while True:
-            result = condition()
-            if result:
-                return result
-            self.assertLess(time.monotonic(), deadline, f"{what}: {self.tail()}")
-            time.sleep(0.1)
+        return until(condition, within, lambda: f"{what}: {self.tail()}")
 
     def tail(self):
         with open(os.path.join(self.folder, "log")) as log:

@@ -13,11 +13,10 @@ import sys
 import tempfile
 import unittest
 
-
-from support import labs
-from support import runbook_pages
 from e2e import web_config_test
+from support import labs, runbook_pages
 from support.paths import BUILD, ROOT
+from support.waiting import until
 
 PAGES = runbook_pages.pages()
 PASSWORD = "hardened-password"
@@ -92,7 +91,7 @@ targets:
         cls.addClassCleanup(daemon.wait)
         cls.addClassCleanup(daemon.kill)
         cls.given["QUORUMWATCH_RELOAD"] = f"kill -HUP {daemon.pid}"
-        labs.until(lambda: cls.paste('curl -nfsS "$QUORUMWATCH_URL/-/ready"').returncode == 0, PATIENCE, (cls.home / "log").read_text)
+        until(lambda: cls.paste('curl -nfsS "$QUORUMWATCH_URL/-/ready"').returncode == 0, PATIENCE, (cls.home / "log").read_text)
 
     @classmethod
     def lab(cls, *words):
@@ -142,7 +141,7 @@ targets:
                                    "--web.listen-address=" + address, "--cluster.listen-address="], cwd=self.home, stderr=subprocess.DEVNULL)
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
-        labs.until(lambda: self.paste(f"curl -nf https://{address}/-/ready").returncode == 0, PATIENCE, "no Alertmanager")
+        until(lambda: self.paste(f"curl -nf https://{address}/-/ready").returncode == 0, PATIENCE, "no Alertmanager")
         silence = runbook_pages.read_page(os.path.join(runbook_pages.FOLDER, "VARIABLES.md")).blocks[-1].text.strip() + " --http.config.file=client.yml"
         for text in (*self.blocks_of("$ALERTMANAGER", "look"), silence):
             self.assertTrue(self.said(text, ALERTMANAGER_URL="https://" + address), text)
@@ -165,7 +164,7 @@ targets:
         for text in (*looks, *set(self.blocks_of("--election-type preferred", "fix"))):
             self.assertNotIn("Exception", self.said(text, **given), text)
         printed = self.repair("RetentionOvertakes", **given)
-        labs.until(lambda: "retention.ms=5184000000" in self.said("kafka-topics.sh $KAFKA --describe --topic own", **given), PATIENCE, printed)
+        until(lambda: "retention.ms=5184000000" in self.said("kafka-topics.sh $KAFKA --describe --topic own", **given), PATIENCE, printed)
 
     def test_repairs_leave_a_healthy_cluster_as_it_is(self):
         revision = json.loads(self.said("etcdctl put key old -w json; etcdctl put key new >/dev/null"))["header"]["revision"]
@@ -187,7 +186,7 @@ targets:
     def test_the_leader_goes_to_the_chosen_member_whoever_leads(self):
         for good in self.given["ETCDCTL_ENDPOINTS"].split(","):
             printed = self.repair("ElectionStorm", ETCD_GOOD=good)
-            labs.until(lambda good=good: self.said(ETCD_LEADER) == good, PATIENCE, printed)
+            until(lambda good=good: self.said(ETCD_LEADER) == good, PATIENCE, printed)
 
     def test_an_alarm_for_space_is_disarmed(self):
         self.said("""$ETCD_CURL "$ETCD_MEMBER/v3/maintenance/alarm" -d '{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": "1"}'""")
@@ -200,10 +199,10 @@ targets:
         self.addCleanup(self.wait_for_standby, "*")
         self.wait_for_standby("gone")
         self.paste("""psql "$PG_PRIMARY" -Xc "insert into lab values ('hangs')" >/dev/null 2>&1 &""")
-        labs.until(lambda: self.sql("select pid from pg_stat_activity where wait_event = 'SyncRep'"), PATIENCE, "no commit hangs")
+        until(lambda: self.sql("select pid from pg_stat_activity where wait_event = 'SyncRep'"), PATIENCE, "no commit hangs")
         printed = self.repair("CommitsHang")
         self.assertIn("gone", printed)
-        labs.until(lambda: self.sql("select line from lab") == "hangs", PATIENCE, printed)
+        until(lambda: self.sql("select line from lab") == "hangs", PATIENCE, printed)
 
     def sql(self, text):
         return self.said('psql "$PG_PRIMARY" -XAtc "$SQL"', SQL=text)
@@ -211,7 +210,7 @@ targets:
     def wait_for_standby(self, name):
         self.sql(f"alter system set synchronous_standby_names = '{name}'")
         self.sql("select pg_reload_conf()")
-        labs.until(lambda: self.sql("show synchronous_standby_names") == name, PATIENCE, "the setting is not loaded")
+        until(lambda: self.sql("show synchronous_standby_names") == name, PATIENCE, "the setting is not loaded")
 
     def test_retention_is_never_shortened(self):
         """With a stand-in for Kafka's tool; runbooks_test.py holds that the real one's answer is understood."""

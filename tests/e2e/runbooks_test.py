@@ -12,7 +12,6 @@ import sys
 import tempfile
 import time
 
-
 from e2e import demo_test
 from support import runbook_pages
 

@@ -20,7 +20,8 @@ import urllib.request
 
 from support import browser
 from support.labs import lab
-from support.paths import BUILD, ROOT
+from support.paths import BUILD
+from support.waiting import until
 
 SKIPPED = 77
 HOSTILE = "<img src=x onerror=alert(1)>"
@@ -135,16 +136,6 @@ def answers(url):
             return True
     except OSError:
         return False
-
-
-def until(condition, seconds, what):
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
-        result = condition()
-        if result:
-            return result
-        time.sleep(0.1)
-    raise AssertionError(f"{what}: not within {seconds} s")
 
 
 def no_complaints(page):

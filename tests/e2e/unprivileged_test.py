@@ -4,17 +4,18 @@ together with the setting that would allow it. And without a file: it watches it
 
     QW_BUILD_DIR=build/release tests/e2e/unprivileged_test.py
 """
-import json
 import os
 import re
 import shutil
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 import urllib.request
-from support.paths import BUILD, DAEMON, LAB, ROOT
+
+from support import labs
+from support.paths import DAEMON
+from support.waiting import until
 
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
@@ -64,10 +65,7 @@ class Unprivileged(unittest.TestCase):
         self.addCleanup(self.call, "down")
 
     def call(self, *words):
-        done = subprocess.run([LAB, "--dir", self.lab, "--owner", str(os.getpid()), *words], capture_output=True, text=True,
-                              check=False)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return json.loads(done.stdout) if done.stdout.strip() else {}
+        return labs.lab(self.lab, *words)
 
     def start(self, config, ping_groups=None, sandbox=()):
         """As nobody, in a namespace of its own, whose settings are a new machine's."""
@@ -101,10 +99,7 @@ class Unprivileged(unittest.TestCase):
         return out
 
     def until(self, condition, what):
-        deadline = time.monotonic() + 20
-        while not condition():
-            self.assertLess(time.monotonic(), deadline, f"{what}\n{self.log()}")
-            time.sleep(0.1)
+        until(condition, 20, lambda: f"{what}\n{self.log()}")
 
     def log(self):
         with open(os.path.join(self.lab, "daemon.log"), encoding="utf-8") as file:

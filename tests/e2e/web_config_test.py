@@ -10,12 +10,14 @@ import socket
 import ssl
 import subprocess
 import tempfile
-import time
 import unittest
 import urllib.error
 import urllib.request
 import warnings
+
 from support.paths import DAEMON
+from support.ports import free_port
+from support.waiting import until
 
 with warnings.catch_warnings():
     warnings.simplefilter("ignore", DeprecationWarning)
@@ -25,11 +27,6 @@ with warnings.catch_warnings():
 
 def bcrypt(password):
     return crypt.crypt(password, crypt.mksalt(crypt.METHOD_BLOWFISH, rounds=16))
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
 
 
 class WebConfig(unittest.TestCase):
@@ -63,10 +60,7 @@ class WebConfig(unittest.TestCase):
                       f"basic_auth_users: {{watcher: '{bcrypt(password)}'}}\n")
 
     def until(self, holds):
-        deadline = time.monotonic() + 10
-        while not holds():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.02)
+        until(holds, 10, "the daemon to reach the expected state", pause=0.02)
 
     def status(self, password=None, path="/metrics"):
         """The status of a GET; 0 when there is no HTTP reply."""

@@ -8,9 +8,11 @@ import shutil
 import socket
 import subprocess
 import tempfile
-import time
 import unittest
+
 from support.paths import DAEMON
+from support.ports import free_port
+from support.waiting import until
 
 SECRET = "hunter2"
 TARGET = "  - {system: redis, name: a, members: [127.0.0.1]"
@@ -92,11 +94,6 @@ WRONG = [
 ]
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
-
-
 class Folder(unittest.TestCase):
     """The files that the configurations name."""
 
@@ -162,14 +159,7 @@ class Refusals(Folder):
     def serve(self, port, *command):
         server = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.folder)
         self.addCleanup(lambda: (server.kill(), server.wait()))
-        deadline = time.monotonic() + 10
-        while True:
-            try:
-                socket.create_connection(("127.0.0.1", port), 1).close()
-                return
-            except OSError:
-                self.assertLess(time.monotonic(), deadline)
-                time.sleep(0.02)
+        until(lambda: socket.create_connection(("127.0.0.1", port), 1), 10, f"{command[0]} to listen", pause=0.02, ignoring=OSError).close()
 
     def refusal(self, target):
         file = self.write("q.yml", f"targets: [{{name: a, timeout: 1s, {target}}}]\n")

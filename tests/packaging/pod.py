@@ -10,17 +10,12 @@ import urllib.error
 import urllib.request
 
 from support.packaging import rendering as r
+from support.ports import free_port
 
 # What the Secrets and ConfigMaps hold that are not ours.
 FOREIGN = {"etcd-client": ("ca.crt", "tls.crt", "tls.key"), "redis": ("password",), "orders-ca": ("ca.crt",), "web": ("web-config.yml",)}
 # What the kubelet says of the Pod.
 FIELDS = {"metadata.name": "quorumwatch-x7k2p", "spec.nodeName": "node-1", "status.podIP": "10.1.2.3"}
-
-
-def free_port(kind):
-    with socket.socket(socket.AF_INET, kind) as one:
-        one.bind(("127.0.0.1", 0))
-        return one.getsockname()[1]
 
 
 class Pod:

@@ -1,11 +1,9 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """One fault, one page: the recordings of tests/support/multi_host, replayed through the built-in rules."""
 import json
-import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
 

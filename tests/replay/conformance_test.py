@@ -4,10 +4,7 @@ import argparse
 import sys
 from pathlib import Path
 
-from support.conformance import cell
-from support.conformance import columns
-from support.conformance import replaying
-from support.conformance import scenarios
+from support.conformance import cell, columns, replaying, scenarios
 
 
 def show(recorded):

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+
 from support.paths import BUILD, ROOT
 
 FOLDER = os.path.join(ROOT, "dashboards", "grafana")

@@ -9,6 +9,7 @@ import os
 import resource
 import sys
 import time
+
 from support.paths import ROOT
 
 STARTED = time.time()

@@ -8,11 +8,11 @@ import re
 import shutil
 import struct
 import subprocess
-import sys
 import time
 import urllib.request
-from support.paths import BUILD, ROOT
 
+from support.labs import lab
+from support.paths import ROOT
 
 # What a Prometheus asks with.
 AS_PROMETHEUS = {"Accept": "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5", "Accept-Encoding": "gzip"}
@@ -100,43 +100,6 @@ class Program:
         except subprocess.TimeoutExpired:
             self.process.kill()
             return self.process.wait()
-
-
-class Daemon(Program):
-    def __init__(self, folder, config, *flags, program=None, env=None):
-        """`program`: the words that start it, where those are not just the build's."""
-        log = os.path.join(folder, "quorumwatch.log")
-        super().__init__([*(program or [os.path.join(BUILD, "quorumwatch")]), "run", "--config.file=" + config,
-                          "--web.listen-address=127.0.0.1:0", "--storage.path=" + folder, *flags], log, env)
-        deadline = time.monotonic() + 60
-        while time.monotonic() < deadline:
-            with open(log, encoding="utf-8") as file:
-                found = re.findall(r"listening.*?(127\.0\.0\.1:\d+)", file.read())
-            if found:
-                self.url = "http://" + found[-1]
-                return
-            if self.process.poll() is not None:
-                break
-            time.sleep(0.05)
-        with open(log, encoding="utf-8") as file:
-            raise SystemExit("the daemon does not listen: " + file.read()[-2000:])
-
-    def get(self, path, timeout=30, method="GET"):
-        with urllib.request.urlopen(urllib.request.Request(self.url + path, method=method), timeout=timeout) as reply:
-            return reply.read()
-
-    def metric(self, name):
-        """The sum over its series."""
-        found = re.findall(rf"^{name}(?:{{[^\n]*}})? (\S+)$", self.get("/metrics").decode(), re.M)
-        return sum(map(float, found))
-
-
-def lab(folder, *words):
-    command = [os.path.join(ROOT, "tests/support/lab/lab"), "--dir", folder, "--owner", str(os.getpid()), *words]
-    done = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
-    if done.returncode != 0:
-        sys.exit(done.returncode)
-    return json.loads(done.stdout) if done.stdout.strip() else {}
 
 
 class Servers(contextlib.ExitStack):

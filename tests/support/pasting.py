@@ -6,12 +6,12 @@ import re
 import shutil
 import subprocess
 import tempfile
-import time
 import unittest
-import urllib.request
 
-from support import blocks
-from support.paths import BUILD, DAEMON, ROOT
+from support import blocks, labs
+from support.daemon import LocalDaemon
+from support.paths import DAEMON, ROOT
+from support.waiting import until
 
 SYSTEM_PAGES = sorted(page for folder in ("systems/*", "network/*", "host") for page in glob.glob(f"probes/{folder}/README.md", root_dir=ROOT))
 ALL_BLOCKS = [block for page in ("docs/accounts.md", *SYSTEM_PAGES) for block in blocks.of(os.path.join(ROOT, page), page)]
@@ -35,13 +35,13 @@ class Pasting(unittest.TestCase):
     # The lab.
 
     def lab(self, *words, skip=None):
-        done = subprocess.run([os.path.join(ROOT, "tests/support/lab/lab"), "--dir", self.path("lab"), "--owner", str(os.getpid()), *words],
-                              capture_output=True, text=True, check=False, env={**os.environ, "QW_BUILD_DIR": BUILD})
-        if done.returncode == 77 and skip and os.environ.get("CI") != "true":
-            print(f"NOT TESTED: {skip}")
-            self.skipTest(skip)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return json.loads(done.stdout) if done.stdout.strip() else {}
+        try:
+            return labs.lab(self.path("lab"), *words)
+        except labs.Unavailable:
+            if not skip or os.environ.get("CI") == "true":
+                raise
+        print(f"NOT TESTED: {skip}")
+        return self.skipTest(skip)
 
     def up(self, system, *options, skip=None):
         """The nodes by name."""
@@ -79,43 +79,22 @@ class Pasting(unittest.TestCase):
 
     def until(self, condition, what, prefix=()):
         """The first round of which this holds."""
-        deadline = time.monotonic() + WITHIN
-        while True:
-            last = self.once(prefix)
-            if condition(last):
-                return last
-            self.assertLess(time.monotonic(), deadline, f"{what}\n{json.dumps(last.all, indent=1)}")
-            time.sleep(0.1)
+        rounds = []
+        until(lambda: rounds.append(self.once(prefix)) or condition(rounds[-1]), WITHIN, lambda: f"{what}\n{json.dumps(rounds[-1].all, indent=1)}")
+        return rounds[-1]
 
     def all_answered(self, prefix=()):
         return self.until(lambda one: one.success and not one.reasons, "everybody to answer", prefix)
 
     def start(self):
-        """The daemon with the printed configuration, and the address of its page."""
-        log = open(self.path("log"), "w+", encoding="utf-8")
-        self.addCleanup(log.close)
-        daemon = subprocess.Popen([self.daemon, "run", "--config.file=quorumwatch.yml", "--web.listen-address=127.0.0.1:0"], cwd=self.folder,
-                                  stderr=log)
-        self.addCleanup(lambda: (daemon.kill(), daemon.wait()))
-        deadline = time.monotonic() + WITHIN
-        while True:
-            log.seek(0)
-            text = log.read()
-            found = re.search(r"listening.*?address=\"?([0-9.]+:[0-9]+)", text)
-            if found:
-                return f"http://{found[1]}/metrics"
-            self.assertLess(time.monotonic(), deadline, text)
-            time.sleep(0.02)
+        """The daemon with the printed configuration."""
+        daemon = LocalDaemon(self.folder, "quorumwatch.yml", program=["env", "-C", self.folder, self.daemon], stores=False)
+        self.addCleanup(daemon.stop)
+        return daemon
 
-    def until_page(self, url, pattern, what):
-        deadline = time.monotonic() + WITHIN
-        while True:
-            with urllib.request.urlopen(url, timeout=5) as reply:
-                text = reply.read().decode()
-            if re.search(pattern, text):
-                return
-            self.assertLess(time.monotonic(), deadline, f"{what}\n" + "\n".join(re.findall(r"(?m)^quorumwatch_kafka_canary.*$", text)))
-            time.sleep(0.1)
+    def until_page(self, daemon, pattern, what):
+        until(lambda: re.search(pattern, daemon.get("/metrics")), WITHIN,
+              lambda: f"{what}\n" + "\n".join(re.findall(r"(?m)^quorumwatch_kafka_canary.*$", daemon.get("/metrics"))))
 
 
 class Round:

@@ -2,11 +2,12 @@
 import http.client
 import os
 import shutil
-import socket
 import struct
 import subprocess
 import tempfile
 import time
+
+from support.ports import free_port
 
 START_SECONDS = 30
 STALE = "stale"  # in place of a value: the series ends here
@@ -56,9 +57,7 @@ class Server:
         self.folder = tempfile.mkdtemp(prefix="qw-prometheus-")
         with open(os.path.join(self.folder, "config.yml"), "w", encoding="utf-8") as file:
             file.write(config)
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            self.port = probe.getsockname()[1]
+        self.port = free_port()
         # One block for all times, so that samples of any age are taken.
         self.process = subprocess.Popen(
             [binary, f"--config.file={self.folder}/config.yml", f"--storage.tsdb.path={self.folder}/data",

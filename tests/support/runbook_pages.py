@@ -4,6 +4,7 @@ import dataclasses
 import glob
 import os
 import re
+
 from support.paths import ROOT
 
 FOLDER = os.path.join(ROOT, "dashboards", "runbooks")

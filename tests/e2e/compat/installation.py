@@ -12,9 +12,10 @@ import sys
 import tempfile
 import urllib.request
 
-HERE = pathlib.Path(__file__).resolve().parent
-from support.labs import until
 from support.paths import DAEMON
+from support.waiting import until
+
+HERE = pathlib.Path(__file__).resolve().parent
 
 PATIENCE = 60  # seconds
 STORED_EVENTS = 3  # entries of the Redis stream that the stored bookmark has passed
@@ -38,11 +39,7 @@ def request(url, body=None, method=None, headers=None, tls=None):
 
 
 def wait_until_served(url, **options):
-    def served():
-        with contextlib.suppress(OSError):
-            return request(url, **options)
-
-    until(served, PATIENCE, f"{url} is not served")
+    until(lambda: request(url, **options), PATIENCE, f"{url} is not served", ignoring=OSError)
 
 
 def total(metrics, series):

@@ -9,7 +9,7 @@ class Run:
 
 
 @dataclasses.dataclass
-class Daemon:
+class Serve:
     """Runs until it is stopped; good once it is ready."""
 
 
@@ -112,7 +112,7 @@ BLOCKS = [
 
 # (how the command begins, what becomes of it). The first that fits; a command that no line fits fails the test.
 COMMANDS = [
-    (r"quorumwatch run\b", Daemon()),
+    (r"quorumwatch run\b", Serve()),
     # What it finds here is no configuration for the commands that follow.
     (r"quorumwatch discover >quorumwatch.yml$", Instead("quorumwatch", [(r">.*", "")])),
     (r"quorumwatch (check|once|discover|rules|check-rules|test-rules|explain|report|metrics|probes|reference|routes|man|completion|--version|--help)\b", Run()),

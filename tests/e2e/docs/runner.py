@@ -7,8 +7,8 @@ import subprocess
 import tempfile
 import time
 
-from support import blocks
 from e2e.docs import kinds
+from support import blocks
 from support.paths import BUILD, DAEMON, ROOT
 
 NO_FOLDERS = {"build", ".cache", ".git", "node_modules", "__pycache__"}
@@ -176,7 +176,7 @@ class Runner:
             return self.elsewhere(kind)
         if isinstance(kind, kinds.ByHand):
             return self.by_hand(command)
-        if isinstance(kind, kinds.Daemon):
+        if isinstance(kind, kinds.Serve):
             return self.daemon(command)
         if isinstance(kind, kinds.Instead):
             return self.instead(command, kind)

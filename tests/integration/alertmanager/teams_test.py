@@ -3,13 +3,16 @@
 import http.server
 import json
 import signal
-import socket
 import subprocess
 import threading
 import time
 import urllib.request
 
-from support.watching import PATIENCE, ROOT, Watching, ask, main, until
+from support.lab.qwlab import ask
+from support.paths import ROOT
+from support.ports import free_port
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
 
 MINUTE, HOUR = 60, 3600
 DAEMON = """
@@ -53,8 +56,7 @@ receivers:
 
 
 def free_address():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return f"127.0.0.1:{listener.getsockname()[1]}"
+    return f"127.0.0.1:{free_port()}"
 
 
 class Teams(Watching):

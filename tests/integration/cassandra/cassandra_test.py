@@ -4,7 +4,10 @@ import functools
 import os
 import unittest
 
-from support.watching import PATIENCE, Watching, ask, cassandra, main, printed, until
+from support.lab.qwlab import ask, cassandra
+from support.pasting import printed
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
 
 
 class Cassandra(Watching):

@@ -1,6 +1,7 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Web servers that answer as nodes of CockroachDB 19.2 do: the lab has no such server."""
-from support.watching import Watching, main, printed
+from support.pasting import printed
+from support.watching import Watching, main
 
 
 class Cockroachdb(Watching):

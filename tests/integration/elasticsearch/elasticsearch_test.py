@@ -3,13 +3,13 @@
 import os
 import shutil
 import signal
-import sys
 import unittest
 
-from support.watching import PATIENCE, ROOT, Watching, ask, main, printed, until
-
 from support import runbook_pages
-from support.lab.qwlab import elasticsearch, opensearch
+from support.lab.qwlab import ask, elasticsearch, opensearch
+from support.pasting import printed
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
 
 deep = unittest.skipUnless(os.environ.get("QW_DEEP"), "takes minutes; tests/run deep runs it")
 

@@ -5,7 +5,8 @@ import os
 import signal
 import urllib.request
 
-from support.watching import BLOCKS, Watching, main, printed
+from support.pasting import BLOCKS, printed
+from support.watching import Watching, main
 
 # The check logs in and asks, in PostgreSQL's protocol.
 LOGIN = b"\0\3\0\0user\0monitor\0database\0postgres\0\0"

@@ -6,7 +6,9 @@ import subprocess
 
 import confluent_kafka
 import confluent_kafka.admin
-from support.watching import Watching, main, printed
+
+from support.pasting import printed
+from support.watching import Watching, main
 
 FAULTS = {"out_of_order": 1234, "missing": 23, "duplicated": 847, "id_collisions": 12}
 STREAMS, LENGTH = 100, 1000

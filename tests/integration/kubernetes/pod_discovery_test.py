@@ -11,16 +11,18 @@ import shutil
 import signal
 import ssl
 import subprocess
-import sys
 import time
 import unittest
 
-from support.watching import PATIENCE, ROOT, Daemon, Watching, main, until
+import yaml
 
 from support import blocks
-from support.packaging import rendering
-import yaml
+from support.daemon import Daemon
 from support.lab.qwlab import kubernetes
+from support.packaging import rendering
+from support.paths import ROOT
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
 
 RECIPES = {block.info.split()[-1]: block.text for block in blocks.of(os.path.join(ROOT, "docs/discovery.md"), "docs/discovery.md")}
 PODS = "/api/v1/namespaces/shop/pods"

@@ -17,11 +17,14 @@ import unittest
 
 from integration.managed import cloud_gateways
 from integration.managed.cloud_identity import CLIENT_ID, REGION, ROLE, Identity, unsecured_jwt
-from support.watching import PATIENCE, ROOT, Daemon, Round, main, until
+from support.watching import main
 
 # isort: split
-from support.pasting import DAEMON
+from support.daemon import Daemon
 from support.lab.qwlab import certificates, kafka
+from support.pasting import Round
+from support.paths import DAEMON, ROOT
+from support.waiting import PATIENCE, until
 
 RENEWALS = 10 if os.environ.get("QW_DEEP") else 3
 TLS = "tls: {ca_file: certs/ca.crt}"

@@ -3,9 +3,9 @@ import json
 import shutil
 from pathlib import Path
 
-from support.watching import PATIENCE, Watching, ask, until
-
-from support.lab.qwlab import mongodb
+from support.lab.qwlab import ask, mongodb
+from support.waiting import PATIENCE, until
+from support.watching import Watching
 
 # The primary notices within this time that it is cut off. A shorter timeout causes elections on a busy machine.
 ELECTION_TIMEOUT = ("--election-timeout", "4000")
@@ -13,16 +13,7 @@ ELECTION_TIMEOUT = ("--election-timeout", "4000")
 
 def eventually(action, what):
     """The first true result. A server that refuses is tried again."""
-    refusals = [""]
-
-    def attempt():
-        try:
-            return action()
-        except ask.NotReady as refusal:
-            refusals.append(str(refusal))
-            return None
-
-    return until(attempt, PATIENCE, lambda: f"{what}: {refusals[-1]}")
+    return until(action, PATIENCE, what, ignoring=ask.NotReady)
 
 
 class MongoCluster(Watching):

@@ -3,16 +3,14 @@
 import os
 import socketserver
 import struct
-import sys
 import threading
 import unittest
 
 from integration.mongodb.mongodb_cluster import ELECTION_TIMEOUT, MongoCluster, eventually, of
-from support.watching import BLOCKS, ROOT, ask, main, printed
-
-from support.lab.qwlab import mongodb, mongodb_wire
-
 from support import runbook_pages
+from support.lab.qwlab import ask, mongodb, mongodb_wire
+from support.pasting import BLOCKS, printed
+from support.watching import main
 
 deep = unittest.skipUnless(os.environ.get("QW_DEEP"), "takes minutes; tests/run deep runs it")
 

@@ -4,7 +4,11 @@ import json
 import subprocess
 import urllib.request
 
-from support.watching import PATIENCE, ROOT, Watching, ask, dashboards, main, until
+from support import dashboards
+from support.lab.qwlab import ask
+from support.paths import ROOT
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
 
 PROMETHEUS = """
 global: {{scrape_interval: 1s, evaluation_interval: 1s}}

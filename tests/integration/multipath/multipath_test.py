@@ -5,7 +5,8 @@ import socketserver
 import struct
 import threading
 
-from support.watching import Watching, main, printed
+from support.pasting import printed
+from support.watching import Watching, main
 
 READY, GHOST, FAULTY, PENDING = ("active", "ready"), ("active", "ghost"), ("failed", "faulty"), ("active", "i/o pending")
 

@@ -5,7 +5,9 @@ import re
 from pathlib import Path
 
 from integration.mysql.mysql_cluster import WRITE, MysqlCluster, sql
-from support.watching import PATIENCE, ask, main, until
+from support.lab.qwlab import ask
+from support.waiting import PATIENCE, until
+from support.watching import main
 
 
 class Galera(MysqlCluster):

@@ -3,7 +3,9 @@
 import subprocess
 from pathlib import Path
 
-from support.watching import PATIENCE, Watching, ask, main, mysql, until
+from support.lab.qwlab import ask, mysql
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
 
 sql = mysql.sql
 SESSIONS = "SELECT count(*) FROM information_schema.processlist WHERE user = 'quorumwatch'"

@@ -4,7 +4,8 @@ import os
 import socket
 
 from integration.mysql.mysql_cluster import WRITE, MysqlCluster, sql
-from support.watching import main, mysql
+from support.lab.qwlab import mysql
+from support.watching import main
 
 # A multiple of three, so that the first server is the source again.
 SWITCH_OVERS = max(15, int(os.environ.get("QW_HANDOVERS") or 0) // 3 * 3)

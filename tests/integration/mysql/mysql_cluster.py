@@ -1,7 +1,9 @@
 """What the set-ups of MariaDB, Galera and MySQL share."""
 from concurrent.futures import ThreadPoolExecutor
 
-from support.watching import Watching, mysql, printed
+from support.lab.qwlab import mysql
+from support.pasting import printed
+from support.watching import Watching
 
 sql = mysql.sql
 WRITE = "INSERT INTO lab.t VALUES ();"

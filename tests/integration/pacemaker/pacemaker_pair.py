@@ -1,5 +1,6 @@
 """Two nodes of Pacemaker, each with a daemon that has read-only access."""
-from support.watching import Watching, printed
+from support.pasting import printed
+from support.watching import Watching
 
 READER = ["setpriv", "--reuid", "nobody", "--regid", "nogroup", "--groups", "haclient", "--no-new-privs"]
 

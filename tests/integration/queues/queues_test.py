@@ -3,7 +3,11 @@
 import os
 import subprocess
 
-from support.watching import PATIENCE, ROOT, Watching, ask, main, printed, until
+from support.lab.qwlab import ask
+from support.pasting import printed
+from support.paths import ROOT
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
 
 CLIENT = os.path.join(ROOT, "tests/support/lab/queue-client")
 WINDOW = "consumer_window: 10s"

@@ -5,7 +5,10 @@ QW_REDIS_BINARY selects another Redis or Valkey."""
 import json
 import time
 
-from support.watching import PATIENCE, Watching, ask, main, printed, until
+from support.lab.qwlab import ask
+from support.pasting import printed
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
 
 TASKS = """
 import celery

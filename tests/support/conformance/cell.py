@@ -5,6 +5,7 @@ import re
 import urllib.parse
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+
 from support.paths import ROOT
 
 RECORDINGS = Path(ROOT, "tests/replay/conformance")

@@ -10,7 +10,7 @@ from datetime import datetime
 
 from support.conformance import replaying
 from support.conformance.column import wait
-from support.watching import Daemon
+from support.daemon import Daemon
 
 INTERVAL = 2
 
@@ -43,8 +43,7 @@ class CellDaemon(Daemon):
         self.column.run(self.name, *prefix, self.column.daemon, "run", f"--config.file={self.config}", f"--storage.path={self.storage}",
                         f"--web.listen-address=0.0.0.0:{self.port}", at=host)
         self.address = self.column.address(self.name)
-        self.url = f"http://{self.address}:{self.port}"
-        wait(self._is_ready, "the daemon to be ready", pause=0.1)
+        super().__init__(self.address, self.port)
         self.pid = self.column.listener(self.name, self.port)
 
     def stop(self):

@@ -6,12 +6,15 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import threading
 import time
 from pathlib import Path
 
-from support.watching import PATIENCE, ROOT, Round, Watching, ask
+from support.lab.qwlab import ask
+from support.pasting import Round
+from support.paths import ROOT
+from support.waiting import PATIENCE, until
+from support.watching import Watching
 
 QUEUE_CLIENT = os.path.join(ROOT, "tests/support/lab/queue-client")
 _TLS_PORT = 8443
@@ -19,16 +22,7 @@ _TLS_PORT = 8443
 
 def wait(condition, what, pause=1.0):
     """The first true result. A server that refuses counts as false. Polls slowly, because all columns run side by side."""
-    deadline, refusal = time.monotonic() + PATIENCE, ""
-    while True:
-        try:
-            if result := condition():
-                return result
-        except ask.NotReady as problem:
-            refusal = f": {problem}"
-        if time.monotonic() > deadline:
-            raise AssertionError(f"timed out waiting for {what() if callable(what) else what}{refusal}")
-        time.sleep(pause)
+    return until(condition, PATIENCE, what, pause=pause, ignoring=ask.NotReady)
 
 
 @contextlib.contextmanager

@@ -5,11 +5,10 @@ import re
 import time
 from pathlib import Path
 
-from support.conformance import replaying
-from support.conformance import scenarios
+from support.conformance import replaying, scenarios
 from support.conformance.cell import Cell
-from support.conformance.column import repeating, wait
 from support.conformance.cell_daemon import INTERVAL, CellDaemon
+from support.conformance.column import repeating, wait
 
 HANG_SECONDS = int(os.environ.get("QW_HANG_SECONDS") or 0)
 MAX_CONNECTIONS = 3

@@ -2,7 +2,6 @@
 import bisect
 import json
 import math
-import os
 import re
 import subprocess
 import tempfile
@@ -11,6 +10,7 @@ from datetime import datetime
 from pathlib import Path
 
 import yaml
+
 from support.paths import DAEMON, ROOT
 
 RULES = {rule["alert"]: rule for file in sorted(Path(ROOT).glob("dashboards/alerts/*.rules.yml"))

@@ -7,7 +7,7 @@ namespace qw::test {
 /// full.
 inline constexpr bool kSanitized = __has_feature(address_sanitizer) || __has_feature(thread_sanitizer);
 
-/// The same applies to the unoptimised and emulated builds of tests/deep/platforms.
+/// The same applies to every unoptimised build.
 #ifdef QW_SLOW_BUILD
 inline constexpr bool kSlow = true;
 #else

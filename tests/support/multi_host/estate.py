@@ -5,14 +5,15 @@ import pathlib
 import socket
 import struct
 import subprocess
-import sys
 import threading
 import urllib.request
 
+from support.lab.qwlab import ask
+from support.labs import lab
+from support.waiting import until
+
 _HERE = pathlib.Path(__file__).resolve().parent
 
-from support.labs import lab, until
-from support.lab.qwlab import ask
 
 MACHINES = ("node-1", "node-2", "node-3")
 # The hosts that run a daemon, and the port of their Alertmanager.

@@ -4,12 +4,12 @@ import http.server
 import json
 import os
 import subprocess
-import sys
 import tempfile
 import threading
 
-from support.labs import lab, until
+from support.labs import lab
 from support.paths import ROOT
+from support.waiting import until
 
 PATIENCE = int(os.environ.get("QW_PATIENCE") or 120)
 NOBODY = 65534

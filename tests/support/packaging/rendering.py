@@ -7,6 +7,7 @@ import subprocess
 import sys
 
 import yaml
+
 from support.paths import ROOT
 
 CHART = os.path.join(ROOT, "deploy/helm/quorumwatch")

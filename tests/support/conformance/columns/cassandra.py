@@ -1,5 +1,5 @@
 from support.conformance.column import Column, wait
-from support.watching import cassandra
+from support.lab.qwlab import cassandra
 
 
 class Cassandra(Column):

@@ -1,6 +1,7 @@
 import socket
 
-from support.conformance.column import ROOT, Column
+from support.conformance.column import Column
+from support.paths import ROOT
 
 
 class Certificates(Column):

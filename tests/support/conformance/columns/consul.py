@@ -1,7 +1,8 @@
 import json
 import urllib.request
 
-from support.conformance.column import Column, ask, wait
+from support.conformance.column import Column, wait
+from support.lab.qwlab import ask
 from support.lab.qwlab.consul import TOKEN
 
 

@@ -2,7 +2,8 @@ import re
 import subprocess
 import urllib.request
 
-from support.conformance.column import Column, ask, wait
+from support.conformance.column import Column, wait
+from support.lab.qwlab import ask
 
 
 class Etcd(Column):

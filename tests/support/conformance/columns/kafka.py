@@ -1,7 +1,8 @@
 import contextlib
 import os
 
-from support.conformance.column import ROOT, Column
+from support.conformance.column import Column
+from support.paths import ROOT
 
 
 class Kafka(Column):

@@ -1,5 +1,5 @@
 from support.conformance.column import Column, wait
-from support.watching import mysql
+from support.lab.qwlab import mysql
 
 WRITE = "INSERT INTO lab.t VALUES ();"
 

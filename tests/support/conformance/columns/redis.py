@@ -1,4 +1,5 @@
-from support.conformance.column import Column, QueueColumn, ask, wait
+from support.conformance.column import Column, QueueColumn, wait
+from support.lab.qwlab import ask
 
 
 class _Redis(Column):

@@ -1,4 +1,5 @@
-from support.conformance.column import QueueColumn, ask, wait
+from support.conformance.column import QueueColumn, wait
+from support.lab.qwlab import ask
 
 
 class Temporal(QueueColumn):

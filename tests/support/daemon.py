@@ -1,0 +1,111 @@
+"""The daemon under test."""
+import html
+import json
+import os
+import re
+import urllib.parse
+import urllib.request
+from pathlib import Path
+
+from support.measured import Program
+from support.paths import DAEMON
+from support.waiting import PATIENCE, until
+
+# The alerts that every set-up may raise, and why.
+_ALWAYS_ALLOWED = {"Watchdog": "it always fires",
+                   **dict.fromkeys(("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow"), "other tests share the CPU")}
+
+
+class Daemon:
+    """The HTTP API of a daemon that is running. Queries leave out the prefix, as in `q_leaders`, and so do the names of alerts."""
+
+    def __init__(self, address, port=10979):
+        self.url = f"http://{address}:{port}"
+        until(lambda: self.get("/-/ready"), PATIENCE, "the daemon to be ready", ignoring=OSError)
+
+    def get(self, path, timeout=30, method="GET"):
+        with urllib.request.urlopen(urllib.request.Request(self.url + path, method=method), timeout=timeout) as reply:
+            return reply.read().decode()
+
+    def metric(self, name):
+        """The sum over its series on /metrics."""
+        return sum(map(float, re.findall(rf"^{name}(?:{{[^\n]*}})? (\S+)$", self.get("/metrics"), re.M)))
+
+    def values(self, query):
+        asked = urllib.parse.urlencode({"query": re.sub(r"\bq_", "quorumwatch_", query)})
+        return sorted(float(one["value"][1]) for one in json.loads(self.get("/api/v1/query?" + asked))["data"]["result"])
+
+    def page(self):
+        body = re.sub(r"(?s)<(style|script).*?</\1>", "", self.get("/"))
+        return " ".join(html.unescape(re.sub(r"<[^>]*>", " ", body)).split())
+
+    def shows(self, query, *values):
+        until(lambda: self.values(query) == sorted(values), PATIENCE, lambda: f"{query} is {self.values(query)}, not {values}\n{self.page()[:3000]}")
+
+    def says(self, words):
+        until(lambda: re.search(words, self.page()), PATIENCE, lambda: f"the page does not say {words}\n{self.page()[:3000]}")
+
+    def alerts(self, name=None):
+        """Those that are pending or firing."""
+        return [one for one in json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
+                if name is None or one["labels"]["alertname"] == "Quorumwatch" + name]
+
+    def raises(self, name, mentioning=""):
+        """Waits until the alert is pending or firing, with this in its description. The rule tests prove its `for:` period."""
+        until(lambda: any(mentioning in one["annotations"]["description"] for one in self.alerts(name)), PATIENCE,
+              lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}")
+
+    def resolves(self, **allowed):
+        """Waits until no alert is pending or firing, before and after a whole round. `allowed`: exceptions, each with its reason.
+
+        An alert that is pending for a moment, as after one slow reply, never fires; one that stays pending would, and fails the test."""
+        def active():
+            ignored = allowed | _ALWAYS_ALLOWED
+            if not self.values("q_member_up == 0"):
+                ignored["MemberUnanswered"] = "it stays pending for two minutes after the member is back, which is less than its `for:` period"
+            return [one["labels"] for one in self.alerts() if one["labels"]["alertname"].removeprefix("Quorumwatch") not in ignored]
+
+        def stays_quiet():
+            if active():
+                return False
+            self.rounds(2)
+            return not active()
+
+        until(stays_quiet, PATIENCE, lambda: f"pending or firing: {active()}\n{self.page()[:3000]}")
+
+    def is_quiet(self, **allowed):
+        """The end of a healthy phase: no alert has fired so far, and none is pending."""
+        self.resolves(**allowed)
+        if fired := self.fired() - set(allowed):
+            raise AssertionError(f"fired: {fired}\n{self.page()[:3000]}")
+
+    def fired(self):
+        """All that have fired since it started."""
+        events = json.loads(self.get("/api/v1/journal?kind=alert&limit=1000"))["data"]["events"]
+        return {re.search(r"Quorumwatch(\w+)", one["subject"])[1] for one in events if one["what"] == "firing"} - set(_ALWAYS_ALLOWED)
+
+    def rounds(self, count):
+        query = "min(q_probe_rounds_total)"
+        first, = until(lambda: self.values(query), PATIENCE, "a round")
+        until(lambda: self.values(query) >= [first + count], PATIENCE, f"{count} rounds")
+
+
+class LocalDaemon(Daemon, Program):
+    """A daemon that is a child of the test and listens on loopback. Its log and its storage are in `folder`."""
+
+    def __init__(self, folder, config, *flags, program=(DAEMON,), env=None, stores=True):
+        """`program` is the command that starts it."""
+        storage = [f"--storage.path={folder}"] if stores else []
+        log = Path(folder, "quorumwatch.log")
+        # An earlier daemon's address may be in the same log.
+        earlier = os.path.getsize(log) if log.exists() else 0
+        Program.__init__(self, [*program, "run", f"--config.file={config}", "--web.listen-address=127.0.0.1:0", *storage, *flags], log, env)
+
+        def output():
+            return log.read_bytes()[earlier:].decode(errors="replace")
+
+        def listening():
+            assert self.process.poll() is None, "the daemon exited:\n" + output()[-2000:]
+            return re.search(r"listening.*?(127\.0\.0\.1:\d+)", output())
+
+        self.url = "http://" + until(listening, 60, lambda: "the daemon to listen:\n" + output()[-2000:], pause=0.02)[1]

@@ -1,0 +1,8 @@
+"""Ports for servers that cannot be told to choose their own."""
+import socket
+
+
+def free_port(kind=socket.SOCK_STREAM):
+    with socket.socket(socket.AF_INET, kind) as one:
+        one.bind(("127.0.0.1", 0))
+        return one.getsockname()[1]
