@@ -11,9 +11,9 @@ import subprocess
 import sys
 import unittest
 
+from support.lab.qwlab import chrony
 from support.pasting import ALL_BLOCKS, BLOCKS, SYSTEM_PAGES, WITHIN, Pasting, commands
 from support.paths import ROOT
-from support.lab.qwlab import chrony
 
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
