@@ -1,13 +1,10 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A minimal configuration pages: real Redis servers, the built-in rules, and a real Alertmanager with the shipped alertmanager.yml."""
-import http.server
 import json
 import os
-import re
 import signal
 import subprocess
 import tempfile
-import threading
 import unittest
 import urllib.request
 
@@ -15,7 +12,8 @@ import yaml
 
 from support.daemon import LocalDaemon
 from support.measured import Program
-from support.paths import BUILD, ROOT
+from support.pager import Pager
+from support.paths import BUILD
 from support.ports import free_port
 from support.waiting import until
 
@@ -36,31 +34,12 @@ def get(url):
         return ""
 
 
-class Webhooks(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.received += [(self.path.lstrip("/"), alert["status"], alert["labels"]) for alert in body["alerts"]]
-        self.send_response(200)
-        self.send_header("Content-Length", "0")
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
-
-
 class Alerting(unittest.TestCase):
     def setUp(self):
         self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="qw-alerting-"))
         self.config = os.path.join(self.folder, "quorumwatch.yml")
-        self.webhooks = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Webhooks)
-        self.webhooks.received = []
-        threading.Thread(target=self.webhooks.serve_forever, daemon=True).start()
-        self.addCleanup(self.webhooks.server_close)
-        self.addCleanup(self.webhooks.shutdown)
-
-        with open(os.path.join(ROOT, "deploy/alertmanager.yml"), encoding="utf-8") as file:
-            routes = file.read().replace("https://hooks.example", f"http://127.0.0.1:{self.webhooks.server_port}")
-        self.write("alertmanager.yml", re.sub(r"group_interval: \w+", "group_interval: 1s", routes.replace("group_wait: 10s", "group_wait: 0s")))
+        self.pager = self.enterContext(Pager())
+        self.write("alertmanager.yml", self.pager.routes())
         address = f"127.0.0.1:{free_port()}"
         self.alertmanager = "http://" + address
         self.start("prometheus-alertmanager", f"--config.file={self.folder}/alertmanager.yml", f"--storage.path={self.folder}/alertmanager",
@@ -92,10 +71,6 @@ class Alerting(unittest.TestCase):
         self.assertEqual(code, done.returncode, done.stdout + done.stderr)
         return done
 
-    def notified(self, receiver, status="firing", **labels):
-        until(lambda: any((to, state) == (receiver, status) and labels.items() <= got.items() for to, state, got in self.webhooks.received),
-              PATIENCE, lambda: f"{receiver} did not get {status} {labels}: {self.webhooks.received}")
-
     def test_a_split_brain_pages_until_its_alert_is_disabled(self):
         primary_server, primary = self.start_redis()
         replica_server, replica = self.start_redis("--replicaof", "127.0.0.1", str(primary))
@@ -105,7 +80,7 @@ class Alerting(unittest.TestCase):
         self.command(0, "once", "--fail-on=warning")
         daemon = LocalDaemon(self.folder, self.config)
         self.addCleanup(daemon.stop)
-        self.notified("dead-mans-switch", alertname="QuorumwatchWatchdog")
+        self.pager.notified("dead-mans-switch", alertname="QuorumwatchWatchdog")
 
         redis(replica, "replicaof", "no", "one")
 
@@ -115,17 +90,17 @@ class Alerting(unittest.TestCase):
             return SPLIT_BRAIN in get(self.alertmanager + "/api/v2/alerts")
 
         until(write_to_both, PATIENCE, "no split brain alert")
-        self.notified("pager", alertname=SPLIT_BRAIN, target="sessions")
-        self.assertEqual({"pager"}, {to for to, _, labels in self.webhooks.received if labels["alertname"] == SPLIT_BRAIN})
+        self.pager.notified("pager", alertname=SPLIT_BRAIN, target="sessions")
+        self.assertEqual({"pager"}, {to for to, _, labels in self.pager.received if labels["alertname"] == SPLIT_BRAIN})
         self.assertIn("SPLIT BRAIN", self.command(0, "once").stdout)
         self.assertIn("critical: redis sessions", self.command(3, "once", "--fail-on=critical").stderr)
 
         self.configure(target, f"rules: {{overrides: {{{SPLIT_BRAIN}: {{labels: {{team: payments}}}}}}}}")
         daemon.get("/-/reload", method="POST")
-        self.notified("payments-pager", alertname=SPLIT_BRAIN)
+        self.pager.notified("payments-pager", alertname=SPLIT_BRAIN)
         self.configure(target, f"rules: {{overrides: {{{SPLIT_BRAIN}: {{enabled: false}}}}}}")
         daemon.process.send_signal(signal.SIGHUP)
-        self.notified("payments-pager", "resolved", alertname=SPLIT_BRAIN)
+        self.pager.notified("payments-pager", "resolved", alertname=SPLIT_BRAIN)
         self.assertNotIn(f'"{SPLIT_BRAIN}"', daemon.get("/api/v1/rules"))
 
         # One member down is a warning. No leader is critical, and so is a failed probe, whose exit code would otherwise be 1.
@@ -146,7 +121,7 @@ class Alerting(unittest.TestCase):
                                         ("plain", ["--label=team=payments"], "payments-tickets")):
             with self.subTest(receiver=receiver, flags=flags):
                 self.assertIn(f"accepted, routed to {receiver}\n", self.command(0, "test-alert", target, *flags).stdout)
-                self.notified(receiver, alertname="QuorumwatchTestAlert", system="host", target=target, site="east")
+                self.pager.notified(receiver, alertname="QuorumwatchTestAlert", system="host", target=target, site="east")
         self.assertIn("alerting.relabel drops it", self.command(1, "test-alert", "muted").stderr)
         self.assertIn("did you mean 'plain'?", self.command(2, "test-alert", "plaim").stderr)
         self.alertmanager += "/wrong-path"

@@ -1,31 +1,15 @@
 """The first thing that an installed daemon must do: watch a real Redis, and page through a real Alertmanager when it has a split brain."""
 import contextlib
-import http.server
-import json
 import os
 import subprocess
 import tempfile
-import threading
 
 from support.labs import lab
-from support.paths import ROOT
-from support.waiting import until
+from support.pager import Pager
+from support.waiting import PATIENCE, until
 
-PATIENCE = int(os.environ.get("QW_PATIENCE") or 120)
 NOBODY = 65534
 SPLIT_BRAIN = "QuorumwatchSplitBrain"
-
-
-class Webhooks(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.received += [(self.path.lstrip("/"), alert["labels"]) for alert in body["alerts"] if alert["status"] == "firing"]
-        self.send_response(200)
-        self.send_header("Content-Length", "0")
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
 
 
 class Paging(contextlib.ExitStack):
@@ -42,10 +26,7 @@ class Paging(contextlib.ExitStack):
             shown = self.lab("show")
             self.namespace = shown["hosts"]["daemon"]["namespace"]
             self._redis = [shown["nodes"][name]["address"] for name in ("redis-1", "redis-2")]
-            self._webhooks = stack.enter_context(http.server.ThreadingHTTPServer((shown["monitor"], 0), Webhooks))
-            self._webhooks.received = []
-            threading.Thread(target=self._webhooks.serve_forever, daemon=True).start()
-            stack.callback(self._webhooks.shutdown)
+            self._pager = stack.enter_context(Pager(shown["monitor"]))
             alertmanager = self._start_alertmanager()
             self.push(stack.pop_all())
         self.configuration = (f"targets: [{{system: redis, name: sessions, members: [{', '.join(self._redis)}]}}]\n"
@@ -55,16 +36,11 @@ class Paging(contextlib.ExitStack):
         return lab(os.path.join(self.directory, "lab"), *words)
 
     def _start_alertmanager(self):
-        with open(os.path.join(ROOT, "deploy/alertmanager.yml"), encoding="utf-8") as file:
-            routes = file.read().replace("https://hooks.example", "http://{}:{}".format(*self._webhooks.server_address))
         path = os.path.join(self.directory, "alertmanager.yml")
         with open(path, "w", encoding="utf-8") as file:
-            file.write(routes.replace("group_wait: 10s", "group_wait: 0s"))
+            file.write(self._pager.routes())
         return self.lab("run", "alertmanager", "--", "prometheus-alertmanager", f"--config.file={path}", "--cluster.listen-address=",
                         f"--storage.path={self.directory}/alertmanager")["address"]
-
-    def _received(self, receiver):
-        return [labels for to, labels in self._webhooks.received if to == receiver]
 
     def check(self, log):
         """Expects the watchdog and no page, then promotes the replica and expects the page. `log` returns the daemon's output."""
@@ -74,13 +50,13 @@ class Paging(contextlib.ExitStack):
         def paged():
             for address in self._redis:
                 redis(address, "incr", "counter")
-            return any(labels["alertname"] == SPLIT_BRAIN and labels["target"] == "sessions" for labels in self._received("pager"))
+            return self._pager.alerts("pager", alertname=SPLIT_BRAIN, target="sessions")
 
-        until(lambda: self._received("dead-mans-switch"), PATIENCE, lambda: f"the watchdog alert did not arrive\n{log()}")
-        if self._received("pager"):
-            raise AssertionError(f"a healthy Redis paged: {self._received('pager')}\n{log()}")
+        until(lambda: self._pager.alerts("dead-mans-switch"), PATIENCE, lambda: f"the watchdog alert did not arrive\n{log()}")
+        if self._pager.alerts("pager"):
+            raise AssertionError(f"a healthy Redis paged: {self._pager.alerts('pager')}\n{log()}")
         redis(self._redis[1], "replicaof", "no", "one")
-        until(paged, PATIENCE, lambda: f"{SPLIT_BRAIN} did not page: {self._webhooks.received}\n{log()}")
+        until(paged, PATIENCE, lambda: f"{SPLIT_BRAIN} did not page: {self._pager.received}\n{log()}")
 
 
 def check_program(program, root="/"):

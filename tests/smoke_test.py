@@ -1,0 +1,60 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""Breaks and repairs real etcd, Redis and PostgreSQL clusters. A real Alertmanager must page for each, with the shipped rules and routes."""
+import json
+import subprocess
+
+from support.daemon import Daemon
+from support.pager import Pager
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
+
+PAGES = {"etcd": "QuorumwatchQuorumLost", "redis": "QuorumwatchSplitBrain", "postgres": "QuorumwatchNoLeader"}
+
+
+class Smoke(Watching):
+    def setUp(self):
+        super().setUp()
+        # A long election timeout keeps a busy machine from causing elections.
+        self.members = {"etcd": self.servers("etcd", "--pre-vote", "--election-timeout", "3000"),
+                        "redis": self.servers("redis", "--replicas", "1", "--sentinels", "0"),
+                        "postgres": self.servers("postgres", "--standbys", "1")}
+        self.pager = self.enterContext(Pager(self.lab("show")["monitor"]))
+        self.write("alertmanager.yml", self.pager.routes())
+        alertmanager = self.lab("run", "alertmanager", "--", "prometheus-alertmanager", "--config.file=" + self.path("alertmanager.yml"),
+                                "--cluster.listen-address=", "--storage.path=" + self.path("alertmanager"))["address"]
+        targets = [{"system": system, "name": system, "members": members} | ({"username": "monitor"} if system == "postgres" else {})
+                   for system, members in self.members.items()]
+        self.write("quorumwatch.yml", json.dumps({"defaults": {"interval": "2s"}, "targets": targets,
+                                                  "alertmanagers": [{"url": f"http://{alertmanager}:9093"}]}))
+        self.watcher = Daemon(self.lab("run", "--at", "daemon", "daemon", "--", self.daemon, "run", "--config.file=" + self.path("quorumwatch.yml"),
+                                       "--web.listen-address=0.0.0.0:10979", "--storage.path=" + self.path("state"))["address"])
+
+    def redis(self, index, *command):
+        subprocess.run(["redis-cli", "-e", "-h", self.members["redis"][index], *command], check=True, stdout=subprocess.DEVNULL)
+
+    def test_each_outage_pages_and_resolves(self):
+        self.watcher.shows("q_leaders", 1, 1, 1)
+        self.pager.notified("dead-mans-switch", alertname="QuorumwatchWatchdog")
+        self.assertEqual(self.pager.alerts("pager"), [])
+
+        self.lab("kill", "etcd-1", "etcd-2", "postgres-1")
+        self.redis(1, "replicaof", "no", "one")
+
+        def split_brain_pages():
+            for index in (0, 1):
+                self.redis(index, "incr", "counter")
+            return self.pager.alerts("pager", alertname=PAGES["redis"])
+
+        until(split_brain_pages, PATIENCE, lambda: f"no page for the split brain: {self.pager.received}", pause=0.5)
+        for system, alert in PAGES.items():
+            self.pager.notified("pager", alertname=alert, system=system)
+
+        self.lab("start", "etcd-1", "etcd-2", "postgres-1")
+        self.redis(1, "replicaof", self.members["redis"][0], "6379")
+        for system, alert in PAGES.items():
+            self.pager.notified("pager", "resolved", alertname=alert, system=system)
+        self.watcher.shows("q_leaders", 1, 1, 1)
+
+
+if __name__ == "__main__":
+    main()
