@@ -12,6 +12,13 @@ if(QW_UNITY)
   find_program(PYTHON3 python3 HINTS /usr/bin REQUIRED)
 endif()
 
+option(QW_EDITS_ALONE "In a unity build, compile each source that differs from HEAD by itself, so that the next edit is quick" OFF)
+if(QW_EDITS_ALONE)
+  execute_process(COMMAND git diff --name-only HEAD -- "*.cpp" WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE QW_EDITED ERROR_QUIET)
+  string(REGEX MATCHALL "[^\n]+" QW_EDITED "${QW_EDITED}")
+  list(TRANSFORM QW_EDITED PREPEND ${PROJECT_SOURCE_DIR}/)
+endif()
+
 # qw_precompile(NAME [LINK targets...] [OURS headers...]): cmake/NAME.hpp, owned by a target of that name. The libraries after it are
 # compiled with it and with the options of those targets. OURS go into it with QW_UNITY, and into each later one.
 function(qw_precompile name)
@@ -64,7 +71,7 @@ function(qw_unity target list)
   while(groups)
     list(POP_FRONT groups source group)
     get_source_file_property(alone ${source} SKIP_UNITY_BUILD_INCLUSION)
-    if(NOT alone)
+    if(NOT alone AND NOT source IN_LIST QW_EDITED)
       list(REMOVE_ITEM result ${source})
       file(RELATIVE_PATH source ${PROJECT_SOURCE_DIR} ${source})
       string(APPEND text_${group} "#include \"${source}\"\n")
