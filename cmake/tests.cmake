@@ -40,7 +40,7 @@ function(qw_test_directories out parent)
   set(${out} ${found} PARENT_SCOPE)
 endfunction()
 
-# qw_test_needs(NAME targets...): the tests whose name is NAME, or begins with "NAME.", need these targets.
+# qw_test_needs(NAME targets...): the test NAME, or the tests NAME.SUITE.CASE, need these targets.
 function(qw_test_needs name)
   list(JOIN ARGN " " targets)
   set_property(GLOBAL APPEND_STRING PROPERTY QW_TEST_LIST "${name}\t${targets}\n")

@@ -17,8 +17,8 @@ endfunction()
 
 # Only `tests/run deep` needs this data. The tokens' own tests compare the signer with AWS's libraries.
 schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
-# It runs all shipped rule tests several times, which takes two minutes under the sanitizers.
-schedule("^unit\\.rules\\..*PassesTheShippedFiles" TIMEOUT 900 COST 100)
+# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. `tests/run changed` and `tests/run NAME` leave them out.
+schedule("^unit\\..*\\.(PassesTheShippedFiles|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
 
 # These measure time, and run when no compiler does.
 schedule("^integration\\.[a-z]+\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)

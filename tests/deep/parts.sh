@@ -17,7 +17,11 @@ deep() {
   for part in "${parts[@]}"; do "deep_$part"; done
 }
 
-deep_suite() { QW_DEEP=1 suite; }
+deep_suite() {
+  local -x QW_DEEP=1
+  default_tier
+  full_tier
+}
 
 deep_tidy() { might "lint: clang-tidy on all new files" tidy --all; }
 
@@ -25,7 +29,7 @@ deep_optimised() {
   check "build release, the rest" build release all
   tests "unit optimised, all" build/release -L unit -LE vectors -j "$jobs"
   tests "AWS test vectors" build/release -L vectors
-  tests "CPU limits" build/release -L limits
+  tests "CPU limits" build/release -L deep
 }
 
 deep_promql() {
@@ -42,7 +46,7 @@ with_server() {
   shift 3
   value=$("$@") || { absent $? "$name"; return; }
   local -x "$variable=$value"
-  tests "real servers, $name" build/release -L 'systems|setups' -R "$pattern" ${except:+-E "$except"} -j "$jobs"
+  tests "real servers, $name" build/release -L integration -R "$pattern" ${except:+-E "$except"} -j "$jobs"
 }
 
 # The jars are fetched before the tests, whose timeouts do not allow for a download.
@@ -50,7 +54,7 @@ kafka_version() { tests/support/lab/kafka-jars "$1" >&2 && echo "$1"; }
 
 # The versions under "Tested with" on the systems' pages that the suite does not start.
 deep_versions() {
-  local redis='^systems\.(Redis|ClusterOfSix)|^setups\.redis_queues'
+  local redis='^integration\.redis\.'
   with_server "etcd 3.6" '[Ee]tcd' QW_ETCD_BINARY tests/support/lab/build-go etcd36
   with_server "Consul 1.14" Consul QW_CONSUL_BINARY tests/support/lab/build-go consul
   with_server "Kafka 4.3" Kafka QW_KAFKA_VERSION kafka_version 4.3.1
@@ -60,10 +64,10 @@ deep_versions() {
   with_server "PostgreSQL 18" Postgres QW_POSTGRES_BINARIES tests/support/lab/postgres-binaries 18
   with_server "Redis 8.8" "$redis" QW_REDIS_BINARY tests/support/lab/conda-program redis-server 8.8.0
   with_server "Valkey 9.1" "$redis" QW_REDIS_BINARY tests/support/lab/conda-program valkey-server 9.1.0
-  with_server "NATS 2.15" '^setups\.queues' QW_NATS_BINARY tests/support/lab/build-go nats215
-  with_server "RabbitMQ 4.2" '^setups\.queues' QW_RABBITMQ_VERSION echo 4.2.5
-  with_server "MongoDB 4.2" '^setups\.mongodb' QW_MONGODB_VERSION echo 4.2.15
-  with_server "MongoDB 5.0" '^setups\.mongodb' QW_MONGODB_VERSION echo 5.0.3
+  with_server "NATS 2.15" '^integration\.queues\.' QW_NATS_BINARY tests/support/lab/build-go nats215
+  with_server "RabbitMQ 4.2" '^integration\.queues\.' QW_RABBITMQ_VERSION echo 4.2.5
+  with_server "MongoDB 4.2" '^integration\.mongodb\.' QW_MONGODB_VERSION echo 4.2.15
+  with_server "MongoDB 5.0" '^integration\.mongodb\.' QW_MONGODB_VERSION echo 5.0.3
 }
 
 deep_conformance() { QW_HANG_SECONDS=600 might "conformance" tests/integration/conformance/run ${QW_RECORD:+--record}; }
@@ -90,19 +94,22 @@ deep_platforms() {
   might "arm64 under QEMU" tests/deep/platforms/arm64
 }
 
+# The tests that are written in C++ and contain the probes.
+programs_only='^integration\.[a-z]+\.[A-Z]'
+
 deep_tsan() {
   local before=$failed
-  check "build tsan" build tsan unit_programs lab_programs
+  check "build tsan" build_tests tsan unit integration
   [ "$failed" -eq "$before" ] || return
   # librdkafka cannot run under TSan, and a skipped test is a failure in CI.
-  tests "unit tsan" build/tsan -L unit -LE vectors -E '^unit\.KafkaCanary(InACluster|Alone|OfATarget\.IsSilent)' -j "$jobs"
-  tests "systems tsan" build/tsan -L systems -j "$jobs"
+  tests "unit tsan" build/tsan -L unit -LE vectors -E '^unit\.systems\.kafka\.KafkaCanary(InACluster|Alone|OfATarget\.IsSilent)' -j "$jobs"
+  tests "systems tsan" build/tsan -L integration -R "$programs_only" -j "$jobs"
 }
 
 deep_asan() {
   local before=$failed
-  check "build asan for systems" build asan lab_programs
-  [ "$failed" -ne "$before" ] || QW_CHAOS_ROUNDS=1000 tests "systems asan" build/asan -L systems -j "$jobs"
+  check "build asan for systems" build_tests asan integration
+  [ "$failed" -ne "$before" ] || QW_CHAOS_ROUNDS=1000 tests "systems asan" build/asan -L integration -R "$programs_only" -j "$jobs"
 }
 
 deep_fuzz() {
