@@ -11,7 +11,7 @@
 namespace qw::probes {
 namespace {
 
-class EtcdTrafficTest : public testing::Test {
+class EtcdTrafficTest : public ::testing::Test {
  protected:
   /// Member 1 is connected to peer 2, which keeps sending, and to peer 3.
   std::vector<std::uint64_t> heard_at(int second, std::optional<std::string> from_third) {
@@ -30,25 +30,25 @@ class EtcdTrafficTest : public testing::Test {
 
 TEST_F(EtcdTrafficTest, ALeaderStopsHearingAFrozenFollowerUntilItSendsAgain) {
   become(wire::EtcdState::leader, 1);
-  EXPECT_THAT(heard_at(0, "469"), testing::ElementsAre(2, 3));
-  EXPECT_THAT(heard_at(14, "469"), testing::ElementsAre(2, 3));
-  EXPECT_THAT(heard_at(15, "469"), testing::ElementsAre(2));
-  EXPECT_THAT(heard_at(20, "506"), testing::ElementsAre(2, 3));
+  EXPECT_THAT(heard_at(0, "469"), ::testing::ElementsAre(2, 3));
+  EXPECT_THAT(heard_at(14, "469"), ::testing::ElementsAre(2, 3));
+  EXPECT_THAT(heard_at(15, "469"), ::testing::ElementsAre(2));
+  EXPECT_THAT(heard_at(20, "506"), ::testing::ElementsAre(2, 3));
 }
 
 TEST_F(EtcdTrafficTest, SilenceCountsOnlyOnceAFollowerHasLostItsLeader) {
   become(wire::EtcdState::follower, 2);
   heard_at(0, "469");
-  EXPECT_THAT(heard_at(100, "469"), testing::ElementsAre(2, 3));
+  EXPECT_THAT(heard_at(100, "469"), ::testing::ElementsAre(2, 3));
   become(wire::EtcdState::follower, 0);
-  EXPECT_THAT(heard_at(105, "469"), testing::ElementsAre(2, 3));
-  EXPECT_THAT(heard_at(120, "469"), testing::ElementsAre(2));
+  EXPECT_THAT(heard_at(105, "469"), ::testing::ElementsAre(2, 3));
+  EXPECT_THAT(heard_at(120, "469"), ::testing::ElementsAre(2));
 }
 
 TEST_F(EtcdTrafficTest, WithoutACounterTheConnectionDecides) {
   become(wire::EtcdState::leader, 1);
   heard_at(0, std::nullopt);
-  EXPECT_THAT(heard_at(100, std::nullopt), testing::ElementsAre(2, 3));
+  EXPECT_THAT(heard_at(100, std::nullopt), ::testing::ElementsAre(2, 3));
 }
 
 }  // namespace
