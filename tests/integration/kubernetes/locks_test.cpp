@@ -57,7 +57,7 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
   QW_NEED_LAB();
   lab::Lab lab;
   QW_UP(lab, "kubernetes", "--schedulers", "2", "--lease", "15");
-  ::setenv("QW_TEST_TOKEN", "lab-admin", 1);
+  ::setenv("QW_TEST_TOKEN", "lab-admin", 1);  // NOLINT(concurrency-mt-unsafe)
   const auto tls = fmt::format(", tls: {{ca_file: {}}}", lab.certificate("ca.crt"));
   WatchedTarget leases(kKubernetes,
                        members_of(lab, "kubernetes") + tls +
