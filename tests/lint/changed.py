@@ -1,11 +1,14 @@
 """Selects the files that clang-tidy, ruff and mypy read. Files that release 955eb63 already had are exempt, wherever they have moved."""
 import os
+import re
 import subprocess
 import sys
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ROOT = os.path.realpath(os.path.join(HERE, "..", ".."))
 EXEMPT = "955eb6376fd8"
+# This release has no tag, but it is known to be published.
+PUBLISHED = "0.2.0"
 NOT_HERE = 77
 
 
@@ -37,9 +40,41 @@ def added(since=EXEMPT, root=ROOT):
                   if os.path.isfile(os.path.join(root, path)) and not path.startswith("tests/lint/samples/"))
 
 
-def base():
-    with open(os.path.join(HERE, "base"), encoding="ascii") as file:
-        return file.read().strip()
+def optional(*words, root):
+    """What git prints, or "" if it fails."""
+    done = subprocess.run(["git", "-C", root, *words], capture_output=True, text=True, check=False)
+    return done.stdout.strip() if done.returncode == 0 else ""
+
+
+def last_release(root):
+    """The commit and the name of the newest release that cannot be part of the submission under test, or None."""
+    if tags := optional("tag", "--list", "v[0-9]*", "--merged", "HEAD", "--no-contains", "HEAD", "--sort=-version:refname", root=root).split():
+        return git("rev-parse", tags[0] + "^{commit}", root=root)[0], tags[0]
+    versions = re.findall(r"^## (\d\S*)", optional("show", "HEAD:CHANGELOG.md", root=root), re.M)
+    # Git does not record where a submission began, so any number of its commits may precede and follow the newest heading.
+    if versions[:1] != [PUBLISHED]:
+        del versions[:1]
+    if not versions:
+        return None
+    # The commit that added the heading: a later one, which corrects the date, may belong to the submission too.
+    heading = "^## " + versions[0].replace(".", r"\.").replace("+", r"\+") + "( |$)"
+    commits = optional("log", "--topo-order", "--format=%H", "-G", heading, "--", "CHANGELOG.md", root=root).split()
+    return (commits[-1], versions[0]) if commits else None
+
+
+def base(root=ROOT, environment=os.environ):
+    """The commit that changes are measured from, and why it was selected."""
+    if named := environment.get("QW_LINT_BASE"):
+        commit = optional("rev-parse", "--verify", named + "^{commit}", root=root)
+        if not commit:
+            sys.exit(f"QW_LINT_BASE: {named} is not a commit of this repository")
+        return commit, "from QW_LINT_BASE"
+    fork = optional("merge-base", "HEAD", "@{upstream}", root=root)
+    if fork and fork != git("rev-parse", "HEAD", root=root)[0]:
+        return fork, "the merge base with the upstream branch"
+    if release := last_release(root):
+        return release[0], f"release {release[1]}"
+    return git("rev-list", "--max-parents=0", "HEAD", root=root)[0].split()[-1], "the first commit"
 
 
 def changed_since(commit, paths, root=ROOT):
