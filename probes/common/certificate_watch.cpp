@@ -17,10 +17,12 @@ std::string habit_key(const net::Certificate& one) {
 Result<net::Served> certificates_in(const std::string& path) {
   constexpr std::uintmax_t kMostPemBytes = 1U << 20U;
   std::error_code problem;
-  if (std::filesystem::file_size(path, problem) > kMostPemBytes)
+  // The storage's reader refuses symbolic links, which certbot and Secret volumes use.
+  const auto file = std::filesystem::canonical(path, problem);
+  if (problem || std::filesystem::file_size(file, problem) > kMostPemBytes)
     return fail(ErrorKind::config, problem ? problem.message() : "the file is larger than 1 MiB");
   std::string text;
-  const auto read = storage::read_file(path, [&text](std::string_view block) { text += block; });
+  const auto read = storage::read_file(file, [&text](std::string_view block) { text += block; });
   if (!read) return std::unexpected(read.error());
   auto all = net::parse_certificates(text);
   if (!all) return std::unexpected(all.error());

@@ -62,7 +62,8 @@ class Certificates(Watching):
         self.write("haproxy.cfg", "global\n  maxconn 100\nfrontend site\n  timeout client 10s\n" + "".join(
             f"  bind {bind} ssl {' '.join('crt ' + self.path(name + '.pem') for name in names.split())}\n" for bind, names in binds.items()))
         at = self.lab("run", "--at", "daemon", "proxy", "--", "haproxy", "-db", "-f", self.path("haproxy.cfg"))["address"]
-        self.shell("cat chainless.pem team.crt > fullchain.pem; openssl x509 -in rsa.crt -outform der -out binary.cer")
+        # In certbot's live/ directory and in Secret volumes, every file is a symbolic link.
+        self.shell("cat chainless.pem team.crt > fullchain1.pem; ln -s fullchain1.pem fullchain.pem; openssl x509 -in rsa.crt -outform der -out binary.cer")
         self.write("hosts", "127.0.0.1 api.example\n127.0.0.2 api.example\n")
         strict = "server_name: api.example, tls: {ca_file: root.crt}"
         targets = {"ports": f"members: {[f'{at}:{port}' for port in range(1, 6)]}, {strict}",
