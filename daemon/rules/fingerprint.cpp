@@ -8,7 +8,7 @@ namespace qw::rules {
 
 std::uint64_t fingerprint_of(const RuleGroup& group) {
   std::string all =
-      fmt::format("{}\0{}\0{}", group.interval.value_or(-1), group.query_offset.value_or(-1), group.limit);
+      fmt::format("{} {} {} ", group.interval.value_or(-1), group.query_offset.value_or(-1), group.limit);
   const auto add = [&all](std::string_view text) { all += fmt::format("{}:{}", text.size(), text); };
   for (const auto& rule : group.rules) {
     add(rule->alerting ? "alert" : "record");

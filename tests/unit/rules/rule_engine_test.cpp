@@ -201,6 +201,21 @@ TEST(RuleEngine, AReloadKeepsAlertsAndEndsThoseOfRulesThatAreGone) {
   EXPECT_EQ(alerts[1]->ends_at, WallTime(std::chrono::milliseconds(kStart + 1000)));
 }
 
+TEST(RuleEngine, AReloadAppliesEveryFieldOfAGroup) {
+  const auto group = [](const std::string& field) {
+    return "  - {alert: A, expr: m > 0}\n  " + field + "\n";
+  };
+  const auto reloaded = [&group](const std::string& before, const std::string& after) {
+    Bench bench(group(before));
+    bench.engine.replace(groups(group(after)), settings(), kStart);
+    return bench.engine.group(0).group();
+  };
+  EXPECT_EQ(reloaded("limit: 1", "limit: 10").limit, 10U);
+  EXPECT_EQ(reloaded("query_offset: 1s", "query_offset: 2s").query_offset, 2000);
+  EXPECT_EQ(reloaded("interval: 1s", "interval: 2s").interval, 2000);
+  EXPECT_EQ(reloaded("labels: {team: a}", "labels: {team: b}").rules.at(0)->labels.at(0).text.text(), "b");
+}
+
 TEST(RuleEngine, ARestartTakesOverWhatWasAndEndsWhatEndedMeanwhile) {
   const std::string rules = "  - {alert: A, expr: m > 0, for: 10s}\n  - {alert: B, expr: n > 0}\n";
   Bench before(rules);
