@@ -52,7 +52,9 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     if (!other) return;
     leader_ = other->leader_;
     epoch_ = other->epoch_;
-    observers_ = other->observers_;
+    for (const auto& member : clients()) {
+      if (other->observers_.contains(member.name())) observers_.insert(member.name());
+    }
     voters_ = other->voters_;
   }
 

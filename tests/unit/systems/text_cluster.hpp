@@ -43,7 +43,8 @@ class TextCluster {
         words_(std::move(members)),
         tasks_(io_.get_executor(), [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }) {
     for (std::size_t i = 0; i < words_.size(); ++i) listen();
-    target_ = make(options);
+    target_ = std::make_unique<Target>(TargetId{.system = std::string(kind_.system), .name = "t"},
+                                       make(names_, options), clock_);
     auto words = words_.begin();
     for (auto& listening : listening_) tasks_.spawn("member", serve(listening, *words++));
     look_again();
@@ -58,6 +59,13 @@ class TextCluster {
   /// What it says, which may be changed.
   Words& member(std::size_t i) { return words_[i]; }
   const std::string& name(std::size_t i) const { return names_[i]; }
+
+  /// From the next round on, the target has only these members, as after a change of discovered members.
+  void set_members(const std::vector<std::size_t>& members) {
+    std::vector<std::string> names;
+    for (const auto i : members) names.push_back(names_[i]);
+    target_->exchange_probe(make(names, ""));
+  }
 
   void look_again() {
     async::TaskGroup asking(io_.get_executor(),
@@ -113,20 +121,19 @@ class TextCluster {
 
   Task<void> measure() { round_ = co_await target_->measure(clock_.steady() + std::chrono::seconds(2)); }
 
-  std::unique_ptr<Target> make(const std::string& options) {
+  std::unique_ptr<Probe> make(const std::vector<std::string>& names, const std::string& options) {
     const config::Kind table{.system = kind_.system, .summary = "", .read = [this](config::Fields& fields) {
                                return std::any(kind_.read(fields));
                              }};
     std::string text = "targets: [{system: " + std::string(kind_.system) + ", name: t, members: [";
-    for (const auto& name : names_) text += name + ", ";
+    for (const auto& name : names) text += name + ", ";
     text += "], " + options + "}]";
     auto loaded = config::load_text(text, "test.yml", std::span(&table, 1));
     if (!loaded.problems.empty()) throw std::runtime_error(loaded.problems.front().print());
     auto probe = std::any_cast<ProbeMaker>(loaded.config.targets.at(0).plan)(
         {.net = net_, .clock = clock_, .last_round = [this](const TargetId&) { return other_; }});
     if (!probe) throw std::runtime_error(probe.error().message());
-    return std::make_unique<Target>(TargetId{.system = std::string(kind_.system), .name = "t"},
-                                    std::move(*probe), clock_);
+    return std::move(*probe);
   }
 
   template <class Done>

@@ -121,6 +121,18 @@ TEST(Zookeeper, ObserversDoNotVote) {
   EXPECT_EQ(five.round().facts.unanswered.size(), 2U);
 }
 
+TEST(Zookeeper, AnObserverThatIsReplacedTakesNoVoteAway) {
+  const auto observer = srvr("observer");
+  Ensemble six({srvr("leader"), srvr("follower"), srvr("follower"), observer, observer, observer});
+  six.set_members({0, 1, 2, 3, 4});
+  six.look_again();
+  EXPECT_EQ(six.value("quorumwatch_quorum_members"), 3);
+  six.set_members({0, 1, 2, 3, 5});
+  six.look_again();
+  EXPECT_EQ(six.value("quorumwatch_quorum_members"), 3);
+  EXPECT_EQ(six.value("quorumwatch_quorum_failures_tolerated"), 1);
+}
+
 TEST(Zookeeper, WhoIsCutOffAndServesReadersIsUnknown) {
   Ensemble three(
       {says("Zookeeper version: 3.8.4\nREAD-ONLY mode; serving only read-only clients\nZxid: 0x5\n"),
