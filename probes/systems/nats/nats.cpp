@@ -111,13 +111,14 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
                               : ask_state(member, with_consumers, deadline);
     auto state = co_await std::move(asking);
     if (!state) co_return std::unexpected(state.error());
-    auto& server = servers_[member.name()];
-    if (server.id != state->value.server_id) {
+    if (const auto known = servers_.find(member.name());
+        known == servers_.end() || known->second.id != state->value.server_id) {
       const auto name = co_await member.get(options_.path + "/varz", &wire::parse_nats_name, deadline);
       if (!name) co_return std::unexpected(name.error());
-      server = {
+      servers_[member.name()] = {
           state->value.server_id, name->value, state->value.meta ? state->value.domain : member.name(), {}};
     }
+    const auto& server = servers_.at(member.name());
     Said answer{member.name(), state->asked, {server.name, std::move(state->value)}};
     answer.said.with_consumers = with_consumers;
     co_await run_off_loop(worker_for({&answer, 1}), [&] { answer.said.narrow(options_.wanted); });

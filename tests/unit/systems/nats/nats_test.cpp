@@ -47,6 +47,14 @@ TEST(Nats, ALeafDomainHasALeaderOfItsOwn) {
   EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
 }
 
+TEST(Nats, AServerWhoseNameCannotBeReadIsNotAnotherDomain) {
+  auto nameless = nats_server("b", kLedByA, "", "hub");
+  nameless["GET /varz HTTP/1.1"] = http("", "503 Service Unavailable");
+  const TextCluster two(kNats, {nats_server("a", kLedByA, "", "hub"), nameless});
+  EXPECT_EQ(two.value("quorumwatch_leaders", "scope", ""), 1);
+  EXPECT_FALSE(two.value("quorumwatch_leaders", "scope", "hub/_meta_"));
+}
+
 TEST(Nats, PeersLongGoneStillCount) {
   const TextCluster one(
       kNats,
