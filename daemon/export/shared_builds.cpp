@@ -21,6 +21,7 @@ struct SharedBuilds::Build {
   std::string page;  // the worker's until it has ended
   Body body;
   std::exception_ptr thrown;
+  bool cancelled = false;  // with the request that began it
   async::ConditionVariable ended;
 };
 
@@ -34,7 +35,7 @@ Task<SharedBuilds::Body> SharedBuilds::get(unsigned key, std::uint64_t generatio
   while (slot.running) {
     const auto running = slot.running;
     co_await running->ended.wait();
-    if (running->number < wanted) continue;
+    if (running->number < wanted || running->cancelled) continue;
     if (running->thrown) std::rethrow_exception(running->thrown);
     if (running->body) co_return running->body;
     // We were cancelled before it ended.
@@ -69,6 +70,9 @@ Task<SharedBuilds::Body> SharedBuilds::build(Slot& slot, Plan plan) {
     alive_.push_back(running->body);
     slot.newest = running->body;
     slot.newest_at = SystemClock().steady();
+  } catch (const boost::system::system_error& error) {
+    running->cancelled = error.code() == asio::error::operation_aborted;
+    running->thrown = std::current_exception();
   } catch (...) {
     running->thrown = std::current_exception();
   }
