@@ -36,8 +36,9 @@ Result<std::vector<std::string>> match_target_files(const std::string& pattern, 
   if (pattern.find_first_of(kWildcards) == std::string::npos)
     return std::vector<std::string>{resolve_path(pattern, file)};
   glob_t found{};
-  const int status =
-      ::glob(resolve_path(pattern, without_wildcards(file)).c_str(), 0, stop_unless_absent, &found);
+  const auto path = resolve_path(pattern, without_wildcards(file));
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): only the expansion of "~" is unsafe, and it is off.
+  const int status = ::glob(path.c_str(), 0, stop_unless_absent, &found);
   std::vector<std::string> out;
   if (status == 0) out.assign(found.gl_pathv, found.gl_pathv + found.gl_pathc);
   ::globfree(&found);

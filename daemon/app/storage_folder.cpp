@@ -8,7 +8,7 @@
 
 #include <array>
 #include <cerrno>
-#include <cstring>
+#include <system_error>
 
 #include "daemon/base/log.hpp"
 #include "daemon/base/text.hpp"
@@ -18,7 +18,7 @@ namespace qw {
 namespace {
 
 void warn(std::string_view what, const std::string& path) {
-  log::warning(what, {{"path", path}, {"reason", std::strerror(errno)}});
+  log::warning(what, {{"path", path}, {"reason", std::generic_category().message(errno)}});
 }
 
 /// What the owner wrote into the lock: its process and the boot of the machine, "1234 6f2a...". Empty once it

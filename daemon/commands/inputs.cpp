@@ -14,6 +14,7 @@ namespace {
 void find_credentials() {
   constexpr const char* kOfService = "/run/credentials/quorumwatch.service";
   std::error_code error;
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): commands read their configuration before they start a thread.
   if (std::filesystem::exists(kOfService, error)) ::setenv("CREDENTIALS_DIRECTORY", kOfService, 0);
 }
 

@@ -4,10 +4,10 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 #include <fstream>
 #include <iostream>
 #include <optional>
+#include <system_error>
 #include <vector>
 
 #include "daemon/base/gzip.hpp"
@@ -77,7 +77,8 @@ Result<void> read_file(const std::string& path, Reader& into) {
   std::ifstream opened;
   if (path != "-") opened.open(path, std::ios::binary);
   auto& in = path == "-" ? std::cin : opened;
-  if (!in) return fail(ErrorKind::config, fmt::format("{}: {}", path, std::strerror(errno)));
+  if (!in)
+    return fail(ErrorKind::config, fmt::format("{}: {}", path, std::generic_category().message(errno)));
   File file(into);
   std::vector<char> block(64U << 10U);
   while (in.read(block.data(), static_cast<std::streamsize>(block.size())), in.gcount() > 0)

@@ -18,12 +18,13 @@ std::string alert_page(const View& view, std::string_view name, std::string_view
   write_alert_list(view, html);
   auto out = page_head(std::string(name) + " \xE2\x80\x93 quorumwatch", path, "", view.wall) + html.take();
   out += "<section><h2>Explanation</h2><pre>" + escaped_lines(explanation, kMostExplained) + "</pre>";
-  html.leaf("a", {{"href", as_text}}, "View as plain text");
+  Html links;
+  links.leaf("a", {{"href", as_text}}, "View as plain text");
   {
-    const auto line = html.in("p");
-    html.leaf("a", {{"href", rules::replay_path(name)}}, "How often would it have fired this week?");
+    const auto line = links.in("p");
+    links.leaf("a", {{"href", rules::replay_path(name)}}, "How often would it have fired this week?");
   }
-  return out + html.take() + "</section>" + page_tail();
+  return out + links.take() + "</section>" + page_tail();
 }
 
 }  // namespace qw::status

@@ -7,8 +7,8 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
+#include <system_error>
 #include <vector>
 
 #include "daemon/base/text.hpp"
@@ -25,7 +25,8 @@ constexpr std::size_t kLeastFile = 64U << 10U;
 constexpr Nanoseconds kDropEvery = std::chrono::hours(1);
 
 std::unexpected<Error> failed(std::string_view what, const std::string& path, int error) {
-  return fail(ErrorKind::internal, fmt::format("{} {}: {}", what, path, std::strerror(error)));
+  return fail(ErrorKind::internal,
+              fmt::format("{} {}: {}", what, path, std::generic_category().message(error)));
 }
 
 WallTime time_of(const timespec& time) {

@@ -6,13 +6,14 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <cstring>
+#include <system_error>
 
 namespace qw::storage {
 namespace {
 
 std::unexpected<Error> failed(std::string_view what, const std::string& path, int error) {
-  return fail(ErrorKind::internal, fmt::format("{} {}: {}", what, path, std::strerror(error)));
+  return fail(ErrorKind::internal,
+              fmt::format("{} {}: {}", what, path, std::generic_category().message(error)));
 }
 
 /// A descriptor that is closed whatever happens.

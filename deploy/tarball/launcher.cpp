@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+// NOLINTBEGIN(concurrency-mt-unsafe): the launcher has one thread.
 namespace {
 
 /// The shell's exit code for a command that was not found.
@@ -86,3 +87,4 @@ int main(int argc, char** argv) {
                       : "";
   return fail("cannot execute " + loader + ": " + std::strerror(error) + advice);
 }
+// NOLINTEND(concurrency-mt-unsafe)
