@@ -64,7 +64,7 @@ def build(packages: str) -> None:
     """Servers are fetched while the compiler works. Where Kafka's jars cannot be had, its part says so."""
     step("installing packages")
     must(["tests/packages", "build", packages])
-    step("building the daemon (3 to 5 minutes on two cores the first time)")
+    step("building the daemon (about 9 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
     with subprocess.Popen(["sh", "-c", 'tests/packages "$0" && { tests/support/lab/kafka-jars >/dev/null 2>&1 || true; }', packages], cwd=demo.ROOT) as servers:
         compile_all(["ninja", "-C", demo.BUILD, "quorumwatch", "delayline"])
