@@ -17,7 +17,7 @@ endfunction()
 
 # Only `tests/run deep` needs this data. The tokens' own tests compare the signer with AWS's libraries.
 schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
-# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. `tests/run changed` and `tests/run NAME` leave them out.
+# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. Only the whole default tier and `deep` run them.
 schedule("^unit\\..*\\.(PassesTheShippedFiles|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
 
 # These measure time, and run when no compiler does.

@@ -108,8 +108,10 @@ deep_tsan() {
 
 deep_asan() {
   local before=$failed
-  check "build asan for systems" build_tests asan integration
-  [ "$failed" -ne "$before" ] || QW_CHAOS_ROUNDS=1000 tests "systems asan" build/asan -L integration -R "$programs_only" -j "$jobs"
+  check "build asan for systems" build_tests asan unit integration
+  [ "$failed" -eq "$before" ] || return
+  tests "slow unit tests, asan" build/asan -L slow -j "$jobs"
+  QW_CHAOS_ROUNDS=1000 tests "systems asan" build/asan -L integration -R "$programs_only" -j "$jobs"
 }
 
 deep_fuzz() {
