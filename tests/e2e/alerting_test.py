@@ -38,7 +38,7 @@ class Alerting(unittest.TestCase):
     def setUp(self):
         self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="qw-alerting-"))
         self.config = os.path.join(self.folder, "quorumwatch.yml")
-        self.pager = self.enterContext(Pager())
+        self.pager = self.enterContext(Pager(patience=PATIENCE))
         self.write("alertmanager.yml", self.pager.routes())
         address = f"127.0.0.1:{free_port()}"
         self.alertmanager = "http://" + address

@@ -24,9 +24,9 @@ class _Webhook(http.server.BaseHTTPRequestHandler):
 class Pager(http.server.ThreadingHTTPServer):
     """A context manager. `received` has the receiver, the status and the labels of each alert of each notification."""
 
-    def __init__(self, address="127.0.0.1"):
+    def __init__(self, address="127.0.0.1", patience=PATIENCE):
         super().__init__((address, 0), _Webhook)
-        self.received = []
+        self.received, self._patience = [], patience
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def __exit__(self, *_):
@@ -44,4 +44,4 @@ class Pager(http.server.ThreadingHTTPServer):
         return [got for to, state, got in self.received if (to, state) == (receiver, status) and labels.items() <= got.items()]
 
     def notified(self, receiver, status="firing", **labels):
-        until(lambda: self.alerts(receiver, status, **labels), PATIENCE, lambda: f"{receiver} did not get {status} {labels}: {self.received}")
+        until(lambda: self.alerts(receiver, status, **labels), self._patience, lambda: f"{receiver} did not get {status} {labels}: {self.received}")
