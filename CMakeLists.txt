@@ -36,7 +36,7 @@ add_library(qw_asio STATIC cmake/asio.cpp)
 target_link_libraries(qw_asio PUBLIC qw_flags Boost::headers OpenSSL::SSL OpenSSL::Crypto Threads::Threads PRIVATE qw_small)
 
 # <linux/tcp.h> knows more of a connection than <netinet/tcp.h>, which Asio includes, and does not go with it.
-set_source_files_properties(probes/common/socket_bytes.cpp probes/host/wire/inet_diag.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties(probes/common/connections/socket_bytes.cpp probes/host/wire/inet_diag.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 # Tests put their own list of systems in its place.
 set_source_files_properties(probes/registry.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 

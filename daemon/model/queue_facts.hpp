@@ -90,7 +90,8 @@ struct Backlog {
   /// The system itself reports that `message` keeps failing, without a count.
   bool keeps_failing = false;
 
-  // History that outlasts a restart of the daemon. QueueMemory (probes/common/queue_memory.hpp) sets it.
+  // History that outlasts a restart of the daemon. QueueMemory (probes/common/listings/queue_memory.hpp) sets
+  // it.
   /// Whether a consumer was ever seen. Nullopt: not tracked, so a work queue is assumed to have had one.
   std::optional<bool> had_consumer = std::nullopt;
   bool has_grown = false;  ///< a rise of `waiting` was seen while the queue had never had a consumer

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "daemon/base/secret.hpp"
-#include "probes/common/backoff_http_client.hpp"
+#include "probes/common/connections/backoff_http_client.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {

@@ -11,7 +11,7 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
-#include "probes/common/clock_profile.hpp"
+#include "probes/common/members/clock_profile.hpp"
 #include "probes/network/clocks/clocks_member.hpp"
 
 namespace qw::probes {

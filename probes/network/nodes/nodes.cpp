@@ -12,7 +12,7 @@
 #include <algorithm>
 
 #include "daemon/base/log.hpp"
-#include "probes/common/own_clock.hpp"
+#include "probes/common/members/own_clock.hpp"
 #include "probes/network/nodes/icmp.hpp"
 #include "probes/network/nodes/nodes_look.hpp"
 #include "probes/network/nodes/nodes_options.hpp"

@@ -9,7 +9,7 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
-#include "probes/common/clock_profile.hpp"
+#include "probes/common/members/clock_profile.hpp"
 #include "probes/network/nodes/wire/stamp.hpp"
 
 namespace qw::probes {

@@ -7,11 +7,11 @@
 #include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/member_probe.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/member_probe.hpp"
+#include "probes/common/members/same_server.hpp"
 #include "probes/common/readings.hpp"
-#include "probes/common/same_server.hpp"
 #include "probes/systems/application/application_lock.hpp"
 
 namespace qw::probes {

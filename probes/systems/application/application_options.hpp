@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "probes/common/http_member.hpp"
+#include "probes/common/connections/http_member.hpp"
 #include "probes/wire/selection.hpp"
 
 namespace qw::probes {

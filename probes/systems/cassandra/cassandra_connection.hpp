@@ -1,7 +1,7 @@
 #pragma once
-#include "probes/common/access.hpp"
-#include "probes/common/connector.hpp"
-#include "probes/common/sql_answer.hpp"
+#include "probes/common/connections/access.hpp"
+#include "probes/common/connections/connector.hpp"
+#include "probes/common/connections/sql_answer.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/cassandra/wire/cql.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
-#include "probes/common/member_probe.hpp"
-#include "probes/common/sql_answer.hpp"
+#include "probes/common/connections/sql_answer.hpp"
+#include "probes/common/members/member_probe.hpp"
 
 namespace qw::probes {
 

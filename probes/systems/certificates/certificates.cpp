@@ -1,8 +1,8 @@
 // Measures when the certificates that members serve and that files hold end, by each member's clock, and
 // whether clients accept them. Performs a handshake, and ends the session after it.
 // Cannot see client certificates that are not among `files`.
-#include "probes/common/access.hpp"
-#include "probes/common/certificate_watch.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/connections/access.hpp"
 
 namespace qw::probes {
 namespace {

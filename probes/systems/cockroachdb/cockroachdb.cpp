@@ -5,13 +5,13 @@
 #include <cmath>
 #include <set>
 #include "daemon/model/metric_names.hpp"
-#include "probes/common/balancers.hpp"
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/http_member.hpp"
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/member_probe.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/connections/http_member.hpp"
+#include "probes/common/members/balancers.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/member_probe.hpp"
+#include "probes/common/members/same_server.hpp"
 #include "probes/common/readings.hpp"
-#include "probes/common/same_server.hpp"
 #include "probes/systems/cockroachdb/wire/cockroachdb_vars.hpp"
 
 namespace qw::probes {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "daemon/model/facts.hpp"
-#include "probes/common/listing_pace.hpp"
+#include "probes/common/listings/listing_pace.hpp"
 #include "probes/systems/consul/wire/consul_reply.hpp"
 
 namespace qw::probes {

@@ -1,6 +1,6 @@
 #pragma once
-#include "probes/common/http_member.hpp"
-#include "probes/common/locks.hpp"
+#include "probes/common/connections/http_member.hpp"
+#include "probes/common/locks/locks.hpp"
 #include "probes/systems/consul/wire/consul_reply.hpp"
 
 namespace qw::probes {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "daemon/base/text.hpp"
-#include "probes/common/member_metrics.hpp"
+#include "probes/common/members/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

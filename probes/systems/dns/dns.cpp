@@ -9,7 +9,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
 #include "daemon/model/warnings.hpp"
-#include "probes/common/members.hpp"
+#include "probes/common/connections/members.hpp"
 #include "probes/probe.hpp"
 #include "probes/signals/names/name_metrics.hpp"
 #include "probes/systems/dns/dns_queries.hpp"

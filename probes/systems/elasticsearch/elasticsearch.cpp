@@ -11,13 +11,13 @@
 #include <utility>
 #include <vector>
 
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/clock_profile.hpp"
-#include "probes/common/http_member.hpp"
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/member_probe.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/connections/http_member.hpp"
+#include "probes/common/members/clock_profile.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/member_probe.hpp"
+#include "probes/common/members/same_server.hpp"
 #include "probes/common/runbook_variables.hpp"
-#include "probes/common/same_server.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_nodes.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_request.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_shards.hpp"

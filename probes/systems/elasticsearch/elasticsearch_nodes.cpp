@@ -11,8 +11,8 @@
 
 #include "daemon/base/name_some.hpp"
 #include "daemon/model/warnings.hpp"
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/raft.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/raft.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes::elasticsearch {

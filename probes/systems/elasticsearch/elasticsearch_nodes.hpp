@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "probes/common/member_probe.hpp"
+#include "probes/common/members/member_probe.hpp"
 #include "probes/systems/elasticsearch/wire/elasticsearch_reply.hpp"
 
 namespace qw::probes::elasticsearch {

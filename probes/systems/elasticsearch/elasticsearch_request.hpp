@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "probes/common/http_member.hpp"
+#include "probes/common/connections/http_member.hpp"
 #include "probes/systems/elasticsearch/wire/elasticsearch_reply.hpp"
 
 namespace qw::probes::elasticsearch {

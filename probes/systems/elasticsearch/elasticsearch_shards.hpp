@@ -5,7 +5,7 @@
 #include <tuple>
 #include <vector>
 
-#include "probes/common/http_member.hpp"
+#include "probes/common/connections/http_member.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_nodes.hpp"
 
 namespace qw::probes::elasticsearch {

@@ -11,8 +11,8 @@
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/warnings.hpp"
-#include "probes/common/http_timing.hpp"
-#include "probes/common/raft.hpp"
+#include "probes/common/connections/http_timing.hpp"
+#include "probes/common/members/raft.hpp"
 #include "probes/systems/etcd/etcd_refusals.hpp"
 
 namespace qw::probes {

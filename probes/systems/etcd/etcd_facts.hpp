@@ -11,8 +11,8 @@
 #include "daemon/model/facts.hpp"
 #include "daemon/net/address.hpp"
 #include "daemon/net/http_client.hpp"
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/same_server.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/same_server.hpp"
 #include "probes/systems/etcd/etcd_traffic.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
 

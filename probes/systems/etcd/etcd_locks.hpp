@@ -1,6 +1,6 @@
 #pragma once
 #include "daemon/net/http_client.hpp"
-#include "probes/common/locks.hpp"
+#include "probes/common/locks/locks.hpp"
 
 namespace qw::probes {
 

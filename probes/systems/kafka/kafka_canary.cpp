@@ -12,7 +12,7 @@
 #include "daemon/base/masking.hpp"
 #include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
-#include "probes/common/backoff.hpp"
+#include "probes/common/connections/backoff.hpp"
 #include "probes/systems/kafka/kafka_canary_client.hpp"
 
 namespace qw::probes {

@@ -9,7 +9,7 @@
 #include "daemon/base/secret.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/net/stream.hpp"
-#include "probes/common/connector.hpp"
+#include "probes/common/connections/connector.hpp"
 #include "probes/systems/kafka/kafka_login.hpp"
 #include "probes/systems/kafka/wire/kafka_api_versions.hpp"
 

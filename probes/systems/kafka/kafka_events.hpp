@@ -1,6 +1,6 @@
 #pragma once
 #include <memory>
-#include "probes/common/event_check.hpp"
+#include "probes/common/events/event_check.hpp"
 #include "probes/systems/kafka/kafka_brokers.hpp"
 
 namespace qw::probes {

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "probes/common/consumer_options.hpp"
-#include "probes/common/members.hpp"
+#include "probes/common/connections/members.hpp"
+#include "probes/common/listings/consumer_options.hpp"
 
 namespace qw::probes {
 namespace {

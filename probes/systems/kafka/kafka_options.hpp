@@ -7,7 +7,7 @@
 #include "daemon/base/name_filter.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/net/address.hpp"
-#include "probes/common/event_options.hpp"
+#include "probes/common/events/event_options.hpp"
 #include "probes/systems/kafka/kafka_canary.hpp"
 #include "probes/systems/kafka/kafka_login.hpp"
 

@@ -9,10 +9,10 @@
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/http_member.hpp"
-#include "probes/common/locks.hpp"
-#include "probes/common/member_probe.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/connections/http_member.hpp"
+#include "probes/common/locks/locks.hpp"
+#include "probes/common/members/member_probe.hpp"
 #include "probes/systems/kubernetes/wire/kubernetes_reply.hpp"
 
 namespace qw::probes {

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "probes/common/balancers.hpp"
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/same_server.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/members/balancers.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/same_server.hpp"
 #include "probes/systems/mongodb/mongodb_facts.hpp"
 #include "probes/systems/mongodb/mongodb_member.hpp"
 #include "probes/systems/mongodb/mongodb_options.hpp"

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "probes/common/access.hpp"
-#include "probes/common/connector.hpp"
+#include "probes/common/connections/access.hpp"
+#include "probes/common/connections/connector.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/mongodb/wire/mongodb_message.hpp"
 

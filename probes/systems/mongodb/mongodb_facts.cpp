@@ -7,8 +7,8 @@
 #include <tuple>
 #include <utility>
 
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/raft.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/raft.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/systems/mongodb/mongodb_warnings.hpp"
 

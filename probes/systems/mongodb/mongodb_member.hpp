@@ -5,7 +5,7 @@
 #include <string>
 
 #include "daemon/model/warnings.hpp"
-#include "probes/common/backoff.hpp"
+#include "probes/common/connections/backoff.hpp"
 #include "probes/systems/mongodb/mongodb_connection.hpp"
 #include "probes/systems/mongodb/mongodb_report.hpp"
 #include "probes/systems/mongodb/mongodb_rollbacks.hpp"

@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <string>
 
-#include "probes/common/access.hpp"
+#include "probes/common/connections/access.hpp"
 #include "probes/systems/mongodb/mongodb_connection.hpp"
 
 namespace qw::probes {

@@ -6,8 +6,8 @@
 #include <fstream>
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
-#include "probes/common/large_reply.hpp"
-#include "probes/common/local.hpp"
+#include "probes/common/connections/large_reply.hpp"
+#include "probes/common/connections/local.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/systems/multipath/wire/multipath_reply.hpp"
 

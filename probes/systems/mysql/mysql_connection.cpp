@@ -17,9 +17,9 @@
 #include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/socket_error.hpp"
-#include "probes/common/descriptor_wait.hpp"
+#include "probes/common/connections/descriptor_wait.hpp"
+#include "probes/common/connections/socket_bytes.hpp"
 #include "probes/common/login/sigv4.hpp"
-#include "probes/common/socket_bytes.hpp"
 #include "probes/systems/mysql/mysql_members.hpp"
 
 // The library exports it for plugins, and Debian installs no header that has it.

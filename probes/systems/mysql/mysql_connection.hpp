@@ -1,11 +1,11 @@
 #pragma once
 #include <memory>
 #include "daemon/net/connection_limit.hpp"
-#include "probes/common/access.hpp"
-#include "probes/common/backoff.hpp"
-#include "probes/common/handshake_turns.hpp"
+#include "probes/common/connections/access.hpp"
+#include "probes/common/connections/backoff.hpp"
+#include "probes/common/connections/handshake_turns.hpp"
+#include "probes/common/connections/sql_answer.hpp"
 #include "probes/common/login/login_tokens.hpp"
-#include "probes/common/sql_answer.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {

@@ -3,7 +3,7 @@
 #include <sys/un.h>
 #include <algorithm>
 #include "daemon/base/typed_text.hpp"
-#include "probes/common/members.hpp"
+#include "probes/common/connections/members.hpp"
 
 namespace qw::probes {
 namespace {

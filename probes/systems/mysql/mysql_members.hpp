@@ -1,7 +1,7 @@
 #pragma once
 #include <string>
 #include <string_view>
-#include "probes/common/access.hpp"
+#include "probes/common/connections/access.hpp"
 
 namespace qw::probes {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "probes/common/member_metrics.hpp"
+#include "probes/common/members/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

@@ -1,5 +1,5 @@
 #pragma once
-#include "probes/common/queue_memory.hpp"
+#include "probes/common/listings/queue_memory.hpp"
 #include "probes/systems/nats/nats_consumers.hpp"
 
 namespace qw::probes {

@@ -2,8 +2,8 @@
 #include <map>
 #include <span>
 #include "probes/common/bookmarks.hpp"
-#include "probes/common/consumer_options.hpp"
-#include "probes/common/member_probe.hpp"
+#include "probes/common/listings/consumer_options.hpp"
+#include "probes/common/members/member_probe.hpp"
 #include "probes/systems/nats/nats_said.hpp"
 
 namespace qw::probes {

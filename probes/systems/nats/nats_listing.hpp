@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "probes/common/background_listing.hpp"
-#include "probes/common/http_member.hpp"
+#include "probes/common/connections/http_member.hpp"
+#include "probes/common/listings/background_listing.hpp"
 #include "probes/systems/nats/nats_backlogs.hpp"
 
 namespace qw::probes {

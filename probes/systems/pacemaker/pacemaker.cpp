@@ -3,9 +3,9 @@
 // Cannot see a node whose daemon it does not reach.
 #include "daemon/base/text.hpp"
 #include "probes/common/bookmarks.hpp"
-#include "probes/common/http_member.hpp"
-#include "probes/common/local.hpp"
-#include "probes/common/members.hpp"
+#include "probes/common/connections/http_member.hpp"
+#include "probes/common/connections/local.hpp"
+#include "probes/common/connections/members.hpp"
 #include "probes/systems/pacemaker/pacemaker_cluster.hpp"
 
 namespace qw::probes {

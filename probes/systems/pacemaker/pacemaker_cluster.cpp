@@ -1,7 +1,7 @@
 #include "probes/systems/pacemaker/pacemaker_cluster.hpp"
 
 #include "daemon/model/metric_names.hpp"
-#include "probes/common/member_metrics.hpp"
+#include "probes/common/members/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

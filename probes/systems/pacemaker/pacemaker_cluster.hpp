@@ -1,5 +1,5 @@
 #pragma once
-#include "probes/common/member_probe.hpp"
+#include "probes/common/members/member_probe.hpp"
 #include "probes/systems/pacemaker/wire/pacemaker_status.hpp"
 
 namespace qw::probes {

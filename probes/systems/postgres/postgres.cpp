@@ -11,10 +11,10 @@
 #include <deque>
 #include <set>
 
-#include "probes/common/access.hpp"
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/clock_profile.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/connections/access.hpp"
 #include "probes/common/login/aws_tokens.hpp"
+#include "probes/common/members/clock_profile.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/postgres/postgres_cluster.hpp"

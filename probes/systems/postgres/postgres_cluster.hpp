@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "probes/common/same_server.hpp"
+#include "probes/common/members/same_server.hpp"
 #include "probes/systems/postgres/postgres_facts.hpp"
 #include "probes/systems/postgres/postgres_links.hpp"
 #include "probes/systems/postgres/postgres_readings.hpp"

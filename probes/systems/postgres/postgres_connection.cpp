@@ -8,8 +8,8 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/net/socket_error.hpp"
+#include "probes/common/connections/socket_bytes.hpp"
 #include "probes/common/login/sigv4.hpp"
-#include "probes/common/socket_bytes.hpp"
 #include "probes/systems/postgres/postgres_answers.hpp"
 #include "probes/systems/postgres/postgres_parameters.hpp"
 

@@ -10,9 +10,9 @@
 
 #include "daemon/base/secret.hpp"
 #include "daemon/net/connection_limit.hpp"
-#include "probes/common/backoff.hpp"
-#include "probes/common/descriptor_wait.hpp"
-#include "probes/common/handshake_turns.hpp"
+#include "probes/common/connections/backoff.hpp"
+#include "probes/common/connections/descriptor_wait.hpp"
+#include "probes/common/connections/handshake_turns.hpp"
 #include "probes/common/login/login_tokens.hpp"
 
 namespace qw::probes {

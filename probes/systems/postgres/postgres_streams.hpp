@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "probes/common/same_server.hpp"
+#include "probes/common/members/same_server.hpp"
 #include "probes/systems/postgres/postgres_facts.hpp"
 #include "probes/systems/postgres/postgres_names.hpp"
 

@@ -1,12 +1,12 @@
 // Measures the backlog of each queue of RabbitMQ, who leads its quorum queues, and whether its nodes see each
 // other. Asks every node for its view, and one of the largest part for the queues (permissions:
 // kRabbitmq.asks). Cannot see messages: none is ever taken out.
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/clock_profile.hpp"
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/member_probe.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/members/clock_profile.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/member_probe.hpp"
+#include "probes/common/members/same_server.hpp"
 #include "probes/common/readings.hpp"
-#include "probes/common/same_server.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_queues.hpp"
 
 namespace qw::probes {

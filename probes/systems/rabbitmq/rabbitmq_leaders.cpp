@@ -8,7 +8,7 @@
 #include "daemon/base/stable_sort.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/url.hpp"
-#include "probes/common/raft.hpp"
+#include "probes/common/members/raft.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"
 
 namespace qw::probes {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "probes/common/http_member.hpp"
+#include "probes/common/connections/http_member.hpp"
 #include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
 
 namespace qw::probes {

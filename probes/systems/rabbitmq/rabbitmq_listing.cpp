@@ -6,7 +6,7 @@
 #include <iterator>
 
 #include "daemon/net/url.hpp"
-#include "probes/common/background_listing.hpp"
+#include "probes/common/listings/background_listing.hpp"
 
 namespace qw::probes {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "probes/common/http_member.hpp"
+#include "probes/common/connections/http_member.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_queue_list.hpp"
 
 namespace qw::probes {

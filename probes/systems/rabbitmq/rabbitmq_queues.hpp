@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "probes/common/background_listing.hpp"
-#include "probes/common/consumer_options.hpp"
-#include "probes/common/queue_memory.hpp"
+#include "probes/common/listings/background_listing.hpp"
+#include "probes/common/listings/consumer_options.hpp"
+#include "probes/common/listings/queue_memory.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_backlogs.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_leaders.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_listing.hpp"

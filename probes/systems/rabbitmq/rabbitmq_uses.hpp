@@ -3,7 +3,7 @@
 #include <map>
 #include <set>
 #include "daemon/model/queue_facts.hpp"
-#include "probes/common/consumer_options.hpp"
+#include "probes/common/listings/consumer_options.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_queue_list.hpp"
 
 namespace qw::probes {

@@ -12,7 +12,7 @@
 #include <set>
 
 #include "daemon/model/warnings.hpp"
-#include "probes/common/certificate_watch.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"

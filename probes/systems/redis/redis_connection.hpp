@@ -10,7 +10,7 @@
 #include "daemon/base/secret.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/net/stream.hpp"
-#include "probes/common/connector.hpp"
+#include "probes/common/connections/connector.hpp"
 #include "probes/common/login/login_tokens.hpp"
 #include "probes/wire/resp.hpp"
 

@@ -1,5 +1,5 @@
 #pragma once
-#include "probes/common/event_check.hpp"
+#include "probes/common/events/event_check.hpp"
 #include "probes/systems/redis/redis_entries.hpp"
 
 namespace qw::probes {

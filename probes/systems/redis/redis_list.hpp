@@ -2,7 +2,7 @@
 #include <array>
 
 #include "probes/common/bookmarks.hpp"
-#include "probes/common/consumer_options.hpp"
+#include "probes/common/listings/consumer_options.hpp"
 #include "probes/systems/redis/redis_database.hpp"
 
 namespace qw::probes {

@@ -1,5 +1,5 @@
 #pragma once
-#include "probes/common/locks.hpp"
+#include "probes/common/locks/locks.hpp"
 #include "probes/systems/redis/redis_connection.hpp"
 
 namespace qw::probes {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "probes/common/same_server.hpp"
+#include "probes/common/members/same_server.hpp"
 
 namespace qw::probes {
 

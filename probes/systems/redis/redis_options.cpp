@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "daemon/base/ascii.hpp"
-#include "probes/common/clock_profile.hpp"
-#include "probes/common/members.hpp"
+#include "probes/common/connections/members.hpp"
+#include "probes/common/members/clock_profile.hpp"
 
 namespace qw::probes {
 namespace {

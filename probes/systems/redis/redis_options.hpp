@@ -1,7 +1,7 @@
 #pragma once
-#include "probes/common/consumer_options.hpp"
-#include "probes/common/event_options.hpp"
-#include "probes/common/locks.hpp"
+#include "probes/common/events/event_options.hpp"
+#include "probes/common/listings/consumer_options.hpp"
+#include "probes/common/locks/locks.hpp"
 #include "probes/common/login/aws_options.hpp"
 #include "probes/systems/redis/redis_database.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 #include <map>
 #include <set>
-#include "probes/common/consumer_options.hpp"
+#include "probes/common/listings/consumer_options.hpp"
 #include "probes/systems/redis/redis_database.hpp"
 #include "probes/systems/redis/wire/redis_stream.hpp"
 

@@ -2,9 +2,9 @@
 // an error. Asks every front end whether it answers, and one for the task queues (permission: Read on the
 // namespaces). Cannot see who owns which shard: the HTTP API does not tell.
 #include "daemon/model/warnings.hpp"
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/clock_profile.hpp"
-#include "probes/common/member_probe.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/members/clock_profile.hpp"
+#include "probes/common/members/member_probe.hpp"
 #include "probes/systems/temporal/temporal_queue.hpp"
 
 namespace qw::probes {

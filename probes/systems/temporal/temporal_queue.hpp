@@ -1,8 +1,8 @@
 #pragma once
 #include <array>
 #include <map>
-#include "probes/common/consumer_options.hpp"
-#include "probes/common/http_member.hpp"
+#include "probes/common/connections/http_member.hpp"
+#include "probes/common/listings/consumer_options.hpp"
 #include "probes/systems/temporal/wire/temporal_reply.hpp"
 
 namespace qw::probes {

@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <set>
 
-#include "probes/common/certificate_watch.hpp"
-#include "probes/common/member_metrics.hpp"
-#include "probes/common/member_probe.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
+#include "probes/common/connections/text_client.hpp"
+#include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/member_probe.hpp"
 #include "probes/common/runbook_variables.hpp"
-#include "probes/common/text_client.hpp"
 #include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
 
 namespace qw::probes {

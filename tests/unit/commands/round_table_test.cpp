@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "daemon/commands/columns.hpp"
-#include "probes/common/member_metrics.hpp"
+#include "probes/common/members/member_metrics.hpp"
 #include "probes/signals/judgement.hpp"
 
 namespace qw {

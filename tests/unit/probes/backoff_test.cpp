@@ -1,4 +1,4 @@
-#include "probes/common/backoff.hpp"
+#include "probes/common/connections/backoff.hpp"
 
 #include <gmock/gmock.h>
 

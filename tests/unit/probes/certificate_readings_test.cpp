@@ -1,4 +1,4 @@
-#include "probes/common/certificate_readings.hpp"
+#include "probes/common/certificates/certificate_readings.hpp"
 #include <gmock/gmock.h>
 #include "tests/support/cpp/judged.hpp"
 

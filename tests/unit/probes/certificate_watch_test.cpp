@@ -1,4 +1,4 @@
-#include "probes/common/certificate_watch.hpp"
+#include "probes/common/certificates/certificate_watch.hpp"
 
 #include <gtest/gtest.h>
 

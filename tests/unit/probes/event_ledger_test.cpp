@@ -1,4 +1,4 @@
-#include "probes/common/event_ledger.hpp"
+#include "probes/common/events/event_ledger.hpp"
 #include <gmock/gmock.h>
 #include <malloc.h>
 #include "probes/common/bookmarks.hpp"

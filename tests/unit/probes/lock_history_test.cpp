@@ -1,4 +1,4 @@
-#include "probes/common/lock_history.hpp"
+#include "probes/common/locks/lock_history.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/common/queue_memory.hpp"
+#include "probes/common/listings/queue_memory.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "probes/common/same_server.hpp"
+#include "probes/common/members/same_server.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

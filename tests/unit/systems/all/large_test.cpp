@@ -12,7 +12,7 @@
 
 #include "config/config.hpp"
 #include "daemon/base/text.hpp"
-#include "probes/common/listing_pace.hpp"
+#include "probes/common/listings/listing_pace.hpp"
 #include "probes/target.hpp"
 #include "probes/wire/json_items.hpp"
 #include "tests/support/cpp/round_values.hpp"

@@ -1,0 +1,273 @@
+#include "probes/common/certificates/certificate_watch.hpp"
+
+#include <filesystem>
+#include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
+#include "daemon/net/connection_limit.hpp"
+#include "daemon/storage/file_series.hpp"
+#include "probes/wire/foreign_time.hpp"
+
+namespace qw::probes {
+namespace {
+
+std::string habit_key(const net::Certificate& one) {
+  return std::to_string(stable_hash(one.subject));
+}
+
+Result<net::Served> certificates_in(const std::string& path) {
+  constexpr std::uintmax_t kMostPemBytes = 1U << 20U;
+  std::error_code problem;
+  // The storage's reader refuses symbolic links, which certbot and Secret volumes use.
+  const auto file = std::filesystem::canonical(path, problem);
+  if (problem || std::filesystem::file_size(file, problem) > kMostPemBytes)
+    return fail(ErrorKind::config, problem ? problem.message() : "the file is larger than 1 MiB");
+  std::string text;
+  const auto read = storage::read_file(file, [&text](std::string_view block) { text += block; });
+  if (!read) return std::unexpected(read.error());
+  auto all = net::parse_certificates(text);
+  if (!all) return std::unexpected(all.error());
+  return net::Served{.chain = std::move(*all)};
+}
+
+/// The chain that expires first, with the defects of all. An address that fails is skipped, as clients do.
+Result<net::Served> worst_of(const std::vector<Result<net::Served>>& all) {
+  const auto expiry = [](const net::Served& one) {
+    return std::pair(std::ranges::min_element(one.chain, {}, &net::Certificate::not_after)->not_after,
+                     one.chain.front().not_after);
+  };
+  auto out = all.front();
+  std::vector<net::CertificateDefect> defects;
+  for (const auto& one : all) {
+    if (!one) continue;
+    defects.insert(defects.end(), one->defects.begin(), one->defects.end());
+    if (!out || expiry(*one) < expiry(*out)) out = one;
+  }
+  if (out) out->defects = std::move(defects);
+  return out;
+}
+
+Task<Result<net::Served>> read_every_address(net::Net& net, net::ServedQuestion question,
+                                             std::shared_ptr<net::TlsContext> tls, SteadyTime deadline) {
+  constexpr std::size_t kMostHandshakes = 8;
+  const auto addresses = co_await net.resolver().resolve(question.to.host, deadline);
+  if (!addresses) co_return std::unexpected(addresses.error());
+  if (addresses->size() < 2) co_return co_await net::read_served(net, question, tls, deadline);
+  std::vector<std::string> sorted;
+  for (const auto& address : *addresses) sorted.push_back(address.to_string());
+  std::ranges::sort(sorted);
+  sorted.resize(std::min(sorted.size(), kMostHandshakes));
+  std::vector<Task<Result<net::Served>>> tasks;
+  for (const auto& address : sorted) {
+    question.address = address;
+    tasks.push_back(net::read_served(net, question, tls, deadline));
+  }
+  auto all = co_await async::all(std::move(tasks));
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    auto& served = all[i];
+    if (!served) continue;
+    for (auto& defect : served->defects) defect.text += " (at " + sorted[i] + ")";
+  }
+  co_return worst_of(all);
+}
+
+/// Whether the server accepted the connection and did not get to the end of its handshake.
+bool aborted_handshake(const Error& error) {
+  const auto& text = error.message();
+  return is_tls_failure(error) || (error.kind() == ErrorKind::timeout &&
+                                   (text.contains("while reading") || text.contains("TLS handshake")));
+}
+
+class WithCertificates final : public Probe {
+ public:
+  WithCertificates(std::unique_ptr<Probe> probe, CertificateWatch watch)
+      : probe_(std::move(probe)), watch_(std::move(watch)) {}
+
+  Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
+    const bool first_look = question.only.empty() && question.about() == Look::About::members;
+    auto facts = co_await probe_->ask(std::move(question), deadline);
+    // Readings would pass for an answer.
+    if (!first_look || !facts || facts->round_trips.empty()) co_return facts;
+    std::set<std::string> members;
+    for (const auto& trip : facts->round_trips) members.insert(trip.member);
+    for (const auto& one : facts->unanswered) {
+      if (one.error.message().contains("certificate has expired")) members.insert(one.member);
+    }
+    co_await watch_.ask(std::move(members), *facts, deadline);
+    co_return facts;
+  }
+
+  void inherit(Probe& before) override {
+    auto* const other = dynamic_cast<WithCertificates*>(&before);
+    probe_->inherit(other != nullptr ? *other->probe_ : before);
+    if (other != nullptr) watch_.inherit(other->watch_);
+  }
+
+ private:
+  std::unique_ptr<Probe> probe_;
+  CertificateWatch watch_;
+};
+
+}  // namespace
+
+CertificateWatch::CertificateWatch(const ProbeContext& context, std::shared_ptr<net::TlsContext> tls,
+                                   Options options)
+    : context_(context), tls_(std::move(tls)), options_(std::move(options)), habits_(context, "renewals") {}
+
+void CertificateWatch::inherit(CertificateWatch& before) {
+  habits_.values() = before.habits_.values();
+  sources_ = before.sources_;
+  for (auto& [name, source] : sources_) {
+    source.next = {};
+    source.handshakes.succeeded();
+  }
+}
+
+Task<std::vector<Unanswered>> CertificateWatch::ask(std::set<std::string> members, Facts& into,
+                                                    SteadyTime deadline) {
+  co_await habits_.load();
+  const auto now = context_.clock.steady();
+  std::erase_if(sources_, [now](const auto& one) {
+    return one.second.next != SteadyTime() && now - one.second.next > std::chrono::hours(1);
+  });
+  std::vector<Task<bool>> reads;
+  for (const auto& member : members) {
+    if (sources_[member].next <= now && now < deadline) reads.push_back(read_member(member, deadline));
+  }
+  for (const auto& file : options_.files) {
+    if (sources_[file.value].next <= now) reads.push_back(read_file(file.value));
+  }
+  co_await async::all(std::move(reads));
+
+  std::vector<PlacedCertificate> all;
+  std::vector<Unanswered> silent;
+  for (const auto& member : members) {
+    const auto& source = sources_[member];
+    if (source.failure) silent.push_back(*source.failure);
+    if (source.failure || source.served.chain.empty()) continue;
+    place(member, "leaf", all);
+    if (options_.as_client) add_certificate_verdict(member, source.served, into);
+  }
+  for (const auto& file : options_.files) {
+    if (const auto& failure = sources_[file.value].failure) {
+      into.warnings.push_back(
+          gap(GapPart::certificates, GapReason::unreadable, file.value + ": " + failure->error.message()));
+    } else {
+      place(file.value, "file", all);
+    }
+  }
+  if (context_.last_rounds && now >= next_clocks_) {
+    clocks_ = find_clock_offsets({members.begin(), members.end()}, context_.last_rounds());
+    next_clocks_ = now + options_.pause / 20;
+  }
+  if (!all.empty()) add_certificate_readings(all, clocks_, context_.clock.wall(), into);
+  co_await habits_.save(into);
+  co_return silent;
+}
+
+Task<bool> CertificateWatch::read_member(std::string member, SteadyTime deadline) {
+  const auto address = net::HostPort::parse(member);
+  if (!address) co_return false;
+  const auto sent = context_.clock.steady();
+  if (!sources_[member].handshakes.check(sent)) {
+    sources_[member].next = sent + options_.pause / 10;
+    co_return false;
+  }
+  auto& connections = sources_[member].connections;
+  if (!connections) {
+    connections = std::make_shared<net::LimitedRequest>(
+        std::make_shared<net::ConnectionLimit>(context_.clock, net::ConnectionLimit::Mode::may_be_balanced));
+  }
+  std::vector<Task<Result<net::Served>>> tasks;
+  for (const auto key_type : options_.key_types) {
+    const net::ServedQuestion question{
+        .to = *address, .greeting = options_.greeting, .key_type = key_type, .limited = connections};
+    tasks.push_back(
+        (options_.as_client ? read_every_address : net::read_served)(context_.net, question, tls_, deadline));
+  }
+  const auto by_key_type = co_await async::all(std::move(tasks));
+  auto served = worst_of(by_key_type);
+  for (std::size_t i = 0; i < by_key_type.size() && served; ++i) {
+    const auto& one = by_key_type[i];
+    if (one) continue;
+    const std::string type = options_.key_types[i] == net::KeyType::rsa ? "RSA" : "ECDSA";
+    served = std::unexpected(
+        is_tls_failure(one.error())
+            ? Error(ErrorKind::rejected,
+                    "the server has no " + type + " certificate: install one, or remove 'dual_certificates'")
+            : one.error());
+  }
+  if (served) {
+    sources_[member].handshakes.succeeded();
+  } else if (options_.greeting == net::Greeting::mysql && aborted_handshake(served.error())) {
+    sources_[member].handshakes.failed(served.error(), sent);
+  }
+  note(member, std::move(served), sent);
+  co_return true;
+}
+
+Task<bool> CertificateWatch::read_file(std::string path) {
+  const auto read = std::make_shared<Result<net::Served>>();
+  co_await context_.work([read, path] { *read = certificates_in(path); });
+  note(path, std::move(*read), context_.clock.steady());
+  co_return true;
+}
+
+void CertificateWatch::note(const std::string& name, Result<net::Served> served, SteadyTime sent) {
+  constexpr std::size_t kMostHabits = 1000;
+  auto& source = sources_[name];
+  source.next = sent + options_.pause / 10;
+  if (!served) {
+    source.failure = {name, {sent, context_.clock.steady()}, served.error()};
+    return;
+  }
+  const auto wall = context_.clock.wall();
+  if (!source.served.chain.empty() &&
+      served->chain.front().not_after > source.served.chain.front().not_after) {
+    // A renewal in the last hundredth of its life was a rescue.
+    const auto& old = source.served.chain.front();
+    if (old.not_after - wall > (old.not_after - old.not_before) / 100 &&
+        habits_.values().size() < kMostHabits)
+      habits_.values()[habit_key(served->chain.front())] =
+          std::to_string((old.not_after - wall) / std::chrono::seconds(1));
+  }
+  source.served = std::move(*served);
+  source.failure.reset();
+  if (source.served.chain.front().not_after - wall > expected_renewal(place_first(name, "")) + options_.pause)
+    source.next = sent + options_.pause;
+}
+
+void CertificateWatch::place(const std::string& name, std::string_view part,
+                             std::vector<PlacedCertificate>& into) {
+  into.push_back(place_first(name, part));
+  const auto& chain = sources_[name].served.chain;
+  if (chain.size() < 2) return;
+  // A file may have a CA beside its renewal, but a served chain needs all of its certificates.
+  const auto* const authority = part == "file" ? first_authority_to_expire(chain)
+                                               : &*std::ranges::min_element(chain.begin() + 1, chain.end(),
+                                                                            {}, &net::Certificate::not_after);
+  if (authority != nullptr) into.push_back({name, "authority", *authority});
+}
+
+PlacedCertificate CertificateWatch::place_first(const std::string& name, std::string_view part) {
+  PlacedCertificate out{name, part, sources_[name].served.chain.front(), options_.renew_before};
+  const auto habit = habits_.values().find(habit_key(out.certificate));
+  if (habit != habits_.values().end())
+    out.habit = parse_uint64(habit->second).transform(&wire::bounded_time<std::chrono::seconds>);
+  return out;
+}
+
+ProbeMaker with_certificates(const config::TlsOptions& tls, ProbeMaker make,
+                             CertificateWatch::Options options) {
+  if (!tls.enabled) return make;
+  return [tls, inner = std::move(make),
+          how = std::move(options)](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto probe = inner(context);
+    if (!probe) return probe;
+    auto trusted = ProbeContext::tls(tls);
+    if (!trusted) return std::unexpected(trusted.error());
+    return std::make_unique<WithCertificates>(std::move(*probe),
+                                              CertificateWatch(context, std::move(*trusted), how));
+  };
+}
+
+}  // namespace qw::probes

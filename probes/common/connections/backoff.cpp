@@ -1,0 +1,36 @@
+#include "probes/common/connections/backoff.hpp"
+
+#include <algorithm>
+
+#include "daemon/base/http_date.hpp"
+#include "daemon/base/text.hpp"
+
+namespace qw::probes {
+
+Result<void> Backoff::check(SteadyTime now) const {
+  if (error_ && now < retry_at_) return std::unexpected(*error_);
+  return {};
+}
+
+void Backoff::failed(Error error, SteadyTime now, Nanoseconds at_least) {
+  if (!check(now)) return;
+  if (++failures_ > policy_.free_retries) pause_ = std::clamp(2 * pause_, policy_.first, policy_.longest);
+  retry_at_ = now + std::max(pause_, at_least);
+  error_ = std::move(error);
+}
+
+Nanoseconds parse_retry_after(std::string_view retry_after, std::string_view date) {
+  constexpr std::chrono::seconds kLongestRetryAfter = std::chrono::minutes(5);
+  if (const auto seconds = parse_uint64(trim(retry_after)))
+    return std::chrono::seconds(std::min<std::uint64_t>(*seconds, kLongestRetryAfter.count()));
+  const auto until = parse_http_date(trim(retry_after)), now = parse_http_date(date);
+  if (!until || !now || *until <= *now) return {};
+  return std::min<Nanoseconds>(*until - *now, kLongestRetryAfter);
+}
+
+bool is_tls_failure(const Error& error) {
+  if (error.kind() == ErrorKind::rejected) return error.message().contains("certificate: ");
+  return error.kind() == ErrorKind::protocol && error.message().contains("tls: ");
+}
+
+}  // namespace qw::probes

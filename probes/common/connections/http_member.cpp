@@ -1,0 +1,127 @@
+#include "probes/common/connections/http_member.hpp"
+
+#include <fmt/format.h>
+
+#include "daemon/base/text.hpp"
+#include "daemon/net/base64.hpp"
+#include "probes/common/connections/http_timing.hpp"
+
+namespace qw::probes {
+namespace {
+
+/// Lists of nodes and pages of metrics grow with an installation.
+net::HttpClient::Options large_replies() {
+  net::HttpClient::Options options;
+  options.max_body = 16U << 20U;
+  return options;
+}
+
+std::vector<Secret> secrets_of(const HttpMember::Token& token) {
+  return token.parts.empty() ? std::vector{token.value} : token.parts;
+}
+
+Error describe_status(std::span<const Secret> secrets, const net::HttpReply& reply) {
+  const bool refused = reply.status == 401 || reply.status == 403;
+  const auto words = mask_secrets(trim(reply.body), secrets);
+  const std::string_view fix = reply.status == 401 ? " (check the username and password, or the token)" : "";
+  return {refused ? ErrorKind::rejected : ErrorKind::protocol,
+          fmt::format("HTTP status {}{}{}{}", reply.status, words.empty() ? "" : ": ", words, fix)};
+}
+
+/// Status 403 normally means a missing permission, but Consul also uses it for an unknown token.
+bool is_failed_http_login(const net::HttpReply& reply) {
+  return reply.status == 401 || (reply.status == 403 && reply.body.contains("ACL not found"));
+}
+
+Task<Result<void>> put_piece(async::WorkerPool* pool,
+                             const std::function<Result<void>(std::string_view)>* put, std::string piece) {
+  Result<void> taken;
+  co_await run_off_loop(piece.size() < kLargeReplyBytes ? nullptr : pool, [&] { taken = (*put)(piece); });
+  co_return taken;
+}
+
+}  // namespace
+
+HttpMember::Token HttpMember::Token::bearer(const Secret& token) {
+  if (token.empty()) return {};
+  return {"Authorization", Secret(fmt::format("Bearer {}", token.reveal())), {token}};
+}
+
+HttpMember::Token HttpMember::Token::basic(std::string_view username, const Secret& password) {
+  if (username.empty()) return {};
+  const Secret value(net::basic_login(username, password.reveal()));
+  const Secret encoded(std::string(value.reveal().substr(value.reveal().find(' ') + 1)));
+  return {"Authorization", value, {password, encoded}};
+}
+
+HttpMember::HttpMember(const ProbeContext& context, const net::HostPort& to,
+                       std::shared_ptr<net::TlsContext> tls, Token token)
+    : net_(&context.net),
+      clock_source_(&context.clock),
+      pool_(context.pool),
+      to_(to),
+      tls_(tls),
+      name_(to.print()),
+      secrets_(secrets_of(token)),
+      client_(std::make_unique<BackoffHttpClient>(
+          context.net, context.clock, to, std::move(tls), large_replies(),
+          BackoffHttpClient::Rejections{std::bind_front(&describe_status, secrets_), &is_failed_http_login})),
+      token_(std::move(token)) {}
+
+Result<std::deque<HttpMember>> HttpMember::make(const ProbeContext& context, const Access& access,
+                                                const Token& token) {
+  auto tls = ProbeContext::tls(access.tls);
+  if (!tls) return std::unexpected(tls.error());
+  std::deque<HttpMember> out;
+  for (const auto& member : access.members) out.emplace_back(context, member, *tls, token);
+  return out;
+}
+
+Task<Result<net::HttpReply>> HttpMember::exchange(net::HttpRequest request, SteadyTime deadline) {
+  if (!token_.value.empty()) request.headers.emplace_back(token_.header, token_.value.reveal());
+  auto reply = co_await client_->exchange(std::move(request), deadline);
+  // A member that fails is not listed, and must not hold more than its share of connections.
+  if (!reply && listing_client_) listing_client_->close();
+  if (!reply) co_return std::unexpected(reply.error());
+  auto trip = round_trip_of(name_, *reply);
+  if (!shortest_ || trip.value < shortest_->value) {
+    shortest_ = std::move(trip);
+    clock_ = clock_of(name_, *reply);
+  }
+  co_return reply;
+}
+
+Task<Result<Asked>> HttpMember::get_in_pieces(std::string path,
+                                              std::function<Result<void>(std::string_view)> put,
+                                              SteadyTime deadline) {
+  net::HttpRequest request("GET", path);
+  request.on_body = std::bind_front(&put_piece, pool_, &put);
+  request.max_streamed_body = kMaxStreamedBytes;
+  const auto reply = co_await exchange(std::move(request), deadline);
+  path.erase(std::min(path.find('?'), path.size()));
+  if (!reply) co_return std::unexpected(masked(reply.error()).within(path));
+  if (reply->status != 200) co_return std::unexpected(refusal_in(*reply).within(path));
+  co_return Asked{.sent = reply->sent, .received = reply->received};
+}
+
+std::shared_ptr<HttpMember> HttpMember::listing_client() {
+  if (!listing_client_)
+    listing_client_ = std::make_shared<HttpMember>(
+        ProbeContext{.net = *net_, .clock = *clock_source_, .pool = pool_}, to_, tls_, token_);
+  return listing_client_;
+}
+
+Error HttpMember::masked(const Error& error) const {
+  return {error.kind(), mask_secrets(error.message(), secrets_, 1024)};
+}
+
+Error HttpMember::refusal_in(const net::HttpReply& reply) const {
+  return describe_status(secrets_, reply);
+}
+
+void HttpMember::add_timing(Facts& into) const {
+  if (shortest_) into.round_trips.push_back(*shortest_);
+  if (clock_) into.clocks.push_back(*clock_);
+}
+
+}  // namespace qw::probes

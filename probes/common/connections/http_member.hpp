@@ -1,0 +1,120 @@
+#pragma once
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "daemon/base/masking.hpp"
+#include "probes/common/connections/access.hpp"
+#include "probes/common/connections/backoff_http_client.hpp"
+#include "probes/common/connections/large_reply.hpp"
+#include "probes/common/off_loop.hpp"
+#include "probes/probe.hpp"
+#include "probes/wire/json_items.hpp"
+
+namespace qw::probes {
+
+/// One member that is asked over HTTP.
+class HttpMember {
+ public:
+  /// A header that says who we are ("X-Consul-Token"); none where the value is empty.
+  struct Token {
+    Token() = default;
+    Token(std::string its_header, Secret its_value, std::vector<Secret> its_parts = {})
+        : header(std::move(its_header)), value(std::move(its_value)), parts(std::move(its_parts)) {}
+
+    std::string header;
+    Secret value;
+    std::vector<Secret> parts;  ///< what `value` is made of, which a reply may quote separately
+
+    static Token bearer(const Secret& token);
+    static Token basic(std::string_view username, const Secret& password);
+  };
+  HttpMember(const ProbeContext& context, const net::HostPort& to, std::shared_ptr<net::TlsContext> tls,
+             Token token);
+  /// One for each. Errors: those of the files of `tls`.
+  static Result<std::deque<HttpMember>> make(const ProbeContext& context, const Access& access,
+                                             const Token& token = {});
+
+  const std::string& name() const { return name_; }
+  template <class T>
+  struct Told {
+    T value;
+    Asked asked;
+  };
+  /// Errors: rejected, with the server's words, where it wants somebody else; protocol.
+  template <class T>
+  Task<Result<Told<T>>> get(std::string path, Result<T> (*parse)(std::string_view), SteadyTime deadline) {
+    auto reply = co_await exchange(net::HttpRequest("GET", path), deadline);
+    path.erase(std::min(path.find('?'), path.size()));  // a long query would hide the reason
+    if (!reply) co_return std::unexpected(reply.error().within(path));
+    if (reply->status != 200) co_return std::unexpected(refusal_in(*reply).within(path));
+    auto value = co_await read<T>(std::move(reply->body), parse);
+    if (!value) co_return std::unexpected(value.error().within(path));
+    co_return Told<T>{std::move(*value), {.sent = reply->sent, .received = reply->received}};
+  }
+  /// As get(), for a reply of up to kMaxStreamedBytes, which `reader` gets in pieces as it arrives.
+  template <class T>
+  Task<Result<Told<T>>> stream(std::string path, std::unique_ptr<wire::JsonStream<T>> reader,
+                               SteadyTime deadline) {
+    std::size_t bytes = 0;
+    const auto put = [&reader, &bytes](std::string_view piece) {
+      bytes += piece.size();
+      return reader->put(piece);
+    };
+    const auto asked = co_await get_in_pieces(path, put, deadline);
+    if (!asked) co_return std::unexpected(asked.error());
+    std::optional<Result<T>> value;
+    co_await run_off_loop(bytes < kLargeReplyBytes ? nullptr : pool_,
+                          [&] { value.emplace(reader->finish()); });
+    if (!*value) co_return std::unexpected(masked(value->error()).within(path.substr(0, path.find('?'))));
+    co_return Told<T>{std::move(**value), *asked};
+  }
+  static constexpr std::size_t kMaxStreamedBytes = 128U << 20U;
+  /// Any status is a reply. During the backoff after status 401 or 429, the error is its refusal_in().
+  Task<Result<net::HttpReply>> exchange(net::HttpRequest request, SteadyTime deadline);
+  /// A large body is read by a worker, so `parse` owns all that it touches.
+  template <class T>
+  Task<Result<T>> read(std::string body, std::function<Result<T>(std::string_view)> parse) {
+    auto value = co_await read_reply<T>(pool_, std::move(body), std::move(parse));
+    if (!value) co_return std::unexpected(masked(value.error()));
+    co_return value;
+  }
+  /// What a status that was not expected means, with the server's words. Credentials are masked.
+  Error refusal_in(const net::HttpReply& reply) const;
+  /// The last reply was valid despite its status, so it causes no backoff.
+  void cancel_backoff() { client_->cancel_backoff(); }
+  /// The next exchange makes a fresh connection.
+  void close() { client_->close(); }
+  /// A second connection to the member, for a listing that outlasts the probe round.
+  std::shared_ptr<HttpMember> listing_client();
+
+  /// What the shortest exchange since forget_timing() says about the way there and the member's clock.
+  void add_timing(Facts& into) const;
+  void forget_timing() {
+    shortest_.reset();
+    clock_.reset();
+  }
+
+ private:
+  Task<Result<Asked>> get_in_pieces(std::string path, std::function<Result<void>(std::string_view)> put,
+                                    SteadyTime deadline);
+  Error masked(const Error& error) const;
+
+  net::Net* net_;
+  const Clock* clock_source_;
+  async::WorkerPool* pool_;
+  net::HostPort to_;
+  std::shared_ptr<net::TlsContext> tls_;
+  std::shared_ptr<HttpMember> listing_client_;
+  std::string name_;
+  std::vector<Secret> secrets_;
+  std::unique_ptr<BackoffHttpClient> client_;
+  Token token_;
+  std::optional<RoundTrip> shortest_;
+  std::optional<ClockReading> clock_;  ///< of the same exchange
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,52 @@
+#pragma once
+#include <memory>
+#include <optional>
+
+#include "probes/common/listings/listing_pace.hpp"
+#include "probes/probe.hpp"
+
+namespace qw::probes {
+
+/// Runs a listing beside the probe rounds, because it may take longer than the target's timeout, and stands
+/// in for it in the rounds that bring no new list.
+class BackgroundListing {
+ public:
+  /// For each request of a listing.
+  static constexpr Nanoseconds kRequestTimeout = std::chrono::seconds(30);
+
+  explicit BackgroundListing(const ProbeContext& context) : net_(&context.net), clock_(&context.clock) {}
+  ~BackgroundListing() { cancel(); }
+  BackgroundListing(const BackgroundListing&) = delete;
+  BackgroundListing& operator=(const BackgroundListing&) = delete;
+
+  /// From start() until collect() has returned its times.
+  bool is_running() const { return job_ != nullptr; }
+  Nanoseconds running_for() const;
+  /// `task` may outlive the probe, so it owns all that it touches. `expected` is zero if unknown.
+  void start(Task<void> task, Nanoseconds expected);
+  /// When the listing started and ended, once it has. The first call waits if it may end well before
+  /// `deadline`.
+  Task<std::optional<Asked>> collect(SteadyTime deadline);
+  void cancel();
+
+  /// Remembers what stays true until the next listing: warnings, readings and the queues that are not up.
+  void keep(const Facts& listed);
+  /// For a round that reports no queues, after which the signals have none to carry on.
+  void forget() { kept_.reset(); }
+  bool has_listing() const { return kept_.has_value(); }
+  /// For a round without a new list: defers to the last one, or reports a gap if there is none or the next
+  /// one is overdue. Returns whether it deferred.
+  bool stand_in(const ListingSubject& subject, Facts& into);
+
+ private:
+  struct Job;
+  static Task<void> run(std::shared_ptr<Job> job, Task<void> task, const Clock* clock);
+
+  net::Net* net_;
+  const Clock* clock_;
+  std::shared_ptr<Job> job_;
+  std::unique_ptr<async::TaskGroup> tasks_;
+  std::optional<Facts> kept_;
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,105 @@
+#include "probes/common/members/same_server.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "daemon/model/warnings.hpp"
+
+namespace qw::probes {
+namespace {
+
+/// Whose facts a name's become; empty: nobody's.
+using NewNames = std::map<std::string, std::string, std::less<>>;
+
+template <class Fact>
+void rename(std::vector<Fact>& facts, const NewNames& names) {
+  std::erase_if(facts, [&](Fact& fact) {
+    const auto found = names.find(fact.member);
+    if (found == names.end()) return false;
+    fact.member = found->second;
+    return fact.member.empty();
+  });
+}
+
+bool of_member(const Reading& reading, std::string_view name) {
+  return std::ranges::any_of(
+      reading.labels, [&](const auto& label) { return label.first == "member" && label.second == name; });
+}
+
+void rename(std::vector<Reading>& readings, const NewNames& names) {
+  for (const auto& [from, to] : names) {
+    if (to.empty()) {
+      std::erase_if(readings, [&](const Reading& reading) { return of_member(reading, from); });
+      continue;
+    }
+    for (auto& reading : readings) {
+      for (auto& [key, value] : reading.labels) {
+        if (key == "member" && value == from) value = to;
+      }
+    }
+  }
+}
+
+}  // namespace
+
+SameServer::SameServer(const std::vector<std::string>& members, bool found) : found_(found) {
+  for (const auto& name : members) members_.push_back({.name = name, .identity = {}});
+}
+
+SameServer::SameServer(const Access& access) : found_(access.found) {
+  for (const auto& address : access.members) members_.push_back({.name = address.print(), .identity = {}});
+}
+
+void SameServer::hear(std::string_view member, std::string_view identity) {
+  const auto found = std::ranges::find(members_, member, &Member::name);
+  if (found != members_.end() && !identity.empty()) found->identity = identity;
+}
+
+std::string_view SameServer::stands_for(std::string_view member) const {
+  const auto found = std::ranges::find(members_, member, &Member::name);
+  if (found == members_.end() || found->identity.empty()) return member;
+  return std::ranges::find(members_, found->identity, &Member::identity)->name;
+}
+
+void SameServer::join(Facts& facts) const {
+  std::set<std::string_view> silent;
+  for (const auto& one : facts.unanswered) silent.insert(one.member);
+  NewNames names;
+  std::set<std::string> answered_for;
+  for (const auto& member : members_) {
+    const std::string first(stands_for(member.name));
+    if (first == member.name) continue;
+    if (silent.contains(member.name)) continue;
+    const bool speaks_for_it = silent.contains(first) && answered_for.insert(first).second;
+    names.emplace(member.name, speaks_for_it ? first : "");
+    if (found_) continue;
+    facts.warnings.push_back(hint(
+        fmt::format("{} is the same server: list each server once, by its own address rather than a proxy's",
+                    member.name),
+        first));
+  }
+  if (names.empty()) return;
+  std::erase_if(facts.unanswered, [&](const Unanswered& one) { return answered_for.contains(one.member); });
+  for (auto& claim : facts.claims) {
+    if (claim.follows) claim.follows = stands_for(*claim.follows);
+  }
+  for (auto& position : facts.positions) position.reported_by = stands_for(position.reported_by);
+  rename(facts.claims, names);
+  rename(facts.memberships, names);
+  rename(facts.views, names);
+  rename(facts.positions, names);
+  rename(facts.writers, names);
+  rename(facts.round_trips, names);
+  rename(facts.clocks, names);
+  rename(facts.clock_states, names);
+  rename(facts.readings, names);
+}
+
+void SameServer::inherit(const SameServer& before) {
+  for (const auto& member : before.members_) hear(member.name, member.identity);
+}
+
+}  // namespace qw::probes
