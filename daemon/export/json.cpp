@@ -137,14 +137,14 @@ class FactWriter {
     return out;
   }
 
-  json::object start(std::string_view member, const Asked& asked, std::string_view scope = {}) const {
+  json::object start(std::string_view member, const RequestTimes& asked, std::string_view scope = {}) const {
     json::object out;
     out["member"] = text(member);
     if (!scope.empty()) out["scope"] = text(scope);
     add(out, "", asked);
     return out;
   }
-  void add(json::object& out, std::string_view prefix, const Asked& asked) const {
+  void add(json::object& out, std::string_view prefix, const RequestTimes& asked) const {
     out[std::string(prefix) + "sent_seconds"] = number(seconds(asked.sent - started_));
     out[std::string(prefix) + "received_seconds"] = number(seconds(asked.received - started_));
   }

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/asked.hpp"
+#include "daemon/model/request_times.hpp"
 
 /// Facts about the backends of a load balancer, for probes/signals/backends.
 namespace qw {
@@ -45,7 +45,7 @@ enum class Balancing : std::uint8_t { unknown, selections, sessions, nothing };
 /// One backend, as one load balancer reports it.
 struct ProxyBackend {
   std::string member;
-  Asked asked;
+  RequestTimes asked;
   std::string name;
   BackendExpectation expect = BackendExpectation::automatic;
   Balancing balancing = Balancing::unknown;

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/asked.hpp"
+#include "daemon/model/request_times.hpp"
 
 /// Facts about logs and those who read them. facts.hpp says what a fact is.
 namespace qw {
@@ -47,7 +47,7 @@ struct GroupTopic {
 /// whose commits could not be read is absent, and `unanswered` names the member that should have told them.
 struct ConsumerGroup {
   std::string name;
-  Asked asked;              ///< the commits; always before the ends of `TopicLog` (truth rule 6)
+  RequestTimes asked;       ///< the commits; always before the ends of `TopicLog` (truth rule 6)
   std::string coordinator;  ///< the member that answered
   ConsumerState state = ConsumerState::unknown;
   std::optional<std::uint32_t> members;  ///< living ones; nothing: not told
@@ -66,7 +66,7 @@ struct PartitionLog {
   std::optional<std::uint64_t>
       stable_end;                      ///< what readers of committed messages can reach; nothing: not asked
   std::optional<std::uint64_t> start;  ///< the first message that is still there, when last asked
-  Asked asked_end;
+  RequestTimes asked_end;
 };
 
 struct TopicLog {
@@ -94,7 +94,7 @@ struct OffsetQuestion {
 /// The answer. It is exact for the log as it was when it was asked.
 struct OffsetAt {
   OffsetQuestion question;
-  Asked asked;
+  RequestTimes asked;
   WallTime asked_wall;                  ///< our own clock when the question went out
   std::optional<std::uint64_t> offset;  ///< nothing: there is no message that young
   std::optional<WallTime> timestamp;    ///< of that message
@@ -113,7 +113,7 @@ struct ReadQuestion {
 /// The answer. It was read as far as `until`.
 struct FirstReadable {
   ReadQuestion question;
-  Asked asked;
+  RequestTimes asked;
   std::optional<std::uint64_t> offset;  ///< nothing: there is none before `until`
   std::uint64_t until = 0;              ///< the offset after the last one that was read
 };

@@ -8,7 +8,6 @@
 
 #include "daemon/base/error.hpp"
 #include "daemon/base/time.hpp"
-#include "daemon/model/asked.hpp"
 #include "daemon/model/backend_facts.hpp"
 #include "daemon/model/consumer_facts.hpp"
 #include "daemon/model/lock_facts.hpp"
@@ -16,6 +15,7 @@
 #include "daemon/model/name_facts.hpp"
 #include "daemon/model/packet_facts.hpp"
 #include "daemon/model/queue_facts.hpp"
+#include "daemon/model/request_times.hpp"
 #include "daemon/model/shard_facts.hpp"
 #include "daemon/model/writer_facts.hpp"
 
@@ -56,7 +56,7 @@ struct Tenure {
 /// What one member says about who leads.
 struct LeadershipClaim {
   std::string member;
-  Asked asked;
+  RequestTimes asked;
   Claim claim = Claim::unknown;
   Tenure tenure;
   /// Whom the member itself follows or names as leader; nothing when it names nobody.
@@ -94,7 +94,7 @@ struct LeadershipClaim {
 /// The members that one member counts, by its own configuration.
 struct Membership {
   std::string member;  ///< who says so
-  Asked asked;
+  RequestTimes asked;
   std::string lineage;
   unsigned voters = 0;
   unsigned learners = 0;
@@ -124,7 +124,7 @@ struct PeerView {
 /// One member's view of its cluster: which nodes are alive, and whether clients are served.
 struct ClusterView {
   std::string member;
-  Asked asked;
+  RequestTimes asked;
   std::string source = {};   ///< the membership protocol: "galera", "mnesia", "serf", ...
   std::string lineage = {};  ///< only views of the same lineage are compared
   std::string node = {};     ///< the name that the other nodes use for this member
@@ -166,7 +166,7 @@ struct Fork {
 struct ReplicaPosition {
   std::string member;
   std::string reported_by;  ///< who says so: the member itself, or the leader about it
-  Asked asked;
+  RequestTimes asked;
   Role role = Role::unknown;
   /// The history that the position counts in (Redis: replid; PostgreSQL: system identifier and timeline).
   /// Empty: where it stands was not told, and only the link is.
@@ -195,7 +195,7 @@ struct ReplicaPosition {
 struct ClockReading {
   std::string member;
   std::string source;  ///< "redis_time", "http_date", "ntp", "stamp", ...
-  Asked asked;
+  RequestTimes asked;
   WallTime local_sent;
   WallTime local_received;
   WallTime remote;           ///< what the member's clock said, truncated to its resolution
@@ -208,7 +208,7 @@ struct ClockReading {
 struct ClockState {
   std::string member;
   std::string source;  ///< "ntp", "chrony", "kernel", "stamp"
-  Asked asked;
+  RequestTimes asked;
   std::optional<bool> synchronised;
   std::optional<Nanoseconds> offset;  ///< as it estimates it
   std::optional<Nanoseconds> bound;   ///< the truth lies within offset +- bound, as it claims
@@ -259,7 +259,7 @@ struct Warning {
 /// A member that could not be asked, and why. Unknown is a state: its claim is not "not leader".
 struct Unanswered {
   std::string member;
-  Asked asked;
+  RequestTimes asked;
   Error error;
   /// The scope that others say it belongs to. It is missed there, and wherever it has spoken before.
   std::string scope = {};

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "daemon/base/time.hpp"
-#include "daemon/model/asked.hpp"
+#include "daemon/model/request_times.hpp"
 
 /// Facts about locks: keys of Consul, etcd and Redis, and Leases of Kubernetes (see facts.hpp).
 namespace qw {
@@ -13,7 +13,7 @@ namespace qw {
 struct Grant {
   std::string scope;   ///< the lock's name
   std::string member;  ///< the keeper
-  Asked asked;
+  RequestTimes asked;
   std::string holder = {};  ///< as people know it; empty: the lock is free
   std::string tenure = {};  ///< tells one hold from the next, also where the holder's name is the same
   /// It rises with each change of hands, as long as `lineage` stays; nothing: the store has no such number.
@@ -42,12 +42,12 @@ struct Grant {
 struct LockClaim {
   std::string member;
   std::string scope;  ///< the lock's name
-  Asked asked;
+  RequestTimes asked;
   bool leads = false;
   /// Whether the keeper names it as the holder; nothing: the lock is not read, or the names do not compare.
   std::optional<bool> holds = std::nullopt;
-  Asked lock_asked = {};    ///< when the keeper was asked
-  std::string holder = {};  ///< empty: the lock is free
+  RequestTimes lock_asked = {};  ///< when the keeper was asked
+  std::string holder = {};       ///< empty: the lock is free
   std::optional<Nanoseconds> ttl = std::nullopt;
 };
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "daemon/base/time.hpp"
-#include "daemon/model/asked.hpp"
+#include "daemon/model/request_times.hpp"
 
 /// Facts about DNS names. probes/signals/names decides which answers are stale.
 namespace qw {
@@ -35,7 +35,7 @@ struct WatchedName {
 /// same answer, with the same `asked`, appears in several rounds.
 struct NameAnswer {
   std::string member;
-  Asked asked;
+  RequestTimes asked;
   std::string name;
   bool authoritative = false;
   bool exists = true;                    ///< false: NXDOMAIN

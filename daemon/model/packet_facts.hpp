@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/asked.hpp"
+#include "daemon/model/request_times.hpp"
 
 /// Facts about the way to a member. facts.hpp says what a fact is.
 namespace qw {
@@ -13,7 +13,7 @@ namespace qw {
 struct RoundTrip {
   std::string member;
   std::string method;  ///< "http", "redis", "stamp", "icmp", "tcp_info"
-  Asked asked;
+  RequestTimes asked;
   Nanoseconds value{};
   /// How much of the value may be ours or the peer's rather than the network's; nothing where it is not
   /// known.
@@ -31,8 +31,8 @@ struct RoundTrip {
 struct PacketTrain {
   std::string member;
   std::string method;
-  std::string path;  ///< as in RoundTrip
-  Asked asked;       ///< the first packet, and the end of waiting for the last
+  std::string path;    ///< as in RoundTrip
+  RequestTimes asked;  ///< the first packet, and the end of waiting for the last
   std::uint64_t sent = 0;
   std::uint64_t received = 0;  ///< of these, each once
   /// Of the lost ones, by direction; nothing where the method cannot tell.

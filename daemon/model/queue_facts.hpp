@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include "daemon/model/asked.hpp"
+#include "daemon/model/request_times.hpp"
 
 /// Facts about queues that have a depth and no offsets (see facts.hpp).
 namespace qw {
@@ -38,7 +38,7 @@ struct Backlog {
   std::string topic;        ///< the queue's name
   std::string group = {};   ///< empty where the system has no groups
   std::string member = {};  ///< who says so
-  Asked asked = {};
+  RequestTimes asked = {};
   QueueUse use = QueueUse::work;
   std::uint64_t waiting = 0;  ///< not handed out yet
   bool counted = true;        ///< false: at least so many wait
@@ -74,7 +74,7 @@ struct Backlog {
   std::optional<std::uint64_t> floor = std::nullopt;
   /// A consumer is waiting for more work right now (an open pull request, a blocked client). If nothing is
   /// `waiting`, unacknowledged messages are then scheduled for later, not stuck.
-  bool asks_for_more = false;
+  bool consumer_is_waiting = false;
   /// The system removes unread messages (a TTL, a length limit), so a falling depth does not prove progress.
   bool evicts = false;
 

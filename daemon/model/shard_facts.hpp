@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/asked.hpp"
+#include "daemon/model/request_times.hpp"
 
 /// Facts about systems with too many shards to give each a scope (Elasticsearch).
 namespace qw {
@@ -19,7 +19,7 @@ struct ShardReplica {
 /// polls again.
 struct ShardReplicas {
   std::string member;
-  Asked asked;
+  RequestTimes asked;
   /// Replicas that have reached their primary's position are omitted.
   std::vector<ShardReplica> behind = {};
 };

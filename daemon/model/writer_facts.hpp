@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "daemon/base/time.hpp"
-#include "daemon/model/asked.hpp"
+#include "daemon/model/request_times.hpp"
 
 /// Facts about servers that do not know whether they are the leader (MySQL, MariaDB). Any of them may be
 /// writable, so probes/signals/writers derives their claims and positions from this evidence.
@@ -44,7 +44,7 @@ struct ReplicationChannel {
 /// Whether one server accepts writes, what it has written, and which sources it replicates from.
 struct WriterState {
   std::string member;
-  Asked asked;
+  RequestTimes asked;
   std::string identity;   ///< unique to the server
   std::string origin;     ///< the ID that its transactions carry
   bool writable = false;  ///< for ordinary users

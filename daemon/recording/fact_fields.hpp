@@ -467,7 +467,7 @@ void fields(auto& io, Is<Backlog> auto& x) {
   io("state", x.state);
   io("basis", x.basis);
   io("floor", x.floor);
-  io("asks_for_more", x.asks_for_more);
+  io("asks_for_more", x.consumer_is_waiting);
   io("evicts", x.evicts);
   io("dropped", x.dropped);
   io("failed", x.failed);

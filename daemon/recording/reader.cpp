@@ -131,7 +131,7 @@ class Fields {
   }
   bool get(std::string_view text, SteadyTime& value) const { return get_time(text, base_.steady, value); }
   bool get(std::string_view text, WallTime& value) const { return get_time(text, base_.wall, value); }
-  bool get(std::string_view text, Asked& value) const {
+  bool get(std::string_view text, RequestTimes& value) const {
     const auto sent = take_until(text, '+');
     return get(sent, value.sent) && get_time(text, value.sent, value.received);
   }

@@ -97,7 +97,7 @@ class Line {
   void put(Nanoseconds value) { put(std::int64_t(value.count())); }
   void put(SteadyTime value) { put(value - steady_); }
   void put(WallTime value) { put(value - wall_); }
-  void put(const Asked& value) {
+  void put(const RequestTimes& value) {
     put(value.sent);
     out_ += '+';
     put(value.received - value.sent);

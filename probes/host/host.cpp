@@ -63,7 +63,7 @@ class Host final : public Probe {
 
  private:
   void read_clock(Facts& facts) {
-    const Asked asked{.sent = clock_.steady(), .received = {}};
+    const RequestTimes asked{.sent = clock_.steady(), .received = {}};
     auto state = read_kernel_clock(kMember, clock_);
     note(facts, "kernel_clock", state.has_value());
     if (state) {
@@ -91,7 +91,7 @@ class Host final : public Probe {
   }
 
   Task<void> look_at_sockets(Facts& facts, SteadyTime deadline) {
-    const Asked asked{.sent = clock_.steady(), .received = {}};
+    const RequestTimes asked{.sent = clock_.steady(), .received = {}};
     if (looked_ && asked.sent - *looked_ < kLookAtSockets - kEarly) {
       note(facts, "tcp", true);
       co_return;
@@ -109,7 +109,7 @@ class Host final : public Probe {
   void note(Facts& facts, std::string_view source, bool up) {
     facts.readings.push_back({&kSourceUp, {{"source", std::string(source)}}, up ? 1.0 : 0.0});
   }
-  void miss(Facts& facts, Asked asked, const Error& error) {
+  void miss(Facts& facts, RequestTimes asked, const Error& error) {
     asked.received = clock_.steady();
     facts.unanswered.push_back({.member = std::string(kMember), .asked = asked, .error = error});
   }

@@ -39,7 +39,7 @@ Facts quiet(std::int64_t members, bool rich) {
 }
 
 void ask_at(Facts& facts, std::int64_t t) {
-  const Asked asked{at(t), at(t + 1)};
+  const RequestTimes asked{at(t), at(t + 1)};
   for (auto& claim : facts.claims) claim.asked = asked;
   for (auto& position : facts.positions) {
     position.asked = asked;
@@ -129,7 +129,7 @@ void mesh_rounds(benchmark::State& state) {
   std::int64_t t = 0;
   std::size_t series = 0;
   for (auto _ : state) {
-    const Asked asked{at(t += 1000), at(t + 100)};
+    const RequestTimes asked{at(t += 1000), at(t + 100)};
     for (auto& trip : facts.round_trips) trip.asked = asked;
     for (auto& train : facts.trains) train.asked = asked;
     round_trips.begin();

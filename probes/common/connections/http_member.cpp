@@ -91,9 +91,9 @@ Task<Result<net::HttpReply>> HttpMember::exchange(net::HttpRequest request, Stea
   co_return reply;
 }
 
-Task<Result<Asked>> HttpMember::get_in_pieces(std::string path,
-                                              std::function<Result<void>(std::string_view)> put,
-                                              SteadyTime deadline) {
+Task<Result<RequestTimes>> HttpMember::get_in_pieces(std::string path,
+                                                     std::function<Result<void>(std::string_view)> put,
+                                                     SteadyTime deadline) {
   net::HttpRequest request("GET", path);
   request.on_body = std::bind_front(&put_piece, pool_, &put);
   request.max_streamed_body = kMaxStreamedBytes;
@@ -101,7 +101,7 @@ Task<Result<Asked>> HttpMember::get_in_pieces(std::string path,
   path.erase(std::min(path.find('?'), path.size()));
   if (!reply) co_return std::unexpected(masked(reply.error()).within(path));
   if (reply->status != 200) co_return std::unexpected(refusal_in(*reply).within(path));
-  co_return Asked{.sent = reply->sent, .received = reply->received};
+  co_return RequestTimes{.sent = reply->sent, .received = reply->received};
 }
 
 std::shared_ptr<HttpMember> HttpMember::listing_client() {

@@ -40,25 +40,25 @@ class HttpMember {
 
   const std::string& name() const { return name_; }
   template <class T>
-  struct Told {
+  struct Response {
     T value;
-    Asked asked;
+    RequestTimes asked;
   };
   /// Errors: rejected, with the server's words, where it wants somebody else; protocol.
   template <class T>
-  Task<Result<Told<T>>> get(std::string path, Result<T> (*parse)(std::string_view), SteadyTime deadline) {
+  Task<Result<Response<T>>> get(std::string path, Result<T> (*parse)(std::string_view), SteadyTime deadline) {
     auto reply = co_await exchange(net::HttpRequest("GET", path), deadline);
     path.erase(std::min(path.find('?'), path.size()));  // a long query would hide the reason
     if (!reply) co_return std::unexpected(reply.error().within(path));
     if (reply->status != 200) co_return std::unexpected(refusal_in(*reply).within(path));
     auto value = co_await read<T>(std::move(reply->body), parse);
     if (!value) co_return std::unexpected(value.error().within(path));
-    co_return Told<T>{std::move(*value), {.sent = reply->sent, .received = reply->received}};
+    co_return Response<T>{std::move(*value), {.sent = reply->sent, .received = reply->received}};
   }
   /// As get(), for a reply of up to kMaxStreamedBytes, which `reader` gets in pieces as it arrives.
   template <class T>
-  Task<Result<Told<T>>> stream(std::string path, std::unique_ptr<wire::JsonStream<T>> reader,
-                               SteadyTime deadline) {
+  Task<Result<Response<T>>> stream(std::string path, std::unique_ptr<wire::JsonStream<T>> reader,
+                                   SteadyTime deadline) {
     std::size_t bytes = 0;
     const auto put = [&reader, &bytes](std::string_view piece) {
       bytes += piece.size();
@@ -70,7 +70,7 @@ class HttpMember {
     co_await run_off_loop(bytes < kLargeReplyBytes ? nullptr : pool_,
                           [&] { value.emplace(reader->finish()); });
     if (!*value) co_return std::unexpected(masked(value->error()).within(path.substr(0, path.find('?'))));
-    co_return Told<T>{std::move(**value), *asked};
+    co_return Response<T>{std::move(**value), *asked};
   }
   static constexpr std::size_t kMaxStreamedBytes = 128U << 20U;
   /// Any status is a reply. During the backoff after status 401 or 429, the error is its refusal_in().
@@ -99,8 +99,9 @@ class HttpMember {
   }
 
  private:
-  Task<Result<Asked>> get_in_pieces(std::string path, std::function<Result<void>(std::string_view)> put,
-                                    SteadyTime deadline);
+  Task<Result<RequestTimes>> get_in_pieces(std::string path,
+                                           std::function<Result<void>(std::string_view)> put,
+                                           SteadyTime deadline);
   Error masked(const Error& error) const;
 
   net::Net* net_;

@@ -83,8 +83,8 @@ Error local_error(const std::string& path, int number) {
 
 }  // namespace
 
-Task<Result<std::string>> ask_socket(const ProbeContext& context, std::string path, std::string question,
-                                     IsWhole is_whole, SteadyTime deadline) {
+Task<Result<std::string>> query_socket(const ProbeContext& context, std::string path, std::string question,
+                                       IsWhole is_whole, SteadyTime deadline) {
   if (path.empty() || path.size() >= sizeof(sockaddr_un::sun_path))
     co_return fail(ErrorKind::config, "a socket path must be 1 to 107 bytes long");
   const asio::local::stream_protocol::endpoint to(path.starts_with('@') ? '\0' + path.substr(1) : path);
@@ -97,7 +97,7 @@ Task<Result<std::string>> ask_socket(const ProbeContext& context, std::string pa
   co_return co_await read_answer(context, talker.descriptor, is_whole, deadline);
 }
 
-Task<Result<std::string>> ask_program(const ProbeContext& context, std::vector<std::string> words,
+Task<Result<std::string>> program_output(const ProbeContext& context, std::vector<std::string> words,
                                       SteadyTime deadline) {
   const auto talker = std::make_shared<Talker>();
   co_await context.work([talker, words] { talker->error = start_program(words, *talker); });

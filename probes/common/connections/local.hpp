@@ -8,12 +8,12 @@ namespace qw::probes {
 using IsWhole = bool (*)(std::string_view);
 
 /// One question at a Unix socket; a path that begins with '@' is an abstract one.
-Task<Result<std::string>> ask_socket(const ProbeContext& context, std::string path, std::string question,
-                                     IsWhole is_whole, SteadyTime deadline);
+Task<Result<std::string>> query_socket(const ProbeContext& context, std::string path, std::string question,
+                                       IsWhole is_whole, SteadyTime deadline);
 
 /// What a program prints, errors too. It is run without a shell and without our environment, and killed at
 /// the deadline. The first word is its path.
-Task<Result<std::string>> ask_program(const ProbeContext& context, std::vector<std::string> words,
+Task<Result<std::string>> program_output(const ProbeContext& context, std::vector<std::string> words,
                                       SteadyTime deadline);
 
 }  // namespace qw::probes

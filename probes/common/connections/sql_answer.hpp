@@ -7,7 +7,7 @@ namespace qw::probes {
 /// What a server said to one statement, and when.
 struct SqlAnswer {
   Result<wire::SqlRows> rows;  ///< or the server's refusal, after which the connection goes on
-  Asked asked;
+  RequestTimes asked;
   WallTime wall_sent, wall_received;
 
   void begin(const Clock& clock) {

@@ -17,7 +17,7 @@ Result<std::deque<TextClient>> TextClient::make(const ProbeContext& context, con
   return out;
 }
 
-Task<Result<TextClient::Told>> TextClient::ask(std::string_view question, SteadyTime deadline) {
+Task<Result<TextClient::Response>> TextClient::ask(std::string_view question, SteadyTime deadline) {
   auto stream = co_await connector_.connect(deadline);
   if (!stream) co_return std::unexpected(stream.error());
   auto told = co_await exchange(**stream, question, deadline);
@@ -25,9 +25,9 @@ Task<Result<TextClient::Told>> TextClient::ask(std::string_view question, Steady
   co_return told;
 }
 
-Task<Result<TextClient::Told>> TextClient::exchange(net::Stream& stream, std::string_view question,
-                                                    SteadyTime deadline) {
-  Told told{.text = {}, .asked = {.sent = clock_.steady(), .received = {}}};
+Task<Result<TextClient::Response>> TextClient::exchange(net::Stream& stream, std::string_view question,
+                                                        SteadyTime deadline) {
+  Response told{.text = {}, .asked = {.sent = clock_.steady(), .received = {}}};
   const auto written = co_await stream.write(question, deadline);
   if (!written) co_return std::unexpected(written.error());
   std::array<char, 4096> block{};
@@ -40,7 +40,7 @@ Task<Result<TextClient::Told>> TextClient::exchange(net::Stream& stream, std::st
       co_return fail(ErrorKind::too_large, "the response exceeds the size limit");
   }
   told.asked.received = clock_.steady();
-  const auto length = [](const Asked& asked) { return asked.received - asked.sent; };
+  const auto length = [](const RequestTimes& asked) { return asked.received - asked.sent; };
   if (!shortest_ || length(told.asked) < length(*shortest_)) shortest_ = told.asked;
   co_return told;
 }

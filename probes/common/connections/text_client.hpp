@@ -19,11 +19,11 @@ class TextClient {
   static Result<std::deque<TextClient>> make(const ProbeContext& context, const Access& access);
 
   const std::string& name() const { return name_; }
-  struct Told {
-    std::string text;  ///< at most kMostBytes
-    Asked asked;       ///< from the question on, without the time that connecting takes
+  struct Response {
+    std::string text;    ///< at most kMostBytes
+    RequestTimes asked;  ///< from the question on, without the time that connecting takes
   };
-  Task<Result<Told>> ask(std::string_view question, SteadyTime deadline);
+  Task<Result<Response>> ask(std::string_view question, SteadyTime deadline);
   /// What the shortest exchange since forget_timing() says about the way there.
   void add_timing(Facts& into) const;
   void forget_timing() { shortest_.reset(); }
@@ -31,12 +31,12 @@ class TextClient {
  private:
   static constexpr std::size_t kMostBytes = 256U << 10U;
 
-  Task<Result<Told>> exchange(net::Stream& stream, std::string_view question, SteadyTime deadline);
+  Task<Result<Response>> exchange(net::Stream& stream, std::string_view question, SteadyTime deadline);
 
   const Clock& clock_;
   std::string name_;
   Connector connector_;
-  std::optional<Asked> shortest_;
+  std::optional<RequestTimes> shortest_;
 };
 
 }  // namespace qw::probes

@@ -48,7 +48,7 @@ void BackgroundListing::start(Task<void> task, Nanoseconds expected) {
   tasks_->spawn("listing", run(job_, std::move(task), clock_));
 }
 
-Task<std::optional<Asked>> BackgroundListing::collect(SteadyTime deadline) {
+Task<std::optional<RequestTimes>> BackgroundListing::collect(SteadyTime deadline) {
   if (!job_) co_return std::nullopt;
   // The last quarter is for turning the list into facts.
   const auto until = deadline - ((deadline - clock_->steady()) / 4);
@@ -57,7 +57,7 @@ Task<std::optional<Asked>> BackgroundListing::collect(SteadyTime deadline) {
   if (job_->bug) throw std::runtime_error("listing: " + *job_->bug);
   if (!job_->ended) co_return std::nullopt;
   const auto job = std::exchange(job_, nullptr);
-  co_return Asked{.sent = job->started, .received = *job->ended};
+  co_return RequestTimes{.sent = job->started, .received = *job->ended};
 }
 
 void BackgroundListing::cancel() {

@@ -26,7 +26,7 @@ class BackgroundListing {
   void start(Task<void> task, Nanoseconds expected);
   /// When the listing started and ended, once it has. The first call waits if it may end well before
   /// `deadline`.
-  Task<std::optional<Asked>> collect(SteadyTime deadline);
+  Task<std::optional<RequestTimes>> collect(SteadyTime deadline);
   void cancel();
 
   /// Remembers what stays true until the next listing: warnings, readings and the queues that are not up.

@@ -12,31 +12,31 @@
 namespace qw::probes {
 
 /// What one member said.
-template <class Said>
+template <class State>
 struct Answer {
   std::string member;
-  Asked asked;  ///< of the words that the facts are made of
-  Said said;
+  RequestTimes asked;  ///< of the words that the facts are made of
+  State state;
 };
 
 /// Asks all members at the same time, each by a Client of its own (text_client.hpp, http_member.hpp). Whoever
 /// does not answer is a fact.
-template <class Client, class Said>
+template <class Client, class State>
 class MemberProbe : public Probe {
  public:
   MemberProbe(const Clock& clock, std::deque<Client> clients) : clock_(clock), clients_(std::move(clients)) {}
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) final {
-    const bool second_look = !question.only.empty();
+    const bool is_confirmation = !question.only.empty();
     // A member that hangs must not take the time of what is asked after all have answered.
-    const bool more = !second_look && asks_cluster();
+    const bool more = !is_confirmation && queries_cluster();
     const auto soon = more ? half_way(deadline) : deadline;
     std::vector<Task<Tried>> tasks;
     for (auto& client : clients_) {
-      if (question.includes(client.name())) tasks.push_back(look(client, second_look, soon));
+      if (question.includes(client.name())) tasks.push_back(look(client, is_confirmation, soon));
     }
     auto tried = co_await async::all(std::move(tasks));
-    std::vector<Answer<Said>> answers;
+    std::vector<Answer<State>> answers;
     std::vector<Client*> heard;
     std::vector<Unanswered> unanswered;
     for (auto& one : tried) {
@@ -57,32 +57,33 @@ class MemberProbe : public Probe {
       for (auto* const client : heard) client->add_timing(facts);
     }
     facts.unanswered = std::move(unanswered);
-    if (more && !answers.empty()) co_await ask_cluster(answers, facts, deadline);
-    if (!second_look) co_await add_history(facts);
-    finish(facts, second_look);
+    if (more && !answers.empty()) co_await query_cluster(answers, facts, deadline);
+    if (!is_confirmation) co_await add_history(facts);
+    finish(facts, is_confirmation);
     co_return facts;
   }
 
  protected:
   /// `second_look`: only whether it leads is in question.
-  virtual Task<Result<Answer<Said>>> ask_member(Client& client, bool second_look, SteadyTime deadline) = 0;
+  virtual Task<Result<Answer<State>>> query_member(Client& client, bool is_confirmation,
+                                                   SteadyTime deadline) = 0;
   /// The facts of one look, from those who answered.
-  virtual Facts read(std::span<const Answer<Said>> answers) = 0;
+  virtual Facts read(std::span<const Answer<State>> answers) = 0;
   /// The pool on which read() runs if the answers are large. Null: on the event loop.
-  virtual async::WorkerPool* worker_for(std::span<const Answer<Said>> /*answers*/) const { return nullptr; }
+  virtual async::WorkerPool* worker_for(std::span<const Answer<State>> /*answers*/) const { return nullptr; }
   /// What any one member can tell for all (a lock) is asked once a round, where somebody has answered.
-  virtual bool asks_cluster() const { return false; }
-  virtual Task<void> ask_cluster(std::span<const Answer<Said>> /*answers*/, Facts& /*into*/,
-                                 SteadyTime /*deadline*/) {
+  virtual bool queries_cluster() const { return false; }
+  virtual Task<void> query_cluster(std::span<const Answer<State>> /*answers*/, Facts& /*into*/,
+                                   SteadyTime /*deadline*/) {
     co_return;
   }
   /// Once per round, for facts that are kept in Bookmarks. Takes no time from the members.
   virtual Task<void> add_history(Facts& /*facts*/) { co_return; }
   /// The last word on the facts of a look, among which are those who did not answer.
-  virtual void finish(Facts& /*facts*/, bool /*second_look*/) {}
+  virtual void finish(Facts& /*facts*/, bool /*is_confirmation*/) {}
 
   std::deque<Client>& clients() { return clients_; }
-  Client& client_of(const Answer<Said>& answer) {
+  Client& client_of(const Answer<State>& answer) {
     return *std::ranges::find(clients_, answer.member, &Client::name);
   }
   SteadyTime half_way(SteadyTime deadline) const {
@@ -97,13 +98,13 @@ class MemberProbe : public Probe {
   static constexpr bool kTimes = requires(Client& client) { client.forget_timing(); };
   struct Tried {
     Client* client;
-    Asked asked;
-    Result<Answer<Said>> answer;
+    RequestTimes asked;
+    Result<Answer<State>> answer;
   };
-  Task<Tried> look(Client& client, bool second_look, SteadyTime deadline) {
+  Task<Tried> look(Client& client, bool is_confirmation, SteadyTime deadline) {
     if constexpr (kTimes) client.forget_timing();
     const auto sent = clock_.steady();
-    auto answer = co_await ask_member(client, second_look, deadline);
+    auto answer = co_await query_member(client, is_confirmation, deadline);
     co_return Tried{&client, {.sent = sent, .received = clock_.steady()}, std::move(answer)};
   }
 

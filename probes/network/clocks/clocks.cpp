@@ -138,7 +138,7 @@ ProbeMaker read(config::Fields& fields) {
 
 }  // namespace
 
-Facts ClockMember::unanswered(Asked asked, Error error) const {
+Facts ClockMember::unanswered(RequestTimes asked, Error error) const {
   Facts facts;
   facts.unanswered.push_back({.member = name_, .asked = asked, .error = std::move(error)});
   return facts;

@@ -43,7 +43,7 @@ class ChronyMember final : public ClockMember {
   Task<Facts> ask(SteadyTime deadline) override {
     const auto started = context_.clock.steady();
     auto answer = co_await exchange(ChronyCommand::tracking, 0, deadline);
-    const Asked asked{started, context_.clock.steady()};
+    const RequestTimes asked{started, context_.clock.steady()};
     if (!answer) co_return unanswered(asked, answer.error());
     const auto tracking = wire::parse_chrony_tracking(*answer);
     if (!tracking) co_return unanswered(asked, tracking.error());
@@ -75,7 +75,7 @@ class ChronyMember final : public ClockMember {
     co_return std::move(answer->bytes);
   }
 
-  ClockState read(const wire::ChronyTracking& tracking, Asked asked) const {
+  ClockState read(const wire::ChronyTracking& tracking, RequestTimes asked) const {
     const bool synchronised = tracking.leap && !tracking.follows_itself();
     ClockState state{.member = name(),
                      .source = "chrony",

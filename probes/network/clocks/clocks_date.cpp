@@ -58,7 +58,7 @@ class DateMember final : public ClockMember {
 
  private:
   struct Seen {
-    Asked asked;
+    RequestTimes asked;
     Result<net::HttpReply> reply;
   };
 
@@ -84,7 +84,7 @@ class DateMember final : public ClockMember {
           unanswered(seen.asked, Error(ErrorKind::protocol, "http: the response has no Date header")));
       return false;
     }
-    const Asked asked{reply.sent, reply.received};
+    const RequestTimes asked{reply.sent, reply.received};
     facts.round_trips.push_back({.member = name(),
                                  .method = "http",
                                  .asked = asked,

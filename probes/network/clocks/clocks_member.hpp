@@ -18,7 +18,7 @@ class ClockMember {
  protected:
   explicit ClockMember(std::string name) : name_(std::move(name)) {}
   const std::string& name() const { return name_; }
-  Facts unanswered(Asked asked, Error error) const;
+  Facts unanswered(RequestTimes asked, Error error) const;
 
  private:
   std::string name_;

@@ -26,7 +26,7 @@ class NtpMember final : public ClockMember {
     question.bytes = wire::make_ntp_request(nonce);
     question.is_answer = [nonce](net::Bytes bytes) { return wire::answers_ntp_request(bytes, nonce); };
     auto answer = co_await ask_clock(context_, at_, std::move(question), deadline, pace_.tries());
-    const Asked asked{started, context_.clock.steady()};
+    const RequestTimes asked{started, context_.clock.steady()};
     if (!answer) {
       pace_.missed(asked.received);
       co_return fails(asked, answer.error());
@@ -52,7 +52,7 @@ class NtpMember final : public ClockMember {
   }
 
  private:
-  Facts fails(Asked asked, const Error& error) {
+  Facts fails(RequestTimes asked, const Error& error) {
     failure_ = error;
     last_.reset();
     return unanswered(asked, error);
@@ -75,7 +75,7 @@ class NtpMember final : public ClockMember {
   }
 
   Facts read(const wire::NtpReply& reply, const net::Flight& flight) const {
-    const Asked asked{flight.sent_steady, flight.received_steady};
+    const RequestTimes asked{flight.sent_steady, flight.received_steady};
     Facts facts;
     // Its times are true to its clock within its precision, either way.
     facts.clocks.push_back({.member = name(),

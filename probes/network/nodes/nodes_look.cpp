@@ -23,7 +23,7 @@ struct Reached {
 
 }  // namespace
 
-void NodesLook::judge(std::vector<NodesWay>& all, const LastHeard& last_heard, const Asked& asked,
+void NodesLook::judge(std::vector<NodesWay>& all, const LastHeard& last_heard, const RequestTimes& asked,
                       Facts& facts) {
   std::map<std::string_view, Reached> members;
   for (std::size_t i = 0; i < all.size(); ++i) {

@@ -30,7 +30,8 @@ struct NodesLook {
 
   /// Lets each way's ladder say which methods speak for it; members that nobody reached are `unanswered`.
   /// Each outcome is taken once.
-  void judge(std::vector<NodesWay>& all, const LastHeard& last_heard, const Asked& asked, Facts& facts);
+  void judge(std::vector<NodesWay>& all, const LastHeard& last_heard, const RequestTimes& asked,
+             Facts& facts);
   /// Everything as it is (trains that a signal asked for).
   void append_all(Facts& facts);
   /// Why a method may not be used by this process; empty: it may, or was not used.

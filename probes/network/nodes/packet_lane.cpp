@@ -30,7 +30,7 @@ void keep_reading(std::vector<ClockReading>& readings, ClockReading reading) {
   if (width(reading) < width(*worst)) *worst = std::move(reading);
 }
 
-Asked asked_of(const Returned& returned) {
+RequestTimes asked_of(const Returned& returned) {
   return {.sent = returned.flight.sent_steady, .received = returned.flight.received_steady};
 }
 

@@ -99,7 +99,7 @@ struct Group {
   CommitWaits between = {};   ///< from one such commit to the next
   Nanoseconds usual_pause{};  ///< between two of them
   std::uint32_t round = 0;
-  Asked asked;
+  RequestTimes asked;
   Nanoseconds interval{};  ///< between the last two looks
 
   bool has_no_members() const {

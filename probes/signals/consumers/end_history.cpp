@@ -29,7 +29,7 @@ SteadyTime EndHistory::Point::received() const {
   return at(microseconds) + half(half_milliseconds);
 }
 
-EndHistory::Point EndHistory::make_point(const Asked& asked, std::uint64_t end) {
+EndHistory::Point EndHistory::make_point(const RequestTimes& asked, std::uint64_t end) {
   const auto width = std::max(Nanoseconds{}, Nanoseconds(asked.received - asked.sent));
   const auto middle = (asked.sent + width / 2).time_since_epoch();
   const auto half_width = std::chrono::ceil<std::chrono::milliseconds>(width / 2);
@@ -42,7 +42,7 @@ EndHistory::Point EndHistory::make_point(const Asked& asked, std::uint64_t end) 
   return point;
 }
 
-bool EndHistory::add(const Asked& asked, std::uint64_t end) {
+bool EndHistory::add(const RequestTimes& asked, std::uint64_t end) {
   const auto point = make_point(asked, end);
   if (!points_.empty() && point.microseconds <= points_.back().microseconds) return false;
   bool back = false;

@@ -22,7 +22,7 @@ class EndHistory {
 
   /// Looks must come in their order; an overtaken one is not taken up. An end that went back undoes what lay
   /// beyond it. Returns whether it did.
-  bool add(const Asked& asked, std::uint64_t end);
+  bool add(const RequestTimes& asked, std::uint64_t end);
   /// When the message at `offset` came; nothing: the log has not been seen to go beyond it. `near` is where
   /// the last search ended: logs of one topic are looked at together, and who reads them is about as far in
   /// each.
@@ -42,7 +42,7 @@ class EndHistory {
     SteadyTime sent() const;
     SteadyTime received() const;
   };
-  static Point make_point(const Asked& asked, std::uint64_t end);
+  static Point make_point(const RequestTimes& asked, std::uint64_t end);
   std::size_t first_beyond(std::uint64_t offset, std::size_t near) const;
   void make_room();
   void thin_out(double ratio);

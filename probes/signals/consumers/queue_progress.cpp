@@ -31,7 +31,7 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
   if (last_.lost.value_or(0) > before.lost.value_or(0)) lost_at_ = at;
   abandoned_ = !holds_messages && has_abandoned_message(backlog, window.length);
   scheduled_ = !abandoned_ && last_.consumers != 0U &&
-               (holds_messages || (backlog.asks_for_more && last_.waiting == 0));
+               (holds_messages || (backlog.consumer_is_waiting && last_.waiting == 0));
   if (due() == 0) {
     arrivals_.clear();
     frozen_since_.reset();
@@ -107,7 +107,7 @@ bool QueueProgress::has_throughput(Nanoseconds window) const {
 /// In a large batch the messages are old too, but its floor moves.
 bool QueueProgress::has_abandoned_message(const Backlog& backlog, Nanoseconds window) const {
   if (backlog.held < kLongJob * window || is_within(floor_moved_at_, window)) return false;
-  return backlog.asks_for_more || is_within(moved_at_, backlog.held - window);
+  return backlog.consumer_is_waiting || is_within(moved_at_, backlog.held - window);
 }
 
 bool QueueProgress::has_poison_message(const Backlog& backlog, Nanoseconds window) const {

@@ -42,7 +42,7 @@ struct QueueReading {
   /// Waiting and unacknowledged messages.
   std::uint64_t depth() const { return waiting + unacknowledged.value_or(0); }
 
-  Asked asked;
+  RequestTimes asked;
   std::uint64_t waiting = 0;
   std::uint64_t lineage = 0;  ///< a hash
   QueueCount unacknowledged, consumers, added, done, redelivered, lost, undeliverable, floor, dropped, failed;

@@ -70,7 +70,8 @@ unsigned most_at_once(std::span<const Reign* const> reigns, SteadyTime since) {
     // it.
     const auto certain = one->certain();
     const bool once = one->seen_once();
-    const Asked at = once ? one->first : Asked{std::max(certain.from, since), std::max(certain.from, since)};
+    const RequestTimes at =
+        once ? one->first : RequestTimes{std::max(certain.from, since), std::max(certain.from, since)};
     if (once ? at.sent < since : at.sent > certain.to) continue;
     const auto around = std::ranges::count_if(
         reigns, [&](const Reign* other) { return other != one && other->certain().contains(at); });

@@ -13,15 +13,15 @@ namespace qw::signals {
 struct Span {
   SteadyTime from;
   SteadyTime to;
-  bool contains(const Asked& asked) const { return from <= asked.sent && asked.received <= to; }
+  bool contains(const RequestTimes& asked) const { return from <= asked.sent && asked.received <= to; }
 };
 
 /// One uninterrupted time in office of one member, as far as it was seen.
 struct Reign {
   std::uint64_t number = 0;  ///< tells the reigns of a target apart
   Tenure tenure;
-  Asked first;  ///< the first look that found it leading
-  Asked last;   ///< the last one
+  RequestTimes first;  ///< the first look that found it leading
+  RequestTimes last;   ///< the last one
   /// It cannot have begun before this nor lasted beyond that; nothing: no look bounds it.
   std::optional<SteadyTime> not_before;
   std::optional<SteadyTime> not_after;

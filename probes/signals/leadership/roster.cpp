@@ -79,7 +79,7 @@ Member& Roster::look_up(std::string_view name) {
   return members_.back();
 }
 
-void Roster::note_question(Member& member, const Asked& asked) {
+void Roster::note_question(Member& member, const RequestTimes& asked) {
   ++member.looks;
   if (!round_began_ || asked.sent < *round_began_) round_began_ = asked.sent;
 }

@@ -69,7 +69,7 @@ class Roster {
 
  private:
   Member& look_up(std::string_view name);
-  void note_question(Member& member, const Asked& asked);
+  void note_question(Member& member, const RequestTimes& asked);
   void rule(Member& member, const LeadershipClaim& claim, Nanoseconds patience);
 
   // Names come from the network too. Beyond this number, those that nobody mentioned in the last round are

@@ -121,7 +121,7 @@ struct History {
   PositionHistory past;
   /// The furthest position of a leader in this round; nothing: none could be asked.
   struct Now {
-    Asked asked;
+    RequestTimes asked;
     std::uint64_t position;
   };
   std::optional<Now> now;
@@ -134,7 +134,7 @@ struct Lag {
   std::optional<std::uint64_t> distance;
 };
 
-SteadyTime middle(const Asked& asked) {
+SteadyTime middle(const RequestTimes& asked) {
   return asked.sent + (asked.received - asked.sent) / 2;
 }
 

@@ -60,9 +60,10 @@ class Application final : public MemberProbe<HttpMember, Said> {
   }
 
  private:
-  Task<Result<Answer<Said>>> ask_member(HttpMember& member, bool second_look, SteadyTime deadline) override {
+  Task<Result<Answer<Said>>> query_member(HttpMember& member, bool is_confirmation,
+                                          SteadyTime deadline) override {
     // The lock as it was before the claims: only so does it stand between two of them.
-    if (lock_ && !second_look) keeper_ = last_round_(options_.lock->target);
+    if (lock_ && !is_confirmation) keeper_ = last_round_(options_.lock->target);
     // Only a new connection shows a load balancer.
     if (!options_.selectors[Part::instance].empty()) member.close();
     const auto sent = clock().steady();
@@ -90,7 +91,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
 
   /// An instance that is replaced does not come back after its successor.
   bool is_balanced(const Answer<Said>& answer) {
-    const auto instance = answer.said.value(Part::instance);
+    const auto instance = answer.state.value(Part::instance);
     if (!instance) return false;
     auto& seen = instances_[answer.member];
     if (seen.size() == kInstancesKept) seen.erase(seen.begin());
@@ -111,7 +112,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
                     .shows_causes = false,
                     .leader_reports_itself = true};
     for (const auto& answer : answers) {
-      if (const auto instance = answer.said.value(Part::instance)) {
+      if (const auto instance = answer.state.value(Part::instance)) {
         same_.hear(answer.member, *instance);
         if (lock_) lock_->hear(answer.member, *instance);
       }
@@ -119,7 +120,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
     }
     for (const auto& answer : answers) add_serving(answer, facts);
     const auto says_nothing = [this](const Answer<Said>& one) {
-      return claim_in(one.said, "") == Claim::unknown && one.said.parts[Part::leader].empty();
+      return claim_in(one.state, "") == Claim::unknown && one.state.parts[Part::leader].empty();
     };
     const auto& wanted = options_.selectors[Part::leader];
     if (!wanted.empty() && !answers.empty() && std::ranges::all_of(answers, says_nothing))
@@ -164,7 +165,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
   }
 
   void add_serving(const Answer<Said>& answer, Facts& facts) const {
-    const auto& said = answer.said;
+    const auto& said = answer.state;
     const auto& selectors = options_.selectors;
     if (said.parts.empty() || (selectors[Part::only_if].empty() && selectors[Part::follower].empty())) return;
     auto fault = selectors[Part::leader].stars() == 0 ? find_fault(said, "", facts) : "";
@@ -175,19 +176,19 @@ class Application final : public MemberProbe<HttpMember, Said> {
   }
 
   void add_activity(const Answer<Said>& answer, Facts& facts) const {
-    const auto claim = options_.selectors[Part::leader].empty() ? Claim::leader : claim_in(answer.said, "");
+    const auto claim = options_.selectors[Part::leader].empty() ? Claim::leader : claim_in(answer.state, "");
     if (claim != Claim::unknown)
       facts.readings.push_back({&kActive, {{"member", answer.member}}, claim == Claim::leader ? 1.0 : 0.0});
   }
 
   void add_claims(const Answer<Said>& answer, Facts& facts) const {
     if (options_.selectors[Part::leader].stars() == 0) return add_claim(answer, "", facts);
-    if (answer.said.parts.empty()) return;
-    for (const auto& [key, value] : answer.said.parts[Part::leader]) add_claim(answer, key, facts);
+    if (answer.state.parts.empty()) return;
+    for (const auto& [key, value] : answer.state.parts[Part::leader]) add_claim(answer, key, facts);
   }
 
   void add_claim(const Answer<Said>& answer, const std::string& key, Facts& facts) const {
-    const auto& said = answer.said;
+    const auto& said = answer.state;
     const auto scope = options_.selectors[Part::scope].empty() ? key : said.value(Part::scope, key);
     if (!scope) return;
     LeadershipClaim claim;
@@ -206,24 +207,24 @@ class Application final : public MemberProbe<HttpMember, Said> {
     facts.claims.push_back(std::move(claim));
   }
 
-  void finish(Facts& facts, bool second_look) override {
+  void finish(Facts& facts, bool is_confirmation) override {
     // Web frameworks cache their Date, and its whole seconds could never prove a clock right.
     facts.clocks.clear();
     // A confirmation probe covers one instance, so it cannot show whether another one is the leader.
-    if (second_look)
+    if (is_confirmation)
       std::erase_if(facts.readings, [](const Reading& one) { return one.family == &kMemberServing; });
     same_.join(facts);
     // Where no claim is unknown, a follower may hear from another follower.
     if (std::ranges::find(facts.claims, Claim::unknown, &LeadershipClaim::claim) == facts.claims.end()) {
       for (auto& claim : facts.claims) claim.hears_leader = false;
     }
-    name_tenures(facts, second_look);
-    if (lock_ && !second_look) lock_->add_claims(std::exchange(keeper_, nullptr).get(), facts);
+    name_tenures(facts, is_confirmation);
+    if (lock_ && !is_confirmation) lock_->add_claims(std::exchange(keeper_, nullptr).get(), facts);
   }
 
   /// Applications do not say which time in office it is. It is the same until the instance denies it, or
   /// until others lead while it is silent: it may have been restarted and elected again meanwhile.
-  void name_tenures(Facts& facts, bool second_look) {
+  void name_tenures(Facts& facts, bool is_confirmation) {
     Tenures now;
     for (auto& claim : facts.claims) {
       auto& known = tenures_[claim.scope];
@@ -234,7 +235,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
       if (token.empty()) token = random_name();
       leaders[claim.member] = claim.tenure.token = token;
     }
-    if (second_look || now.empty()) return;
+    if (is_confirmation || now.empty()) return;
     for (auto& [scope, leaders] : now) {
       if (leaders.empty()) leaders = std::move(tenures_[scope]);
     }

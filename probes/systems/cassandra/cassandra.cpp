@@ -37,14 +37,14 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
  private:
   using Said = Answer<CassandraSaid>;
 
-  Task<Result<Said>> ask_member(CassandraConnection& node, bool /*second_look*/,
-                                SteadyTime deadline) override {
+  Task<Result<Said>> query_member(CassandraConnection& node, bool /*is_confirmation*/,
+                                  SteadyTime deadline) override {
     const auto local = co_await node.query(
         "SELECT host_id, schema_version, release_version FROM system.local WHERE key = 'local'", deadline);
     if (!local || !local->rows) co_return std::unexpected(local ? local->rows.error() : local.error());
     if (local->rows->empty()) co_return fail(ErrorKind::protocol, "system.local is empty");
     Said answer{node.name(), local->asked, {local->rows->front()}};
-    auto& said = answer.said;
+    auto& said = answer.state;
     if (said.local["release_version"].starts_with("3."))
       co_return fail(ErrorKind::rejected,
                      "the node reports version 3: Cassandra 3 and managed services such as Amazon Keyspaces "
@@ -82,21 +82,21 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
     Facts facts;
     facts.traits.clock_profile = clock_profile_;
     for (const auto& answer : answers) {
-      same_.hear(answer.member, answer.said.local["host_id"]);
-      facts.append(Facts(answer.said.besides));
+      same_.hear(answer.member, answer.state.local["host_id"]);
+      facts.append(Facts(answer.state.besides));
     }
     add_cassandra_ring(answers, facts);
     return facts;
   }
 
-  bool asks_cluster() const override { return staleness_.is_on(); }
-  Task<void> ask_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
+  bool queries_cluster() const override { return staleness_.is_on(); }
+  Task<void> query_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
     std::vector<CassandraConnection*> nodes;
     for (const auto& answer : answers) nodes.push_back(&client_of(answer));
     return staleness_.ask(std::move(nodes), into, half_way(deadline), deadline);
   }
 
-  void finish(Facts& facts, bool /*second_look*/) override { same_.join(facts); }
+  void finish(Facts& facts, bool /*is_confirmation*/) override { same_.join(facts); }
 
   std::string clock_profile_;
   SameServer same_;

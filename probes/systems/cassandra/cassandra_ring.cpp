@@ -48,11 +48,11 @@ void add_schemas(std::span<const Answer<CassandraSaid>> answers, Facts& into) {
   std::map<std::string_view, std::map<std::string_view, std::set<std::string_view>>>
       hosts;  // by release and schema
   for (const auto& one : answers)
-    hosts[release_line(one.said)][one.said.local["schema_version"]].insert(one.said.local["host_id"]);
+    hosts[release_line(one.state)][one.state.local["schema_version"]].insert(one.state.local["host_id"]);
   std::size_t most = 0;
   for (const auto& one : answers) {
-    const auto& schemas = hosts[release_line(one.said)];
-    const auto own = one.said.local["schema_version"];
+    const auto& schemas = hosts[release_line(one.state)];
+    const auto own = one.state.local["schema_version"];
     const bool odd = std::ranges::any_of(schemas, [&](const auto& other) {
       return other.first != own && other.second.size() >= schemas.at(own).size();
     });
@@ -68,7 +68,7 @@ std::string gossip_address(std::string_view address, std::string_view port) {
 }
 
 void add_gossip_view(const Answer<CassandraSaid>& answer, Facts& into) {
-  const auto& said = answer.said;
+  const auto& said = answer.state;
   auto& view = into.views.emplace_back(ClusterView{.member = answer.member,
                                                    .asked = answer.asked,
                                                    .source = "cassandra",

@@ -70,7 +70,8 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
  private:
   using Said = Answer<CockroachSaid>;
 
-  Task<Result<Said>> ask_member(HttpMember& member, bool /*second_look*/, SteadyTime deadline) override {
+  Task<Result<Said>> query_member(HttpMember& member, bool /*is_confirmation*/,
+                                  SteadyTime deadline) override {
     const auto vars = co_await member.get("/_status/vars", &wire::parse_cockroach_vars, deadline);
     if (!vars) {
       const bool redirected = vars.error().message().contains("HTTP status 307");
@@ -82,7 +83,7 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     if (health->status != 200 && health->status < 500)
       co_return std::unexpected(member.refusal_in(*health).within("/health"));
     Said answer{member.name(), vars->asked, {vars->value, health->status == 200}};
-    if (const auto one = balancers_.hear(member, answer.said.identity()); !one)
+    if (const auto one = balancers_.hear(member, answer.state.identity()); !one)
       co_return std::unexpected(one.error());
     co_return answer;
   }
@@ -91,13 +92,13 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     Facts facts;
     double most = 0;
     for (const auto& answer : answers) {
-      same_.hear(answer.member, answer.said.identity());
-      most = std::max(most, answer.said.vars.live_nodes.value_or(0));
+      same_.hear(answer.member, answer.state.identity());
+      most = std::max(most, answer.state.vars.live_nodes.value_or(0));
     }
     std::set<std::string> nodes;
     for (const auto& member : options_.access.members) nodes.emplace(same_.stands_for(member.print()));
     const bool all_live = std::ranges::all_of(answers, [&](const Said& one) {
-      return one.said.vars.live_nodes >= std::max(most, static_cast<double>(nodes.size()));
+      return one.state.vars.live_nodes >= std::max(most, static_cast<double>(nodes.size()));
     });
     for (const auto& [member, asked, said] : answers) {
       const auto& vars = said.vars;
@@ -128,7 +129,7 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     return facts;
   }
 
-  void finish(Facts& facts, bool /*second_look*/) override {
+  void finish(Facts& facts, bool /*is_confirmation*/) override {
     same_.join(facts);
     // A Date cannot prove what its limit asks for; the offsets that the nodes measure can.
     facts.clocks.clear();

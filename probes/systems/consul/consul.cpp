@@ -68,31 +68,32 @@ class Consul final : public MemberProbe<HttpMember, Said> {
 
  private:
   /// The claim first: nothing that is asked after it may spoil it.
-  Task<Result<Answer<Said>>> ask_member(HttpMember& member, bool second_look, SteadyTime deadline) override {
+  Task<Result<Answer<Said>>> query_member(HttpMember& member, bool is_confirmation,
+                                          SteadyTime deadline) override {
     const bool with_gossip = gossip_.is_due(clock().steady());
     auto self = co_await member.get("/v1/agent/self", &wire::parse_consul_self, deadline);
     if (!self) co_return std::unexpected(self.error());
     Answer<Said> answer{member.name(), self->asked, Said{.self = std::move(self->value)}};
-    if (second_look) co_return answer;
+    if (is_confirmation) co_return answer;
     // Without `stale` a server that is cut off would ask its leader.
     auto servers = co_await member.get("/v1/operator/raft/configuration?stale", &wire::parse_consul_servers,
                                        half_way(deadline));
-    if (servers) answer.said.servers = std::move(servers->value);
-    if (!servers) answer.said.servers_error = servers.error();
+    if (servers) answer.state.servers = std::move(servers->value);
+    if (!servers) answer.state.servers_error = servers.error();
     if (!with_gossip) co_return answer;
     auto gossip = co_await member.stream("/v1/agent/members", wire::stream_consul_gossip(), deadline);
     if (gossip) {
-      answer.said.gossip = std::move(gossip->value);
+      answer.state.gossip = std::move(gossip->value);
       gossip_errors_.erase(member.name());
     } else {
       gossip_errors_.insert_or_assign(member.name(), gossip.error());
-      answer.said.gossip_too_large = gossip.error().kind() == ErrorKind::too_large;
+      answer.state.gossip_too_large = gossip.error().kind() == ErrorKind::too_large;
     }
     co_return answer;
   }
 
-  bool asks_cluster() const override { return locks_.any(); }
-  Task<void> ask_cluster(std::span<const Answer<Said>> answers, Facts& into, SteadyTime deadline) override {
+  bool queries_cluster() const override { return locks_.any(); }
+  Task<void> query_cluster(std::span<const Answer<Said>> answers, Facts& into, SteadyTime deadline) override {
     const auto* const keeper = find_keeper(into);
     if (!keeper) locks_.skip(into);
     if (!keeper || several_datacenters()) co_return;
@@ -106,7 +107,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     if (!facts.claims.empty() && !several_datacenters()) co_await voters_->report(facts);
   }
 
-  void finish(Facts& facts, bool /*second_look*/) override {
+  void finish(Facts& facts, bool /*is_confirmation*/) override {
     same_.join(facts);
     if (!several_datacenters()) return;
     const std::string text =
@@ -123,7 +124,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
   async::WorkerPool* worker_for(std::span<const Answer<Said>> answers) const override {
     constexpr std::size_t kManyNodes = 1000;
     const auto is_large = [](const auto& one) {
-      return one.said.gossip && one.said.gossip->size() > kManyNodes;
+      return one.state.gossip && one.state.gossip->size() > kManyNodes;
     };
     return std::ranges::any_of(answers, is_large) ? pool_ : nullptr;
   }
@@ -132,12 +133,12 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     std::vector<ConsulGossip::View> views;
     for (const auto& answer : answers) {
       learn(answer);
-      if (answer.said.gossip)
-        views.push_back({answer.member, answer.said.self.datacenter, &*answer.said.gossip, answer.asked});
+      if (answer.state.gossip)
+        views.push_back({answer.member, answer.state.self.datacenter, &*answer.state.gossip, answer.asked});
     }
     if (!views.empty()) gossip_.hear(views, clock().steady());
     if (!answers.empty() &&
-        std::ranges::all_of(answers, [](const auto& one) { return one.said.gossip_too_large; }))
+        std::ranges::all_of(answers, [](const auto& one) { return one.state.gossip_too_large; }))
       gossip_.note_too_large(clock().steady());
     Facts facts;
     facts.traits = raft_traits(heartbeat_timeout_.value_or(kHeartbeatTimeout));
@@ -146,14 +147,14 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     for (const auto& answer : answers) {
       add_claim(answer, facts);
       add_position(answer, facts);
-      if (!answer.said.servers.empty()) add_membership(answer, facts);
+      if (!answer.state.servers.empty()) add_membership(answer, facts);
       gossip_.add_facts(answer.member, facts);
     }
     for (const auto& answer : answers) {
-      const auto& self = answer.said.self;
+      const auto& self = answer.state.self;
       if (self.state != ConsulState::leader) continue;
       leaders_[self.datacenter] = {answer.member, self.name_hash};
-      const auto voters = std::ranges::count_if(answer.said.servers, &wire::ConsulServer::votes);
+      const auto voters = std::ranges::count_if(answer.state.servers, &wire::ConsulServer::votes);
       voters_->observe(self.bootstrap_expect, static_cast<std::uint64_t>(voters));
     }
     add_gaps(answers, facts);
@@ -163,8 +164,8 @@ class Consul final : public MemberProbe<HttpMember, Said> {
   /// The reply of any one server lists all servers and all nodes.
   void add_gaps(std::span<const Answer<Said>> answers, Facts& facts) const {
     if (answers.empty()) return;
-    if (std::ranges::all_of(answers, [](const auto& one) { return one.said.servers_error.has_value(); })) {
-      const auto& error = *answers.front().said.servers_error;
+    if (std::ranges::all_of(answers, [](const auto& one) { return one.state.servers_error.has_value(); })) {
+      const auto& error = *answers.front().state.servers_error;
       facts.warnings.push_back(gap(GapPart::membership, gap_reason(error),
                                    "the Raft configuration, which needs operator:read, cannot be read, so "
                                    "every configured server counts as a voter: " +
@@ -184,13 +185,13 @@ class Consul final : public MemberProbe<HttpMember, Said> {
   /// Servers know each other by addresses that nobody has configured, and in Kubernetes by new ones after
   /// each restart.
   void learn(const Answer<Said>& answer) {
-    const auto& self = answer.said.self;
+    const auto& self = answer.state.self;
     std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
     names_[self.address] = answer.member;
     datacenters_[answer.member] = self.datacenter;
     same_.hear(answer.member, self.id);
     if (self.heartbeat_timeout) heartbeat_timeout_ = self.heartbeat_timeout;
-    for (const auto& server : answer.said.servers) {
+    for (const auto& server : answer.state.servers) {
       if (server.id != self.id) continue;
       if (server.votes) watchers_.erase(answer.member);
       if (!server.votes) watchers_.insert(answer.member);
@@ -199,20 +200,20 @@ class Consul final : public MemberProbe<HttpMember, Said> {
 
   /// The last known leader, if this server reports that it is leaving or has left.
   std::string departed_leader(const Answer<Said>& answer) const {
-    const auto leader = leaders_.find(answer.said.self.datacenter);
+    const auto leader = leaders_.find(answer.state.self.datacenter);
     if (leader == leaders_.end()) return "";
     const auto& last = leader->second;
     const auto has_left = [&last](const wire::GossipNode& node) {
       return node.name_hash == last.name_hash &&
              (node.state == wire::GossipState::leaving || node.state == wire::GossipState::left);
     };
-    const bool departed = (answer.member == last.member && answer.said.self.leaving) ||
-                          (answer.said.gossip && std::ranges::any_of(*answer.said.gossip, has_left));
+    const bool departed = (answer.member == last.member && answer.state.self.leaving) ||
+                          (answer.state.gossip && std::ranges::any_of(*answer.state.gossip, has_left));
     return departed ? last.member : "";
   }
 
   void add_claim(const Answer<Said>& answer, Facts& facts) const {
-    const auto& self = answer.said.self;
+    const auto& self = answer.state.self;
     LeadershipClaim claim;
     claim.member = answer.member;
     claim.asked = answer.asked;
@@ -236,7 +237,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
   }
 
   static void add_position(const Answer<Said>& answer, Facts& facts) {
-    const auto& self = answer.said.self;
+    const auto& self = answer.state.self;
     // It keeps on its disk what it has, and not how much of that is committed: that it hears from its leader.
     auto position = raft_position(facts.claims.back(), self.commit > 0 ? self.datacenter : "", self.commit);
     if (position.role != Role::leader) position.link = self.leader.empty() ? Link::down : Link::up;
@@ -244,11 +245,11 @@ class Consul final : public MemberProbe<HttpMember, Said> {
   }
 
   static void add_membership(const Answer<Said>& answer, Facts& facts) {
-    const auto& servers = answer.said.servers;
+    const auto& servers = answer.state.servers;
     const auto voters = static_cast<unsigned>(std::ranges::count_if(servers, &wire::ConsulServer::votes));
     facts.memberships.push_back({.member = answer.member,
                                  .asked = answer.asked,
-                                 .lineage = answer.said.self.datacenter,
+                                 .lineage = answer.state.self.datacenter,
                                  .voters = voters,
                                  .learners = static_cast<unsigned>(servers.size()) - voters,
                                  .scope = facts.claims.back().scope});

@@ -17,7 +17,7 @@ class ConsulGossip {
   struct View {
     std::string member, datacenter;
     const std::vector<wire::GossipNode>* nodes;
-    Asked asked;
+    RequestTimes asked;
   };
 
   bool is_due(SteadyTime now) const { return pace_.is_due(now); }

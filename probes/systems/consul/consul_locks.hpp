@@ -24,7 +24,7 @@ class ConsulLocks final : public LockStore {
   struct KeyReply {
     wire::ConsulKey key;
     bool exists = false;
-    Asked asked;
+    RequestTimes asked;
   };
   Task<Result<KeyReply>> read_key(std::string name, SteadyTime deadline);
   Task<Result<Grant>> read_semaphore(std::string name, KeyReply semaphore, SteadyTime deadline);

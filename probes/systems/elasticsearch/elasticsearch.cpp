@@ -53,8 +53,8 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
 
  private:
   /// The cluster state does not say which node sent it, so the second request is needed for the claim too.
-  Task<Result<Answer<Status>>> ask_member(HttpMember& member, bool /*second_look*/,
-                                          SteadyTime deadline) override {
+  Task<Result<Answer<Status>>> query_member(HttpMember& member, bool /*is_confirmation*/,
+                                            SteadyTime deadline) override {
     auto state = co_await request(member, wire::elasticsearch::kStatePath, &wire::elasticsearch::parse_state,
                                   deadline);
     if (!state) co_return std::unexpected(state.error());
@@ -78,18 +78,18 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     auto facts = nodes_.read(answers);
     facts.traits.clock_profile = clock_profile_;
     for (const auto& answer : answers)
-      same_.hear(answer.member, nodes_.is_balancer(answer.member) ? answer.member : answer.said.node.id);
+      same_.hear(answer.member, nodes_.is_balancer(answer.member) ? answer.member : answer.state.node.id);
     return facts;
   }
 
-  bool asks_cluster() const override { return true; }
-  Task<void> ask_cluster(Statuses answers, Facts& into, SteadyTime deadline) override {
+  bool queries_cluster() const override { return true; }
+  Task<void> query_cluster(Statuses answers, Facts& into, SteadyTime deadline) override {
     nodes_.add_cluster_facts(answers, into);
     const auto* const best = Nodes::find_best_informed(answers);
-    if (best == nullptr || !best->said.state.recovered) co_return;
+    if (best == nullptr || !best->state.state.recovered) co_return;
     co_await health_.poll(client_of(*best), *best, deadline);
     health_.add_readings(into);
-    const auto data_nodes = find_data_nodes(answers, best->said.state.cluster_uuid);
+    const auto data_nodes = find_data_nodes(answers, best->state.state.cluster_uuid);
     co_await positions_.poll(data_nodes, clock().steady(), deadline);
     positions_.add_facts(data_nodes, into);
   }
@@ -99,7 +99,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     std::vector<HttpMember*> found;
     std::set<std::string> seen;
     for (const auto& answer : answers) {
-      const auto& status = answer.said;
+      const auto& status = answer.state;
       if (status.node.holds_data && !status.state.master.empty() &&
           status.state.cluster_uuid == cluster_uuid && !nodes_.is_balancer(answer.member) &&
           seen.insert(status.node.id).second)
@@ -108,7 +108,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     return found;
   }
 
-  void finish(Facts& facts, bool /*second_look*/) override {
+  void finish(Facts& facts, bool /*is_confirmation*/) override {
     health_.complete_claims(facts);
     same_.join(facts);
   }

@@ -39,12 +39,12 @@ Traits cluster_traits() {
 /// A master applies a cluster state last, so its followers know of its election up to 30 s before it does.
 bool is_elected_unknowingly(const Status& status, Statuses answers) {
   return std::ranges::any_of(answers, [&status](const Answer<Status>& other) {
-    return other.said.state.master == status.node.id && other.said.state.term > status.state.term;
+    return other.state.state.master == status.node.id && other.state.state.term > status.state.term;
   });
 }
 
 void add_membership(const Answer<Status>& answer, Facts& facts) {
-  const auto& state = answer.said.state;
+  const auto& state = answer.state.state;
   if (state.voters.empty()) return;
   Membership membership{.member = answer.member,
                         .asked = answer.asked,
@@ -65,7 +65,7 @@ void add_position(const LeadershipClaim& claim, const State& state, Facts& facts
 }
 
 void add_write_blocks(const Answer<Status>& answer, Facts& facts) {
-  const auto& state = answer.said.state;
+  const auto& state = answer.state.state;
   if (state.master.empty()) return;
   const auto member = Readings(facts).of("member", answer.member);
   member.of("alarm", "read_only").add(kAlarmActive, state.read_only);
@@ -77,7 +77,7 @@ void add_exclusions(const State& state, Statuses answers, Facts& facts) {
   if (state.exclusions.empty()) return;
   std::set<std::string> eligible;
   for (const auto& answer : answers) {
-    if (answer.said.node.master_eligible) eligible.insert(answer.said.node.id);
+    if (answer.state.node.master_eligible) eligible.insert(answer.state.node.id);
   }
   Readings(facts).add(kQuorumExpectedMembers, std::max(eligible.size(), state.voters.size()));
   facts.warnings.push_back(
@@ -97,8 +97,8 @@ Facts Nodes::read(Statuses answers) {
     facts.claims.push_back(make_claim(answer, answers));
     add_membership(answer, facts);
     if (is_balancer(answer.member)) continue;
-    add_position(facts.claims.back(), answer.said.state, facts);
-    if (answer.said.clock) facts.clocks.push_back(*answer.said.clock);
+    add_position(facts.claims.back(), answer.state.state, facts);
+    if (answer.state.clock) facts.clocks.push_back(*answer.state.clock);
   }
   return facts;
 }
@@ -114,7 +114,7 @@ void Nodes::add_cluster_facts(Statuses answers, Facts& facts) const {
   }
   const auto* const best = find_best_informed(answers);
   if (best == nullptr) return;
-  const auto& state = best->said.state;
+  const auto& state = best->state.state;
   add_exclusions(state, answers, facts);
   if (!state.recovered) {
     facts.warnings.push_back(
@@ -128,7 +128,7 @@ void Nodes::add_cluster_facts(Statuses answers, Facts& facts) const {
   if (!facts.unanswered.empty() || is_balancer(best->member)) return;
   std::vector<std::string> unlisted;
   for (const auto& [id, node_name] : state.nodes) {
-    const auto is_it = [&id](const Answer<Status>& answer) { return answer.said.node.id == id; };
+    const auto is_it = [&id](const Answer<Status>& answer) { return answer.state.node.id == id; };
     if (state.voters.contains(id) && std::ranges::none_of(answers, is_it)) unlisted.push_back(node_name);
   }
   if (unlisted.empty()) return;
@@ -145,16 +145,16 @@ bool Nodes::is_balancer(const std::string& member) const {
 
 const Answer<Status>* Nodes::find_best_informed(Statuses answers) {
   const auto rank = [](const Answer<Status>& answer) {
-    const auto& state = answer.said.state;
-    return std::tuple(!state.master.empty(), state.term, state.master == answer.said.node.id, state.version);
+    const auto& state = answer.state.state;
+    return std::tuple(!state.master.empty(), state.term, state.master == answer.state.node.id, state.version);
   };
   const auto best = std::ranges::max_element(answers, {}, rank);
-  return best == answers.end() || best->said.state.master.empty() ? nullptr : &*best;
+  return best == answers.end() || best->state.state.master.empty() ? nullptr : &*best;
 }
 
 void Nodes::learn(const Answer<Status>& answer) {
-  const auto& state = answer.said.state;
-  const auto& id = answer.said.node.id;
+  const auto& state = answer.state.state;
+  const auto& id = answer.state.node.id;
   auto& address = addresses_[answer.member];
   // A node that replaces another one at the same address cannot be in the cluster together with it.
   if (address.node != id && state.nodes.contains(address.node) && state.nodes.contains(id))
@@ -177,8 +177,8 @@ std::string Nodes::master_name(const State& state) const {
 }
 
 LeadershipClaim Nodes::make_claim(const Answer<Status>& answer, Statuses answers) const {
-  const auto& state = answer.said.state;
-  const auto& node = answer.said.node;
+  const auto& state = answer.state.state;
+  const auto& node = answer.state.node;
   const bool balancer = is_balancer(answer.member);
   LeadershipClaim claim;
   claim.member = answer.member;
@@ -194,7 +194,7 @@ LeadershipClaim Nodes::make_claim(const Answer<Status>& answer, Statuses answers
     claim.stores_shards = node.holds_data;
     claim.incarnation = node.id;
     if (state.exclusions.contains(node.id)) claim.departed = answer.member;
-    if (is_elected_unknowingly(answer.said, answers)) return claim;
+    if (is_elected_unknowingly(answer.state, answers)) return claim;
   }
   claim.refuses_clients = !state.recovered;
   if (claim.refuses_clients && !state.master.empty()) return claim;

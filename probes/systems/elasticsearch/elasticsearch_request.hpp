@@ -11,7 +11,7 @@ namespace qw::probes::elasticsearch {
 template <class T>
 struct Reply {
   T value;
-  Asked asked;
+  RequestTimes asked;
   WallTime wall_sent;
   WallTime wall_received;
 };
@@ -30,7 +30,7 @@ Task<Result<Reply<T>>> request(HttpMember& member, std::string_view path,
   }
   auto value = co_await member.read<T>(std::move(reply->body), parse);
   if (!value) co_return std::unexpected(value.error().within(api));
-  co_return Reply<T>{std::move(*value), Asked{reply->sent, reply->received}, reply->wall_sent,
+  co_return Reply<T>{std::move(*value), RequestTimes{reply->sent, reply->received}, reply->wall_sent,
                      reply->wall_received};
 }
 

@@ -59,7 +59,7 @@ std::optional<std::vector<ShardReplica>> find_behind(
 }  // namespace
 
 Task<void> ShardHealth::poll(HttpMember& member, const Answer<Status>& status, SteadyTime deadline) {
-  const auto& state = status.said.state;
+  const auto& state = status.state.state;
   const Version version{state.cluster_uuid, state.term, state.version};
   if (error_ ? status.asked.sent < retry_ : version_ == version) co_return;
   auto health = co_await request(member, wire::elasticsearch::kHealthPath, &wire::elasticsearch::parse_health,

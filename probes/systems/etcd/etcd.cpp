@@ -101,7 +101,7 @@ class Etcd final : public Probe {
     const auto soon = with_locks ? half_way(deadline) : deadline;
     std::vector<Task<EtcdAnswer>> tasks;
     for (std::size_t i = 0; i < cluster_.size(); ++i) {
-      if (question.includes(cluster_.name(i))) tasks.push_back(ask_member(i, second_look, soon));
+      if (question.includes(cluster_.name(i))) tasks.push_back(query_member(i, second_look, soon));
     }
     auto answers = co_await async::all(std::move(tasks));
     co_await ask_as_user(answers, second_look, deadline);
@@ -144,7 +144,7 @@ class Etcd final : public Probe {
 
   /// The member's own raft state first: it is the claim, and nothing that is asked after it may spoil it. A
   /// second look asks for nothing else.
-  Task<EtcdAnswer> ask_member(std::size_t index, bool second_look, SteadyTime deadline) {
+  Task<EtcdAnswer> query_member(std::size_t index, bool second_look, SteadyTime deadline) {
     EtcdAnswer answer(index, clock_.steady());
     net::HttpRequest request("GET", "/debug/vars");
     answer.vars = co_await exchange(index, std::move(request), &wire::parse_etcd_vars, deadline);

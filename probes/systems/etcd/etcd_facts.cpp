@@ -43,7 +43,7 @@ std::vector<std::string> print_all(const std::vector<net::HostPort>& members) {
   return names;
 }
 
-Asked asked_of(const net::HttpReply& reply) {
+RequestTimes asked_of(const net::HttpReply& reply) {
   return {.sent = reply.sent, .received = reply.received};
 }
 

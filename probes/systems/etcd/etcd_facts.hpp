@@ -33,8 +33,8 @@ struct Heard {
 /// What one member said in one look.
 struct EtcdAnswer {
   EtcdAnswer(std::size_t index_, SteadyTime begun) : index(index_), asked{.sent = begun, .received = begun} {}
-  std::size_t index;  ///< of the member in the configuration
-  Asked asked;        ///< the look as a whole
+  std::size_t index;   ///< of the member in the configuration
+  RequestTimes asked;  ///< the look as a whole
   Heard<wire::EtcdVars> vars;
   Heard<wire::EtcdStatus> status;
   Heard<wire::EtcdMembers> members;

@@ -63,7 +63,8 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
   using Said = Answer<wire::HaproxyStats>;
 
   /// A proxy whose statistics are too large has responded, but without backends.
-  Task<Result<Said>> ask_member(HaproxyClient& proxy, bool /*second_look*/, SteadyTime deadline) override {
+  Task<Result<Said>> query_member(HaproxyClient& proxy, bool /*is_confirmation*/,
+                                  SteadyTime deadline) override {
     const auto sent = clock().steady();
     const auto refused = too_large_.find(proxy.name());
     if (refused != too_large_.end() && sent < refused->second) {
@@ -80,7 +81,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
 
   Task<Result<void>> check_alive(HaproxyClient& proxy, SteadyTime deadline) {
     if (!proxy.page) {
-      const auto info = co_await ask_socket(context_, proxy.path, "show info\n", nullptr, deadline);
+      const auto info = co_await query_socket(context_, proxy.path, "show info\n", nullptr, deadline);
       co_return info ? Result<void>() : std::unexpected(info.error());
     }
     const auto reply = co_await proxy.page->exchange(net::HttpRequest("HEAD", proxy.path), deadline);
@@ -97,7 +98,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
       co_return Said{proxy.name(), told->asked, std::move(told->value)};
     }
     const auto sent = clock().steady();
-    auto csv = co_await ask_socket(context_, proxy.path, "show stat\n", nullptr, deadline);
+    auto csv = co_await query_socket(context_, proxy.path, "show stat\n", nullptr, deadline);
     if (!csv) co_return std::unexpected(csv.error());
     auto stats =
         co_await read_reply<wire::HaproxyStats>(context_.pool, std::move(*csv), &wire::parse_haproxy_stats);
@@ -105,17 +106,17 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     co_return Said{proxy.name(), {sent, clock().steady()}, std::move(*stats)};
   }
 
-  void finish(Facts& facts, bool second_look) override {
+  void finish(Facts& facts, bool is_confirmation) override {
     facts.clocks.clear();  // a Date header is that of a web server in front of the proxy
-    if (second_look) facts.backends.clear();
+    if (is_confirmation) facts.backends.clear();
   }
 
   async::WorkerPool* worker_for(std::span<const Said> answers) const override {
     constexpr std::size_t kManyRows = 2000;
     std::size_t rows = 0;
     for (const auto& answer : answers) {
-      rows += answer.said.size();
-      for (auto backend = answer.said.begin(); backend != answer.said.end() && rows <= kManyRows; ++backend)
+      rows += answer.state.size();
+      for (auto backend = answer.state.begin(); backend != answer.state.end() && rows <= kManyRows; ++backend)
         rows += backend->second.servers.size();
     }
     return rows > kManyRows ? context_.pool : nullptr;
@@ -141,7 +142,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     }
     std::size_t unlisted = 0, ignored = 0;
     bool blind = false;
-    for (const auto& [name, backend] : answer.said) {
+    for (const auto& [name, backend] : answer.state) {
       const auto expect = options_.expected.of(name);
       if (expect == BackendExpectation::ignore) {
         // One is enough to show that the proxy responded.
@@ -156,7 +157,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
                         backend.algorithm.empty());
     }
     for (const auto& [name, expect] : options_.expected.by_name) {
-      if (expect != BackendExpectation::ignore && !answer.said.contains(name))
+      if (expect != BackendExpectation::ignore && !answer.state.contains(name))
         warn(GapReason::missing,
              "HAProxy reports no backend " + name + ": check 'backends' and HAProxy's `stats scope`");
     }
@@ -174,7 +175,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
   /// Its checks ask each server whether it leads. Each proxy has an opinion of its own.
   void add_claims(const Said& answer, const std::string& name, Facts& facts) {
     using enum wire::HaproxyServer::State;
-    const auto& servers = answer.said.at(name).servers;
+    const auto& servers = answer.state.at(name).servers;
     const bool any_up =
         std::ranges::any_of(servers, [](const auto& one) { return one.state == up && !one.backup; });
     bool chosen = any_up;

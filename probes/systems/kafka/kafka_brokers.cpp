@@ -141,7 +141,8 @@ Task<bool> KafkaBrokers::converse(KafkaBroker& broker, std::string_view what,
   co_return done.has_value();
 }
 
-void KafkaBrokers::refused(KafkaBroker& broker, std::string_view what, Asked asked, const Error& error) {
+void KafkaBrokers::refused(KafkaBroker& broker, std::string_view what, RequestTimes asked,
+                           const Error& error) {
   if (!broker.trouble) broker.trouble = Unanswered{broker.name(), asked, error.within(what)};
 }
 

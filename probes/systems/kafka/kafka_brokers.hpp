@@ -74,7 +74,7 @@ class KafkaBrokers {
   Task<bool> converse(KafkaBroker& broker, std::string_view what, std::vector<KafkaRequest> requests,
                       KafkaTake take, SteadyTime deadline);
   /// The broker answered, but not what was asked.
-  void refused(KafkaBroker& broker, std::string_view what, Asked asked, const Error& error);
+  void refused(KafkaBroker& broker, std::string_view what, RequestTimes asked, const Error& error);
 
   /// Kafka omits a dead broker from its metadata. Names such a broker from `stored`, which maps IDs to the
   /// last known names, and updates `stored`. Its alerts then keep their labels when the daemon restarts.

@@ -33,7 +33,7 @@ struct KafkaPartition {
   bool moved = false;  ///< who was asked for its offsets leads it no more
   std::optional<std::uint64_t> end;
   std::optional<std::uint64_t> stable_end;
-  Asked asked_end;
+  RequestTimes asked_end;
 
   // Kept.
   std::optional<std::uint64_t> last_end;

@@ -27,7 +27,7 @@ struct KafkaRequest {
 struct KafkaReply {
   std::string_view body;
   std::int16_t version = 0;
-  Asked asked;
+  RequestTimes asked;
   WallTime sent_wall;
   bool throttled = false;  ///< it had to wait at the broker, since we are beyond a quota
 };

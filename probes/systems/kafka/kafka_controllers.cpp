@@ -23,7 +23,7 @@ struct KafkaControllers::Said {
   std::optional<Unanswered> trouble;
   std::optional<kafka::DescribeQuorumReply> quorum;  // without its nodes
   std::map<std::int32_t, std::string> addresses;     // of voters, as they tell each other
-  Asked quorum_asked;
+  RequestTimes quorum_asked;
   std::optional<kafka::QuorumView> view;
 };
 
@@ -72,7 +72,7 @@ Task<KafkaControllers::Said> KafkaControllers::ask_one(Controller& controller, b
   const bool is_new = !controller.connection.is_open();
   auto done = co_await controller.connection.open(deadline);
   if (done && !second_look && (is_new || controller.cluster_id.empty()))
-    done = co_await ask_cluster(controller, deadline);
+    done = co_await query_cluster(controller, deadline);
   if (done && !controller.connection.version(kafka::Api::describe_quorum))
     done = fail(ErrorKind::protocol, "not a KRaft controller: DescribeQuorum is not supported");
   if (done) {
@@ -109,7 +109,7 @@ Task<KafkaControllers::Said> KafkaControllers::ask_one(Controller& controller, b
 
 /// Who goes by which id, and which cluster this is. Controllers before 3.7 cannot tell (KIP-919); then the
 /// ids are learnt as their owners lead.
-Task<Result<void>> KafkaControllers::ask_cluster(Controller& controller, SteadyTime deadline) {
+Task<Result<void>> KafkaControllers::query_cluster(Controller& controller, SteadyTime deadline) {
   if (!controller.connection.version(kafka::Api::describe_cluster)) co_return Result<void>();
   std::vector<KafkaRequest> requests;
   requests.push_back(controller.connection.prepare(kafka::DescribeClusterRequest()));

@@ -37,7 +37,7 @@ class KafkaControllers {
   struct Said;
 
   Task<Said> ask_one(Controller& controller, bool second_look, SteadyTime deadline);
-  Task<Result<void>> ask_cluster(Controller& controller, SteadyTime deadline);
+  Task<Result<void>> query_cluster(Controller& controller, SteadyTime deadline);
   void learn(std::int32_t id, std::string_view name);
   std::string name_of(std::int32_t id) const;
   void add_facts(const Said& said, Facts& into) const;

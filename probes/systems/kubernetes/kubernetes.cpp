@@ -76,8 +76,8 @@ class Kubernetes final : public MemberProbe<HttpMember, std::string> {
   }
 
  private:
-  Task<Result<Answer<std::string>>> ask_member(HttpMember& member, bool /*second_look*/,
-                                               SteadyTime deadline) override {
+  Task<Result<Answer<std::string>>> query_member(HttpMember& member, bool /*is_confirmation*/,
+                                                 SteadyTime deadline) override {
     auto version = co_await member.get("/version", &wire::parse_kubernetes_version, deadline);
     if (!version) co_return std::unexpected(version.error());
     co_return Answer<std::string>{member.name(), version->asked, std::move(version->value)};
@@ -85,11 +85,11 @@ class Kubernetes final : public MemberProbe<HttpMember, std::string> {
   Facts read(std::span<const Answer<std::string>> /*answers*/) override { return {}; }
 
   /// Most addresses of an API lead to several machines, so that their Date is of no one clock.
-  void finish(Facts& facts, bool /*second_look*/) override { facts.clocks.clear(); }
+  void finish(Facts& facts, bool /*is_confirmation*/) override { facts.clocks.clear(); }
 
-  bool asks_cluster() const override { return true; }
-  Task<void> ask_cluster(std::span<const Answer<std::string>> answers, Facts& into,
-                         SteadyTime deadline) override {
+  bool queries_cluster() const override { return true; }
+  Task<void> query_cluster(std::span<const Answer<std::string>> answers, Facts& into,
+                           SteadyTime deadline) override {
     Leases store(client_of(answers[keeper_ % answers.size()]));
     co_await leases_.ask(store, clock(), into, deadline);
     // A server that has lost its etcd still tells its version.

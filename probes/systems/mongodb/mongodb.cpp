@@ -87,7 +87,7 @@ class Mongodb final : public Probe {
   };
   struct Polled {
     Server* server;
-    Asked asked;
+    RequestTimes asked;
     Result<MongoReport> report;
   };
 

@@ -83,8 +83,8 @@ class Multipath final : public Probe {
     using Maps = std::vector<wire::MultipathMap>;
     const auto sent = context_.clock.steady();
     auto reply =
-        co_await ask_socket(context_, options_.socket, wire::write_multipath_message("show maps json"),
-                            &wire::is_whole_multipath_message, deadline);
+        co_await query_socket(context_, options_.socket, wire::write_multipath_message("show maps json"),
+                              &wire::is_whole_multipath_message, deadline);
     Result<Maps> maps = reply ? Result<Maps>() : std::unexpected(reply.error());
     if (reply)
       maps = co_await read_reply<Maps>(context_.pool, std::move(*reply), &wire::parse_multipath_maps);

@@ -104,7 +104,7 @@ class MysqlLook {
   }
 
  private:
-  MysqlSaid& said() { return answer_.said; }
+  MysqlSaid& said() { return answer_.state; }
   void warn(std::string text) { said().besides.warnings.push_back(hint(std::move(text), answer_.member)); }
   void warn(GapPart part, GapReason reason, std::string text) {
     said().besides.warnings.push_back(gap(part, reason, std::move(text), answer_.member));
@@ -238,14 +238,14 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
   }
 
  private:
-  Task<Result<MysqlAnswer>> ask_member(MysqlConnection& member, bool /*second_look*/,
-                                       SteadyTime deadline) override {
+  Task<Result<MysqlAnswer>> query_member(MysqlConnection& member, bool /*is_confirmation*/,
+                                         SteadyTime deadline) override {
     MysqlLook look(member, !by_position_.empty(), deadline);
     auto answer = co_await look.ask();
     if (!answer) co_return answer;
     by_position_.erase(member.name());
-    if (answer->said.follows_by_position()) by_position_.insert(member.name());
-    if (const auto one = balancers_.hear(member, answer->said.identity()); !one)
+    if (answer->state.follows_by_position()) by_position_.insert(member.name());
+    if (const auto one = balancers_.hear(member, answer->state.identity()); !one)
       co_return std::unexpected(one.error());
     co_return answer;
   }
@@ -256,18 +256,18 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
     facts.traits = {
         .settling = std::chrono::seconds(2), .clock_profile = options_.clock_profile, .shows_causes = false};
     for (const auto& answer : answers) {
-      same_.hear(answer.member, answer.said.identity());
-      facts.append(Facts(answer.said.besides));
+      same_.hear(answer.member, answer.state.identity());
+      facts.append(Facts(answer.state.besides));
     }
     replication_.add(answers, facts);
     add_mysql_groups(answers, size(), facts);
     return facts;
   }
 
-  void finish(Facts& facts, bool second_look) override {
+  void finish(Facts& facts, bool is_confirmation) override {
     same_.join(facts);
     // They compare members, and only one was asked.
-    if (second_look) facts.readings.clear();
+    if (is_confirmation) facts.readings.clear();
   }
 
   MysqlOptions options_;

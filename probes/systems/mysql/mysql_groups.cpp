@@ -102,9 +102,9 @@ MysqlGroupView view_of_group(const wire::SqlRows& members, std::string_view self
 }
 
 void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into) {
-  const auto is_galera = [](const MysqlAnswer& one) { return one.said.is_galera(); };
+  const auto is_galera = [](const MysqlAnswer& one) { return one.state.is_galera(); };
   const auto is_other = [](const MysqlAnswer& one) {
-    return !one.said.is_galera() && !one.said.is_grouped();
+    return !one.state.is_galera() && !one.state.is_grouped();
   };
   const bool galera = std::ranges::any_of(answers, is_galera);
   const auto expected =

@@ -25,7 +25,7 @@ std::string semi_sync_name(const MysqlSaid& said, std::string_view suffix) {
 }
 
 WriterState writer_state_of(const MysqlAnswer& answer) {
-  const auto& said = answer.said;
+  const auto& said = answer.state;
   const auto number = [&said](std::string_view name) { return parse_uint64(said.values[name]); };
   WriterState out{.member = answer.member,
                   .asked = answer.asked,
@@ -66,9 +66,9 @@ void MysqlReplication::inherit(const MysqlReplication& before, const std::vector
 }
 
 void MysqlReplication::add(std::span<const MysqlAnswer> answers, Facts& into) {
-  for (const auto& answer : answers) origins_[answer.member] = answer.said.origin();
+  for (const auto& answer : answers) origins_[answer.member] = answer.state.origin();
   for (const auto& answer : answers) {
-    const auto& said = answer.said;
+    const auto& said = answer.state;
     auto& state = into.writers.emplace_back(writer_state_of(answer));
     state.may_lead = std::ranges::count(never_primary_, answer.member) == 0;
     if (state.elected) into.traits.fencing = Fencing::fenced;
@@ -81,7 +81,7 @@ void MysqlReplication::add(std::span<const MysqlAnswer> answers, Facts& into) {
 }
 
 void MysqlReplication::add_elected_claim(const MysqlAnswer& answer, Facts& into) const {
-  const auto& said = answer.said;
+  const auto& said = answer.state;
   const auto view = said.group ? view_of_group(*said.group, said.origin()) : MysqlGroupView();
   const bool leads = said.group ? view.primary == said.origin() : said.is_writable();
   auto& claim = into.claims.emplace_back();

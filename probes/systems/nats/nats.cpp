@@ -76,8 +76,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
   }
 
   /// Requests as much as the server is known to deliver quickly. Sets `with_consumers` if they are included.
-  Task<Result<HttpMember::Told<wire::NatsJetStream>>> ask_state(HttpMember& member, bool& with_consumers,
-                                                                SteadyTime deadline) {
+  Task<Result<HttpMember::Response<wire::NatsJetStream>>> ask_state(HttpMember& member, bool& with_consumers,
+                                                                    SteadyTime deadline) {
     const auto now = clock().steady();
     if (const auto refused = too_large_.find(member.name());
         refused != too_large_.end() && refused->second <= now)
@@ -105,10 +105,11 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     }
   }
 
-  Task<Result<Said>> ask_member(HttpMember& member, bool second_look, SteadyTime deadline) override {
+  Task<Result<Said>> query_member(HttpMember& member, bool is_confirmation, SteadyTime deadline) override {
     bool with_consumers = false;
-    auto asking = second_look ? member.get(page_without_consumers(member), &wire::parse_nats_jsz, deadline)
-                              : ask_state(member, with_consumers, deadline);
+    auto asking = is_confirmation
+                      ? member.get(page_without_consumers(member), &wire::parse_nats_jsz, deadline)
+                      : ask_state(member, with_consumers, deadline);
     auto state = co_await std::move(asking);
     if (!state) co_return std::unexpected(state.error());
     if (const auto known = servers_.find(member.name());
@@ -120,9 +121,9 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     }
     const auto& server = servers_.at(member.name());
     Said answer{member.name(), state->asked, {server.name, std::move(state->value)}};
-    answer.said.with_consumers = with_consumers;
-    co_await run_off_loop(worker_for({&answer, 1}), [&] { answer.said.narrow(options_.wanted); });
-    if (!answer.said.state.meta) co_return answer;
+    answer.state.with_consumers = with_consumers;
+    co_await run_off_loop(worker_for({&answer, 1}), [&] { answer.state.narrow(options_.wanted); });
+    if (!answer.state.state.meta) co_return answer;
     auto done = co_await ask_terms(member, answer, deadline);
     if (done) done = balancers_.hear(member, server.name);
     if (!done) co_return std::unexpected(done.error());
@@ -133,8 +134,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
   Task<Result<void>> ask_terms(HttpMember& member, Said& answer, SteadyTime deadline) const {
     std::set<std::string> queries{""};
     // The page of an account has the groups of all its consumers too.
-    const bool by_stream = answer.said.state.consumers > kMostRaftsListed;
-    for (const auto& stream : answer.said.state.streams) {
+    const bool by_stream = answer.state.state.consumers > kMostRaftsListed;
+    for (const auto& stream : answer.state.state.streams) {
       if (queries.size() > kMostAccounts) break;
       const auto account = "?acc=" + net::encode_part(stream.account_id);
       if (!by_stream) {
@@ -148,7 +149,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
       if (!told && told.error().kind() == ErrorKind::protocol) break;  // too old
       if (!told && told.error().kind() == ErrorKind::too_large) continue;
       if (!told) co_return std::unexpected(told.error());
-      answer.said.rafts.merge(told->value);
+      answer.state.rafts.merge(told->value);
       answer.asked.received = told->asked.received;
     }
     co_return Result<void>();
@@ -157,8 +158,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
   async::WorkerPool* worker_for(std::span<const Said> answers) const override {
     std::size_t size = 0;
     for (const auto& answer : answers)
-      size += answer.said.state.streams.size() +
-              (answer.said.with_consumers ? answer.said.state.consumers / 2 : 0);
+      size += answer.state.state.streams.size() +
+              (answer.state.with_consumers ? answer.state.state.consumers / 2 : 0);
     return size > kManyStreams ? pool_ : nullptr;
   }
 
@@ -176,8 +177,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     std::vector<Said> all(answers.begin(), answers.end());
     for (auto& answer : all) {
       const auto& domain = servers_[answer.member].domain;
-      if (several && !domain.empty()) answer.said.prefix = domain + "/";
-      same_.hear(answer.member, answer.said.state.server_id);
+      if (several && !domain.empty()) answer.state.prefix = domain + "/";
+      same_.hear(answer.member, answer.state.state.server_id);
       if (too_large_.contains(answer.member))
         facts.warnings.push_back(
             gap(GapPart::queues, GapReason::limit,
@@ -185,10 +186,10 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
                 "16 MiB (about 8,000 streams): delete unused streams, or spread them over more servers",
                 answer.member));
       add_nats_alarms(answer, !too_large_.contains(answer.member), facts);
-      if (answer.said.state.meta) add_groups(answer, facts);
+      if (answer.state.state.meta) add_groups(answer, facts);
     }
     for (const auto& answer : all) {
-      if (answer.said.state.meta && answer.said.leads(answer.said.state.meta))
+      if (answer.state.state.meta && answer.state.leads(answer.state.state.meta))
         add_lost_peers(answer, answers, facts);
     }
     if (round_ == nullptr) return facts;
@@ -204,8 +205,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     if (answers.empty() || options_.wanted.plain_names().empty()) return;
     std::vector<std::string> topics;
     for (const auto& answer : answers) {
-      for (const auto& stream : answer.said.state.streams)
-        topics.push_back(answer.said.topic(stream.account, stream.name));
+      for (const auto& stream : answer.state.state.streams)
+        topics.push_back(answer.state.topic(stream.account, stream.name));
     }
     if (const auto missing = options_.wanted.missing_from(std::move(topics)); !missing.empty())
       facts.warnings.push_back(gap(GapPart::queues, GapReason::missing,
@@ -221,8 +222,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
         out.unlisted.insert(client.name());
     }
     for (const auto& answer : answers) {
-      if (!answer.said.state.meta || !answer.said.leads(answer.said.state.meta)) continue;
-      for (const auto& peer : answer.said.state.meta->peers) {
+      if (!answer.state.state.meta || !answer.state.leads(answer.state.state.meta)) continue;
+      for (const auto& peer : answer.state.state.meta->peers) {
         if (!is_heard(peer)) out.offline.insert(peer.name);
       }
     }
@@ -230,7 +231,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
   }
 
   void add_groups(const Said& answer, Facts& facts) {
-    const auto& said = answer.said;
+    const auto& said = answer.state;
     add_claim(answer, *said.state.meta, said.prefix.empty() ? "" : said.prefix + "_meta_", facts);
     facts.memberships.back().voters = said.state.meta_size;
     auto& alone = servers_[answer.member].alone;
@@ -255,7 +256,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
       if (server.domain == domain) named.insert(server.name);
     }
     const auto unnamed = size() - servers_.size();
-    if (unnamed == 0 || named.size() + unnamed < answer.said.state.meta_size) return;
+    if (unnamed == 0 || named.size() + unnamed < answer.state.state.meta_size) return;
     for (const auto& peer : group.peers) {
       if (named.contains(peer.name)) continue;
       auto& claim = facts.claims.emplace_back();
@@ -273,12 +274,12 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     claim.asked = answer.asked;
     claim.scope = scope;
     auto leader = group.leader;
-    if (const auto raft = answer.said.rafts.find(group.id); raft != answer.said.rafts.end()) {
-      leader = raft->second.leads ? answer.said.name : raft->second.leader;
+    if (const auto raft = answer.state.rafts.find(group.id); raft != answer.state.rafts.end()) {
+      leader = raft->second.leads ? answer.state.name : raft->second.leader;
       claim.tenure = {group.id, raft->second.term, {}};
       claim.campaigning = raft->second.campaigns;
     }
-    claim.claim = leader == answer.said.name ? Claim::leader : Claim::not_leader;
+    claim.claim = leader == answer.state.name ? Claim::leader : Claim::not_leader;
     claim.hears_leader = claim.claim != Claim::leader && !leader.empty();
     if (claim.hears_leader) claim.follows = member_named(leader);
     facts.memberships.push_back({.member = answer.member,
@@ -286,14 +287,14 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
                                  .lineage = {},
                                  .voters = static_cast<unsigned>(group.peers.size()) + 1,
                                  .scope = scope});
-    if (group.leader == answer.said.name)
+    if (group.leader == answer.state.name)
       facts.memberships.back().heard_from = 1 + std::ranges::count_if(group.peers, is_heard);
   }
 
   /// Nobody lists a stream whose only server is gone. The meta leader knows that it is.
   void add_lost_peers(const Said& leader, std::span<const Said> answers, Facts& facts) const {
     std::vector<std::string> gone;
-    for (const auto& peer : leader.said.state.meta->peers) {
+    for (const auto& peer : leader.state.state.meta->peers) {
       const auto member = member_named(peer.name);
       if (is_heard(peer) || std::ranges::count(answers, member, &Said::member) > 0) continue;
       const auto server = servers_.find(member);
@@ -323,9 +324,9 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     return known == servers_.end() ? name : known->first;
   }
 
-  void finish(Facts& facts, bool second_look) override {
+  void finish(Facts& facts, bool is_confirmation) override {
     same_.join(facts);
-    if (second_look) facts.readings.clear();
+    if (is_confirmation) facts.readings.clear();
   }
 
   async::WorkerPool* pool_;

@@ -25,7 +25,7 @@ bool is_stream_full(const wire::NatsStream& stream) {
 }  // namespace
 
 void add_nats_alarms(const Answer<NatsSaid>& answer, bool with_config, Facts& into) {
-  const auto& said = answer.said;
+  const auto& said = answer.state;
   const auto out = Readings(into).of("member", answer.member);
   out.of("alarm", "memory").add(kAlarmActive, is_storage_full(said.state.memory));
   out.of("alarm", "storage").add(kAlarmActive, is_storage_full(said.state.files));

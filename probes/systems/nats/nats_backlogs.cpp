@@ -15,9 +15,9 @@ using LedStreams = std::map<std::string, NatsReplica>;
 LedStreams find_led_streams(std::span<const Answer<NatsSaid>> answers) {
   LedStreams led;
   for (const auto& answer : answers) {
-    for (const auto& stream : answer.said.state.streams) {
-      if (answer.said.leads(stream.group))
-        led[answer.said.topic(stream.account, stream.name)] = {&answer, &stream};
+    for (const auto& stream : answer.state.state.streams) {
+      if (answer.state.leads(stream.group))
+        led[answer.state.topic(stream.account, stream.name)] = {&answer, &stream};
     }
   }
   return led;
@@ -34,7 +34,7 @@ void add_copies(const LedStreams& led, Facts& into) {
     const auto& [answer, copy] = by;
     for (const auto& source : copy->sources) {
       auto& backlog =
-          into.backlogs.emplace_back(Backlog{.topic = answer->said.topic(copy->account, source.name),
+          into.backlogs.emplace_back(Backlog{.topic = answer->state.topic(copy->account, source.name),
                                              .group = (source.mirror ? "mirror " : "stream ") + copy->name,
                                              .member = answer->member,
                                              .asked = answer->asked,
@@ -59,9 +59,9 @@ struct WorkQueueReplicas {
 std::map<std::string, WorkQueueReplicas> find_work_queues(std::span<const Answer<NatsSaid>> answers) {
   std::map<std::string, WorkQueueReplicas> out;
   for (const auto& answer : answers) {
-    for (const auto& stream : answer.said.state.streams) {
+    for (const auto& stream : answer.state.state.streams) {
       if (!stream.work_queue) continue;
-      auto& replicas = out[answer.said.topic(stream.account, stream.name)];
+      auto& replicas = out[answer.state.topic(stream.account, stream.name)];
       ++replicas.count;
       replicas.any_consumer = replicas.any_consumer || stream.consumer_count > 0;
     }

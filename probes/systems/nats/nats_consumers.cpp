@@ -75,14 +75,14 @@ std::map<NatsConsumers::Key, NatsConsumers::Listed> NatsConsumers::list(
     std::span<const Answer<NatsSaid>> answers) {
   std::map<Key, Listed> out;
   for (const auto& answer : answers) {
-    for (const auto& stream : answer.said.state.streams) {
-      const auto topic = answer.said.topic(stream.account, stream.name);
+    for (const auto& stream : answer.state.state.streams) {
+      const auto topic = answer.state.topic(stream.account, stream.name);
       for (const auto& name : stream.led_elsewhere) out[{topic, name}].leader_named = true;
       for (const auto& consumer : stream.consumers) {
         auto& listed = out[{topic, consumer.name}];
         if (consumer.leader && !consumer.leader->empty()) listed.leader_named = true;
         // A leader that is cut off claims to lead for another 20 s, and delivers nothing.
-        if (answer.said.leads(consumer) &&
+        if (answer.state.leads(consumer) &&
             (listed.consumer == nullptr || listed.consumer->deliveries < consumer.deliveries))
           listed = {.leader = &answer, .stream = &stream, .consumer = &consumer, .leader_named = true};
       }
@@ -102,7 +102,7 @@ void NatsConsumers::add(std::span<const Answer<NatsSaid>> answers, const NatsMem
     if (known.led == SteadyTime()) known.led = now;
     if (listed.leader == nullptr) continue;
     const auto& leader = *listed.leader;
-    const auto alone_on = leader.said.state.meta && listed.consumer->alone ? leader.said.name : "";
+    const auto alone_on = leader.state.state.meta && listed.consumer->alone ? leader.state.name : "";
     changed_ = changed_ || known.alone_on != alone_on;
     known.alone_on = alone_on;
     known.member = leader.member;
@@ -113,8 +113,8 @@ void NatsConsumers::add(std::span<const Answer<NatsSaid>> answers, const NatsMem
   }
   std::map<std::string, const wire::NatsStream*> streams;
   for (const auto& answer : answers) {
-    for (const auto& stream : answer.said.state.streams)
-      streams[answer.said.topic(stream.account, stream.name)] = &stream;
+    for (const auto& stream : answer.state.state.streams)
+      streams[answer.state.topic(stream.account, stream.name)] = &stream;
   }
   std::erase_if(known_, [&](const auto& entry) {
     const auto& [key, known] = entry;
@@ -160,10 +160,10 @@ void NatsConsumers::describe(const Listed& listed, Known& known, Backlog& backlo
   // A worker that is busy has no pull waiting.
   const auto patience =
       std::max(options_.detail.window, consumer.unacknowledged > 0 ? consumer.ack_wait : Nanoseconds{});
-  const auto now = listed.leader->said.state.now;
+  const auto now = listed.leader->state.state.now;
   const bool active = now && consumer.active && *now - *consumer.active < patience;
   backlog.consumers = std::max<std::uint64_t>(consumer.pulls, consumer.pushes || active ? 1 : 0);
-  backlog.asks_for_more = consumer.pulls > 0;
+  backlog.consumer_is_waiting = consumer.pulls > 0;
   backlog.evicts = stream.max_messages > 0 || stream.max_bytes > 0 || stream.max_age > Nanoseconds{} ||
                    stream.limits_subjects;
   backlog.retrying = std::min(consumer.redelivered, consumer.unacknowledged);

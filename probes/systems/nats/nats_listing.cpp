@@ -19,7 +19,7 @@ constexpr ListingSubject kNatsSubject{
 /// The server can filter only by account, so the other streams are dropped as the page arrives.
 Task<bool> list_nats_server(std::shared_ptr<HttpMember> client, std::string path, SteadyTime deadline,
                             NatsListing::Part* part) {
-  auto& said = part->answer.said;
+  auto& said = part->answer.state;
   wire::NatsConsumerChoice choice{.server = said.state.meta ? said.name : "", .streams = {}};
   for (const auto& stream : said.state.streams) choice.streams.insert(stream.name);
   path.append(kNatsStreamsPage).append("&consumers=1&config=1");
@@ -56,14 +56,14 @@ Warning describe_unlisted(const Error& error, const std::string& member) {
 Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime deadline) {
   co_await backlogs_.load(clock_.wall());
   std::size_t streams = 0;
-  for (const auto& answer : round.answers) streams += answer.said.state.streams.size();
-  if (std::ranges::all_of(round.answers, [](const auto& one) { return one.said.with_consumers; })) {
+  for (const auto& answer : round.answers) streams += answer.state.state.streams.size();
+  if (std::ranges::all_of(round.answers, [](const auto& one) { return one.state.with_consumers; })) {
     // Without answers a listing goes on, since it may be what makes the servers slow.
     if (!round.answers.empty() || background_.running_for() > kNatsListingTimeout) background_.cancel();
     background_.forget();
     pace_.make_due();
     std::uint64_t size = streams;
-    for (const auto& answer : round.answers) size += answer.said.state.consumers;
+    for (const auto& answer : round.answers) size += answer.state.state.consumers;
     co_await finish_off_loop(size > kFewNatsConsumers ? pool_ : nullptr, [&] {
       backlogs_.add(std::exchange(round.answers, {}), round.members, clock_.wall(), into);
     });
@@ -110,7 +110,7 @@ void NatsListing::start(NatsRound& round) {
   for (auto& answer : round.answers) parts_->push_back({.answer = std::move(answer), .error = std::nullopt});
   std::vector<Task<bool>> servers;
   for (auto& part : *parts_) {
-    const auto& said = part.answer.said;
+    const auto& said = part.answer.state;
     if (said.with_consumers || said.state.streams.empty()) continue;
     if (said.to_list > wire::kMostNatsListed) {
       part.error = Error(ErrorKind::too_large, "too many consumers");
@@ -132,9 +132,9 @@ void NatsListing::read(NatsMembers members, Facts& into) {
       listed.warnings.push_back(describe_unlisted(*error, answer.member));
     }
     // The names in `include` have no domain.
-    auto prefix = std::exchange(answer.said.prefix, {});
-    answer.said.narrow(wanted_);
-    answer.said.prefix = std::move(prefix);
+    auto prefix = std::exchange(answer.state.prefix, {});
+    answer.state.narrow(wanted_);
+    answer.state.prefix = std::move(prefix);
     answers.push_back(std::move(answer));
   }
   parts_->clear();

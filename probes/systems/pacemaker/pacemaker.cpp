@@ -30,12 +30,12 @@ class CrmMon {
     std::vector<std::string> words{folder_ + "/crm_node", "--name"};
     // Where it failed, it has printed a sentence.
     if (self_.empty() || self_.contains(' ')) {
-      auto name = co_await ask_program(context_, words, deadline);
+      auto name = co_await program_output(context_, words, deadline);
       if (!name) co_return name;
       self_ = sanitize(trim(*name));
     }
     words = {folder_ + "/crm_mon", "--output-as=xml", "--one-shot", "--inactive"};
-    const auto status = co_await ask_program(context_, words, deadline);
+    const auto status = co_await program_output(context_, words, deadline);
     if (!status) co_return status;
     const auto constraints = co_await ask_constraints(*status, deadline);
     co_return self_ + "\n" + constraints + *status;
@@ -57,7 +57,7 @@ class CrmMon {
     };
     if (std::ranges::none_of(kDisabledRoles, is_target)) co_return "";
     std::vector<std::string> words{folder_ + "/cibadmin", "--query", "--scope", "constraints"};
-    const auto text = co_await ask_program(context_, std::move(words), deadline);
+    const auto text = co_await program_output(context_, std::move(words), deadline);
     co_return text && text->contains("</constraints>") && !text->contains("<pacemaker-result") ? *text : "";
   }
 
@@ -94,7 +94,8 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
  private:
   using Said = Answer<wire::PacemakerStatus>;
 
-  Task<Result<Said>> ask_member(PacemakerSource& source, bool /*second_look*/, SteadyTime deadline) override {
+  Task<Result<Said>> query_member(PacemakerSource& source, bool /*is_confirmation*/,
+                                  SteadyTime deadline) override {
     if (context_.offer && size() > 1) context_.offer("pacemaker", word_);
     const auto sent = clock().steady();
     Result<wire::PacemakerStatus> status;
@@ -141,8 +142,8 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
   }
 
   /// In a second look the other nodes are not unknown: they were asked a moment ago.
-  void finish(Facts& facts, bool second_look) override {
-    if (second_look)
+  void finish(Facts& facts, bool is_confirmation) override {
+    if (is_confirmation)
       std::erase_if(facts.claims, [](const LeadershipClaim& claim) { return claim.tenure.token.empty(); });
   }
 

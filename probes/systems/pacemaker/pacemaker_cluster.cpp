@@ -124,7 +124,7 @@ void add_clones(const wire::PacemakerStatus& said, const Readings& out) {
 }
 
 ClusterView view_of_corosync(const Answer<wire::PacemakerStatus>& answer) {
-  const auto& said = answer.said;
+  const auto& said = answer.state;
   ClusterView view{.member = answer.member,
                    .asked = answer.asked,
                    .source = "corosync",
@@ -189,20 +189,20 @@ Facts PacemakerCluster::read(std::span<const Answer<wire::PacemakerStatus>> answ
   // A resource is started only after it has stopped elsewhere, or its node was fenced.
   facts.traits = {.settling = kNeverSettling, .shows_causes = false};
   for (const auto& answer : answers) {
-    facts.traits.failover_time = answer.said.fencing_timeout + std::chrono::minutes(1);
+    facts.traits.failover_time = answer.state.fencing_timeout + std::chrono::minutes(1);
     add_claims(answer, facts);
     facts.views.push_back(view_of_corosync(answer));
-    add_takeovers(answer.said, facts);
-    add_nodes(answer.said, Readings(facts).of("member", answer.member));
-    add_fencing(answer.said, Readings(facts).of("member", answer.member));
-    add_clones(answer.said, Readings(facts).of("member", answer.member));
+    add_takeovers(answer.state, facts);
+    add_nodes(answer.state, Readings(facts).of("member", answer.member));
+    add_fencing(answer.state, Readings(facts).of("member", answer.member));
+    add_clones(answer.state, Readings(facts).of("member", answer.member));
   }
   add_unasked(answers, facts);
   return facts;
 }
 
 void PacemakerCluster::add_claims(const Answer<wire::PacemakerStatus>& answer, Facts& into) {
-  const auto& said = answer.said;
+  const auto& said = answer.state;
   for (const auto& [name, resource] : said.resources) {
     // Both sides of a cut show one; two are promoted together only where the cluster allows it.
     if ((resource.promotable && resource.nodes.size() > 1) || (!resource.wanted && resource.nodes.empty()))

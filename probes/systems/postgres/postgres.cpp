@@ -56,7 +56,7 @@ class PostgresProbe final : public Probe {
     const bool second_look = !question.only.empty();
     std::vector<Task<PostgresOutcome>> tasks;
     for (Member& member : members_) {
-      if (question.includes(member.name)) tasks.push_back(ask_member(member, second_look, deadline));
+      if (question.includes(member.name)) tasks.push_back(query_member(member, second_look, deadline));
     }
     const auto outcomes = co_await async::all(std::move(tasks));
     co_await ask_histories(outcomes, deadline);
@@ -75,14 +75,14 @@ class PostgresProbe final : public Probe {
     PostgresConnection connection;
   };
 
-  Task<PostgresOutcome> ask_member(Member& member, bool second_look, SteadyTime deadline) {
+  Task<PostgresOutcome> query_member(Member& member, bool second_look, SteadyTime deadline) {
     const SteadyTime since = context_.clock.steady();
     const auto statements = second_look ? &postgres_second_look : &postgres_statements;
     const auto exchange = co_await member.connection.exchange(statements, deadline);
     auto said = exchange ? read_postgres(member.name, *exchange) : std::unexpected(exchange.error());
     co_return PostgresOutcome{.member = member.name,
                               .peer = member.connection.peer(),
-                              .asked = said ? said->asked : Asked{since, context_.clock.steady()},
+                              .asked = said ? said->asked : RequestTimes{since, context_.clock.steady()},
                               .said = std::move(said),
                               .ended_in_order = member.connection.ended_in_order()};
   }

@@ -19,7 +19,7 @@ namespace qw::probes {
 struct PostgresOutcome {
   std::string member;
   std::string peer;  ///< the address at which it was reached; empty: it was not
-  Asked asked;
+  RequestTimes asked;
   Result<PostgresSaid> said;
   bool ended_in_order = false;  ///< it did not answer because it was told to end
 };

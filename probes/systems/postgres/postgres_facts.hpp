@@ -52,9 +52,9 @@ struct PostgresCommit {
 /// What a server said of itself. Parts that its role may not see are in `hidden`.
 struct PostgresSaid {
   std::string member;
-  Asked pinged;  ///< until it answered before any work: the round trip
-  Asked asked;   ///< until it had told its role and where its log ends
-  Asked timed;   ///< until it had told its clock; the walls' times are of the same two instants
+  RequestTimes pinged;  ///< until it answered before any work: the round trip
+  RequestTimes asked;   ///< until it had told its role and where its log ends
+  RequestTimes timed;   ///< until it had told its clock; the walls' times are of the same two instants
   WallTime sent_wall;
   WallTime received_wall;
 

@@ -82,10 +82,10 @@ constexpr std::string_view kCommits =
 
 }  // namespace
 
-std::vector<std::string> statements(int server_version, bool second_look) {
+std::vector<std::string> statements(int server_version, bool is_confirmation) {
   std::vector<std::string> out;
   for (const auto text : {kRole, kLog, kIdentity, kReceiver}) out.emplace_back(text);
-  if (second_look) return out;
+  if (is_confirmation) return out;
   out.push_back(fmt::format(kSenders, kMostRows + 1));
   out.push_back(
       fmt::format(kSlots, fmt::arg("synced", server_version < kVersion17 ? "false" : "synced"),

@@ -51,6 +51,6 @@ struct CommitColumn {
 /// More rows than this are not read of senders and slots.
 inline constexpr std::size_t kMostRows = 64;
 
-std::vector<std::string> statements(int server_version, bool second_look);
+std::vector<std::string> statements(int server_version, bool is_confirmation);
 
 }  // namespace qw::probes::postgres

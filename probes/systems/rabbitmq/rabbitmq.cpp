@@ -51,7 +51,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
  private:
   using Said = Answer<RabbitmqSaid>;
 
-  Task<Result<Said>> ask_member(HttpMember& member, bool /*second_look*/, SteadyTime deadline) override {
+  Task<Result<Said>> query_member(HttpMember& member, bool /*is_confirmation*/,
+                                  SteadyTime deadline) override {
     auto self = co_await member.get("/api/overview?disable_stats=true&columns=node,object_totals.queues",
                                     &wire::parse_rabbitmq_overview, deadline);
     if (!self) co_return std::unexpected(self.error());
@@ -68,11 +69,11 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
     Facts facts;
     facts.traits = traits_;
     for (const auto& answer : answers) {
-      same_.hear(answer.member, answer.said.self);
+      same_.hear(answer.member, answer.state.self);
       // One address for several nodes may be a balancer, which is none of them.
-      if (size() == 1 && answer.said.nodes.size() > 1) continue;
+      if (size() == 1 && answer.state.nodes.size() > 1) continue;
       std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
-      names_[answer.said.self] = same_.stands_for(answer.member);
+      names_[answer.state.self] = same_.stands_for(answer.member);
     }
     for (const auto& answer : answers) facts.views.push_back(view_of(answer));
     add_alarms(answers, facts);
@@ -81,13 +82,13 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
 
   /// `partitions` stays empty during a partition, and permanently after a short one.
   static ClusterView view_of(const Said& answer) {
-    const auto& nodes = answer.said.nodes;
-    const auto self = std::ranges::find(nodes, answer.said.self, &wire::RabbitmqNode::name);
+    const auto& nodes = answer.state.nodes;
+    const auto self = std::ranges::find(nodes, answer.state.self, &wire::RabbitmqNode::name);
     const auto own = self != nodes.end() ? *self : wire::RabbitmqNode();
     ClusterView view{.member = answer.member,
                      .asked = answer.asked,
                      .source = "rabbitmq",
-                     .node = answer.said.self,
+                     .node = answer.state.self,
                      .lists_peers = true,
                      .alive = 1,
                      .nodes = static_cast<unsigned>(nodes.size())};
@@ -112,8 +113,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
   void add_alarms(std::span<const Said> answers, Facts& facts) const {
     std::map<std::string, const wire::RabbitmqNode*> nodes;
     for (const auto& answer : answers) {
-      for (const auto& node : answer.said.nodes) {
-        if (node.running && (node.name == answer.said.self || !nodes.contains(node.name)))
+      for (const auto& node : answer.state.nodes) {
+        if (node.running && (node.name == answer.state.self || !nodes.contains(node.name)))
           nodes[node.name] = &node;
       }
     }
@@ -125,23 +126,23 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
     }
   }
 
-  bool asks_cluster() const override { return true; }
-  Task<void> ask_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
+  bool queries_cluster() const override { return true; }
+  Task<void> query_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
     const auto& best = *std::ranges::max_element(answers, {}, [this](const Said& one) {
-      return std::pair(std::ranges::count_if(one.said.nodes, &wire::RabbitmqNode::running),
+      return std::pair(std::ranges::count_if(one.state.nodes, &wire::RabbitmqNode::running),
                        one.member != queues_->failed_member());
     });
-    RabbitmqNodes nodes{.members = names_, .running = {}, .queues = best.said.queues, .asked = best.asked};
-    for (const auto& node : best.said.nodes) {
+    RabbitmqNodes nodes{.members = names_, .running = {}, .queues = best.state.queues, .asked = best.asked};
+    for (const auto& node : best.state.nodes) {
       if (node.running) nodes.running.insert(node.name);
     }
     if (std::exchange(in_round_, true)) queues_->forget();
     co_await queues_->ask(client_of(best), std::move(nodes), into, deadline);
   }
 
-  void finish(Facts& facts, bool second_look) override {
-    if (!second_look) in_round_ = false;
-    if (!second_look && facts.unanswered.size() == size()) queues_->skip_round();
+  void finish(Facts& facts, bool is_confirmation) override {
+    if (!is_confirmation) in_round_ = false;
+    if (!is_confirmation && facts.unanswered.size() == size()) queues_->skip_round();
     same_.join(facts);
     // Its web server renews the Date once a second, so that it is up to two seconds old.
     for (auto& clock : facts.clocks) clock.resolution = std::chrono::seconds(3);

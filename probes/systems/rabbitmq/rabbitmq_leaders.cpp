@@ -35,7 +35,7 @@ QueueNeed need_of(const wire::RabbitmqQueue& queue) {
   return online == (voters / 2) + 1 ? QueueNeed::at_risk : QueueNeed::degraded;
 }
 
-void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nodes, const Asked& asked,
+void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nodes, const RequestTimes& asked,
                       Facts& into) {
   const auto& placed = *queue.placement;
   const auto is_online = [&](const std::string& node) {
@@ -112,7 +112,7 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
   }
 }
 
-void RabbitmqLeaders::add_claims(const RabbitmqNodes& nodes, const Asked& asked, Facts& into) const {
+void RabbitmqLeaders::add_claims(const RabbitmqNodes& nodes, const RequestTimes& asked, Facts& into) const {
   std::size_t members = 0;
   for (const auto& queue : reported_) members += queue.placement->members.size();
   into.claims.reserve(into.claims.size() + members);

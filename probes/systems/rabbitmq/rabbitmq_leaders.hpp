@@ -16,7 +16,7 @@ struct RabbitmqNodes {
   std::map<std::string, std::string> members;  ///< those that are configured
   std::set<std::string> running;
   std::uint64_t queues = 0;  ///< in the whole cluster
-  Asked asked;
+  RequestTimes asked;
 };
 
 /// The leaders and members of quorum queues. Between two listings, they follow from the last one and from
@@ -34,7 +34,7 @@ class RabbitmqLeaders {
   std::uint64_t trouble() const { return trouble_; }
 
   /// One node's view: a node that is cut off lists no queues, so that two leaders are never seen.
-  void add_claims(const RabbitmqNodes& nodes, const Asked& asked, Facts& into) const;
+  void add_claims(const RabbitmqNodes& nodes, const RequestTimes& asked, Facts& into) const;
   /// Adds the positions of the members of the busiest queues.
   Task<void> ask_replicas(HttpMember& node, const RabbitmqNodes& nodes, Facts& into, SteadyTime deadline);
 

@@ -43,7 +43,7 @@ class RabbitmqRequests {
     return plan_.deadline.value_or(clock_.steady() + BackgroundListing::kRequestTimeout);
   }
 
-  void add(wire::RabbitmqQueue queue, const Asked& asked, RabbitmqQueueList& to) {
+  void add(wire::RabbitmqQueue queue, const RequestTimes& asked, RabbitmqQueueList& to) {
     queue.requested = asked.sent;
     queue.received = asked.received;
     note_dead_letter_exchange(queue, into_.exchanges);

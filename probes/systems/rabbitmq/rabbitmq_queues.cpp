@@ -61,7 +61,7 @@ Task<void> RabbitmqQueues::ask(HttpMember& node, RabbitmqNodes nodes, Facts& int
   pace_.note_round(clock_.steady(), state);
 
   const bool large = std::max(nodes.queues, listed_) > kFewQueues;
-  std::optional<Asked> took;
+  std::optional<RequestTimes> took;
   if (large) {
     if (!background_.is_running() && pace_.is_due(clock_.steady())) start_in_background(node, nodes);
     took = co_await background_.collect(deadline);
@@ -73,7 +73,7 @@ Task<void> RabbitmqQueues::ask(HttpMember& node, RabbitmqNodes nodes, Facts& int
     const auto started = clock_.steady();
     co_await list_rabbitmq_queues({std::shared_ptr<void>(), &node}, &clock_, std::move(plan),
                                   attempt_.listing);
-    took = Asked{.sent = started, .received = clock_.steady()};
+    took = RequestTimes{.sent = started, .received = clock_.steady()};
   }
 
   const bool failed = took && attempt_.listing->error;
@@ -134,7 +134,7 @@ void RabbitmqQueues::start_in_background(HttpMember& node, const RabbitmqNodes& 
                     expected);
 }
 
-void RabbitmqQueues::note_cost(const Asked& took) {
+void RabbitmqQueues::note_cost(const RequestTimes& took) {
   const auto& listing = *attempt_.listing;
   const auto cost = took.received - took.sent - listing.layout_took;
   (attempt_.survey ? survey_pace_ : pace_).note_listing(took.sent, cost, listing.error.has_value());

@@ -46,7 +46,7 @@ class RabbitmqQueues {
 
   RabbitmqPlan begin_attempt(const std::string& member, const RabbitmqNodes& nodes, bool large);
   void start_in_background(HttpMember& node, const RabbitmqNodes& nodes);
-  void note_cost(const Asked& took);
+  void note_cost(const RequestTimes& took);
   Task<bool> stand_in(Facts& into);
   /// `listing` is emptied.
   Task<void> report(RabbitmqListing& listing, bool complete, Facts& into);

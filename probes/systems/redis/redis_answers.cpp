@@ -27,7 +27,7 @@ std::string words_of(std::string_view command, const RespValue& reply) {
   return fmt::format("{}: {}", command, sanitize(reply.text));
 }
 
-RedisSaid unanswered(const std::string& member, Asked asked, ErrorKind kind, std::string message) {
+RedisSaid unanswered(const std::string& member, RequestTimes asked, ErrorKind kind, std::string message) {
   return Unanswered{member, asked, Error(kind, std::move(message))};
 }
 
@@ -76,7 +76,7 @@ Result<wire::RedisInfo> info_in(const RedisExchange& exchange) {
 }  // namespace
 
 RedisSaid read_node(const std::string& member, const RedisExchange& exchange) {
-  const Asked asked = exchange.asked(kInfoPersistence);
+  const RequestTimes asked = exchange.asked(kInfoPersistence);
   // Some servers that speak the protocol lack ROLE, and some users may not ask for INFO: one of the two is
   // enough to know who leads.
   auto info = info_in(exchange);
@@ -144,7 +144,7 @@ Result<std::optional<wire::SentinelMaster>> master_in(const RespValue& reply, st
 }  // namespace
 
 RedisSaid read_sentinel(const std::string& member, std::string_view wanted, const RedisExchange& exchange) {
-  const Asked asked = exchange.asked(exchange.answers.size() - 1);
+  const RequestTimes asked = exchange.asked(exchange.answers.size() - 1);
   auto master = master_in(exchange.value(kMasters), wanted);
   if (!master) return Unanswered{member, asked, master.error()};
   const RespValue& info = exchange.value(kInfoSentinel);

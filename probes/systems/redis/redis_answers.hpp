@@ -14,7 +14,7 @@ namespace qw::probes {
 /// A look at a clock: what it said, and between which of our own times.
 struct RedisClock {
   std::string source;
-  Asked asked;
+  RequestTimes asked;
   WallTime sent;
   WallTime received;
   WallTime remote;
@@ -23,8 +23,8 @@ struct RedisClock {
 /// What a data node said.
 struct RedisNodeSaid {
   std::string member;
-  Asked pinged;                         ///< until the first reply: the round trip
-  Asked informed;                       ///< until ROLE and INFO were in
+  RequestTimes pinged;                  ///< until the first reply: the round trip
+  RequestTimes informed;                ///< until ROLE and INFO were in
   bool loading = false;                 ///< it still reads its data file and serves nobody
   std::optional<wire::RedisRole> role;  ///< nothing where ROLE and INFO differ: it changed in between
   wire::RedisInfo info;
@@ -41,8 +41,8 @@ struct RedisNodeSaid {
 /// What a Sentinel said.
 struct RedisSentinelSaid {
   std::string member;
-  Asked pinged;
-  Asked informed;
+  RequestTimes pinged;
+  RequestTimes informed;
   std::string run_id;
   std::optional<std::uint64_t> uptime_seconds;
   std::optional<wire::SentinelMaster> master;  ///< nothing: it does not watch the master

@@ -203,11 +203,11 @@ std::string RedisCluster::shard_with(std::string_view key) const {
   return whole_ ? slots_.shard_of(slots_.master_of(wire::slot_of(key))) : "";
 }
 
-void RedisCluster::amend(Facts& facts, bool second_look) const {
+void RedisCluster::amend(Facts& facts, bool is_confirmation) const {
   if (!refusal_.empty() && (whole_ || shards_ == Shards::all))
     facts.warnings.push_back(
         gap(GapPart::scopes, GapReason::permission, "shards cannot be monitored: " + refusal_));
-  if (!second_look && add_unserved_slots(facts)) add_redundancy(facts);
+  if (!is_confirmation && add_unserved_slots(facts)) add_redundancy(facts);
   if (whole_) assign_shards(facts);
 }
 

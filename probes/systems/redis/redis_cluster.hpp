@@ -37,7 +37,7 @@ class RedisCluster {
   /// The scope that has the slot of `key`; empty: none has.
   std::string shard_with(std::string_view key) const;
   /// Gives the facts of a look their scopes and epochs, and adds the cluster's own.
-  void amend(Facts& facts, bool second_look) const;
+  void amend(Facts& facts, bool is_confirmation) const;
 
   void inherit(const RedisCluster& before);
 

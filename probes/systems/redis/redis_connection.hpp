@@ -48,7 +48,7 @@ struct RedisExchange {
   std::vector<RedisAnswer> answers;
 
   const wire::RespValue& value(std::size_t i) const { return answers[i].value; }
-  Asked asked(std::size_t i) const { return {sent, answers[i].received}; }
+  RequestTimes asked(std::size_t i) const { return {sent, answers[i].received}; }
 };
 
 struct RedisLogin {

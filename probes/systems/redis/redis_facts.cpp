@@ -68,7 +68,7 @@ class FactWriter {
   void add_claim(const RedisSentinelSaid& sentinel);
   void add_membership(const RedisSentinelSaid& sentinel);
   void add_readings(const RedisSentinelSaid& sentinel);
-  void add_times(const std::string& member, Asked pinged, const std::optional<RedisClock>& clock);
+  void add_times(const std::string& member, RequestTimes pinged, const std::optional<RedisClock>& clock);
 
   const RedisNames& names_;
   RedisFollowing following_;
@@ -221,7 +221,8 @@ void FactWriter::add_readings(const RedisSentinelSaid& sentinel) {
   add(kSentinelMasterDown, sentinel.master->objectively_down ? 1 : 0, "objective");
 }
 
-void FactWriter::add_times(const std::string& member, Asked pinged, const std::optional<RedisClock>& clock) {
+void FactWriter::add_times(const std::string& member, RequestTimes pinged,
+                           const std::optional<RedisClock>& clock) {
   RoundTrip trip;
   trip.member = member;
   trip.method = "redis";

@@ -162,7 +162,7 @@ Task<Result<void>> RedisStream::ask_pending(Seen& now, RedisDatabase master, Ste
   auto& backlog = now.backlog;
   if (const auto consumers = wire::count_stream_consumers(told->value(0), options_.detail.window)) {
     backlog.consumers = consumers->active;
-    backlog.asks_for_more = backlog.waiting == 0 && consumers->free > 0;
+    backlog.consumer_is_waiting = backlog.waiting == 0 && consumers->free > 0;
   }
   // Before Redis 7.2 a read that finds nothing leaves no trace.
   if (backlog.consumers == 0U && backlog.waiting + now.group.pending == 0) backlog.consumers.reset();

@@ -32,7 +32,8 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
  private:
   using Said = Answer<std::string>;
 
-  Task<Result<Said>> ask_member(HttpMember& member, bool /*second_look*/, SteadyTime deadline) override {
+  Task<Result<Said>> query_member(HttpMember& member, bool /*is_confirmation*/,
+                                  SteadyTime deadline) override {
     const auto told = co_await member.get("/api/v1/system-info", &wire::parse_temporal_version, deadline);
     if (told) co_return Said{member.name(), told->asked, told->value};
     const auto kind = told.error().kind();
@@ -50,8 +51,8 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
     return facts;
   }
 
-  bool asks_cluster() const override { return true; }
-  Task<void> ask_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
+  bool queries_cluster() const override { return true; }
+  Task<void> query_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
     auto& server = client_of(answers[failures_ % answers.size()]);
     const auto date = std::ranges::find(into.clocks, server.name(), &ClockReading::member);
     const auto now = date == into.clocks.end() ? clock().wall() : date->remote;

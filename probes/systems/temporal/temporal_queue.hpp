@@ -83,7 +83,7 @@ class TemporalQueue {
   Nanoseconds window_;
   bool parked_;
   std::array<wire::TemporalQueue, 2> counts_;  ///< of workflow tasks, and of activity tasks
-  Asked asked_;
+  RequestTimes asked_;
   WallTime now_;
   Sample sample_;
   Sample of_namespace_;                ///< taken only while the count of activities is in doubt

@@ -59,17 +59,17 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
   }
 
  private:
-  Task<Result<ZookeeperAnswer>> ask_member(TextClient& member, bool second_look,
-                                           SteadyTime deadline) override {
+  Task<Result<ZookeeperAnswer>> query_member(TextClient& member, bool is_confirmation,
+                                             SteadyTime deadline) override {
     auto answer = co_await ask_state(member, deadline);
     // For an instant a new leader still tells the epoch of its predecessor, as if both led in the same one.
-    const bool is_new = answer && answer->said.leads() && leader_ != answer->member;
+    const bool is_new = answer && answer->state.leads() && leader_ != answer->member;
     if (is_new) answer = co_await ask_state(member, deadline);
-    if (!second_look && answer && answer->said.epoch() && clock().steady() >= next_mntr_) {
+    if (!is_confirmation && answer && answer->state.epoch() && clock().steady() >= next_mntr_) {
       const auto now = clock().steady();
       const auto told = co_await member.ask("mntr", half_way(deadline));
-      if (told) answer->said.followers = wire::parse_zookeeper_mntr(told->text);
-      if (told && !answer->said.followers.voters) next_mntr_ = now + kAskRefusedAgain;
+      if (told) answer->state.followers = wire::parse_zookeeper_mntr(told->text);
+      if (told && !answer->state.followers.voters) next_mntr_ = now + kAskRefusedAgain;
     }
     co_return answer;
   }
@@ -85,19 +85,19 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
   /// A ClickHouse Keeper observer reports `standalone`, because it is not a follower and has no followers.
   /// Unlike a separate server, it shares the ensemble's zxid.
   bool is_keeper_observer(const ZookeeperAnswer& answer, std::span<const ZookeeperAnswer> answers) const {
-    if (!answer.said.state.keeper || !answer.said.alone()) return false;
+    if (!answer.state.state.keeper || !answer.state.alone()) return false;
     if (observers_.contains(answer.member)) return true;
-    return std::ranges::any_of(answers, [own = answer.said.state.zxid](const ZookeeperAnswer& other) {
-      const auto& state = other.said.state;
+    return std::ranges::any_of(answers, [own = answer.state.state.zxid](const ZookeeperAnswer& other) {
+      const auto& state = other.state.state;
       const auto [low, high] = std::minmax(own, state.zxid);
-      return state.keeper && state.mode && !other.said.alone() && high - low <= kObserverLag + high / 100;
+      return state.keeper && state.mode && !other.state.alone() && high - low <= kObserverLag + high / 100;
     });
   }
 
   Facts read(std::span<const ZookeeperAnswer> replies) override {
     std::vector<ZookeeperAnswer> answers(replies.begin(), replies.end());
     for (auto& answer : answers) {
-      if (is_keeper_observer(answer, replies)) answer.said.state.mode = ZookeeperMode::observer;
+      if (is_keeper_observer(answer, replies)) answer.state.state.mode = ZookeeperMode::observer;
     }
     Facts facts;
     facts.traits = {.fencing = Fencing::fenced,
@@ -107,23 +107,23 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     const auto* const leader = find_leader(answers);
     for (const auto& answer : answers) {
       add_claim(answer, leader, facts);
-      const bool serves = answer.said.state.mode.has_value();
-      if (serves ? !answer.said.alone() : leader != nullptr) add_position(answer, facts);
+      const bool serves = answer.state.state.mode.has_value();
+      if (serves ? !answer.state.alone() : leader != nullptr) add_position(answer, facts);
       if (!may_be_hidden_leader(answer, answers))
         facts.views.push_back({.member = answer.member,
                                .asked = answer.asked,
                                .source = "zab",
                                .serving = serves,
                                .reason = serves ? "" : "the server is not part of a quorum"});
-      if (answer.said.followers.voters) add_membership(answer, facts);
-      voters_ = answer.said.followers.voters.value_or(voters_);
+      if (answer.state.followers.voters) add_membership(answer, facts);
+      voters_ = answer.state.followers.voters.value_or(voters_);
     }
     return facts;
   }
 
   /// Where `mntr` is closed, all members vote that were never seen to observe. So one counts that has been
   /// down since we started.
-  void finish(Facts& facts, bool /*second_look*/) override {
+  void finish(Facts& facts, bool /*is_confirmation*/) override {
     if (voters_ > 0 || observers_.size() >= size()) return;
     for (const auto& claim : facts.claims) {
       if (claim.claim != Claim::leader || claim.tenure.lineage != "ensemble") continue;
@@ -141,26 +141,28 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
   const ZookeeperAnswer* find_leader(std::span<const ZookeeperAnswer> answers) {
     const ZookeeperAnswer* found = nullptr;
     for (const auto& answer : answers) {
-      if (answer.said.state.mode != ZookeeperMode::leader) continue;
+      if (answer.state.state.mode != ZookeeperMode::leader) continue;
       if (found) return nullptr;
       found = &answer;
     }
     if (!found) return nullptr;
     leader_ = found->member;
-    epoch_ = found->said.epoch();
+    epoch_ = found->state.epoch();
     return found;
   }
 
   /// With leaderServes=no, the leader refuses clients just like a member outside the quorum.
   static bool may_be_hidden_leader(const ZookeeperAnswer& answer, std::span<const ZookeeperAnswer> answers) {
-    const auto follows = [](const ZookeeperAnswer& one) { return one.said.state.mode && !one.said.leads(); };
-    const auto leads = [](const ZookeeperAnswer& one) { return one.said.leads(); };
-    return !answer.said.state.mode && std::ranges::any_of(answers, follows) &&
+    const auto follows = [](const ZookeeperAnswer& one) {
+      return one.state.state.mode && !one.state.leads();
+    };
+    const auto leads = [](const ZookeeperAnswer& one) { return one.state.leads(); };
+    return !answer.state.state.mode && std::ranges::any_of(answers, follows) &&
            std::ranges::none_of(answers, leads);
   }
 
   void add_claim(const ZookeeperAnswer& answer, const ZookeeperAnswer* leader, Facts& facts) {
-    const auto& said = answer.said;
+    const auto& said = answer.state;
     LeadershipClaim claim;
     claim.member = answer.member;
     claim.asked = answer.asked;
@@ -185,7 +187,7 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
 
   /// Until its first transaction of an epoch a follower tells the last one that it knew before, or none.
   void add_position(const ZookeeperAnswer& answer, Facts& facts) const {
-    const auto& said = answer.said;
+    const auto& said = answer.state;
     ReplicaPosition position;
     position.member = position.reported_by = answer.member;
     position.asked = answer.asked;
@@ -205,7 +207,7 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
   }
 
   static void add_membership(const ZookeeperAnswer& answer, Facts& facts) {
-    const auto& followers = answer.said.followers;
+    const auto& followers = answer.state.followers;
     facts.memberships.push_back(
         {.member = answer.member,
          .asked = answer.asked,

@@ -9,7 +9,7 @@ class Judged {
  public:
   /// When the next round is.
   SteadyTime now() const { return now_; }
-  Asked asked() const { return {now_, now_}; }
+  RequestTimes asked() const { return {now_, now_}; }
 
   void round(Facts facts, Nanoseconds then = std::chrono::seconds(5)) {
     judgement_.begin();

@@ -82,7 +82,7 @@ class Replay {
                             Nanoseconds(static_cast<std::int64_t>(below(most)))};
       if (below(1) < silence_) mute.push_back(claim.member);
     }
-    const auto stretch = [&](const std::string& speaker, Asked& asked) {
+    const auto stretch = [&](const std::string& speaker, RequestTimes& asked) {
       const auto& [before, after] = more[speaker];
       asked.sent = std::min(asked.sent, std::max(asked.sent - before, earliest));
       asked.received = std::max(asked.received, std::min(asked.received + after, latest));

@@ -43,7 +43,7 @@ class TableTest : public testing::Test {
                                 .asked = asked(),
                                 .error = Error(ErrorKind::refused, std::move(reason))});
   }
-  Asked asked() {
+  RequestTimes asked() {
     now += milliseconds(2);  // there is time between the questions, so that an overlap has a length
     return {.sent = now - milliseconds(1), .received = now};
   }

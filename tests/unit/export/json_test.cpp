@@ -28,8 +28,8 @@ Round full_round() {
   target.add(kLag, 1.5, {{"member", "m1"}}).add(kLag, std::nan(""), {{"member", "m2"}});
   Round round = *target.build();
   const SteadyTime start(std::chrono::seconds(500));
-  const Asked asked{.sent = start + std::chrono::milliseconds(1),
-                    .received = start + std::chrono::milliseconds(3)};
+  const RequestTimes asked{.sent = start + std::chrono::milliseconds(1),
+                           .received = start + std::chrono::milliseconds(3)};
   round.number = 7;
   round.started = start;
   round.finished = start + std::chrono::milliseconds(250);

@@ -39,7 +39,7 @@ class Filler {
       value = Nanoseconds(-number_);
     } else if constexpr (std::same_as<T, SteadyTime> || std::same_as<T, WallTime>) {
       value = T(std::chrono::seconds(1'795'000'000) + Nanoseconds(number_));
-    } else if constexpr (std::same_as<T, Asked>) {
+    } else if constexpr (std::same_as<T, RequestTimes>) {
       fill(value.sent, {});
       value.received = value.sent + Nanoseconds(number_);
     } else {

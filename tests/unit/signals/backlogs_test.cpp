@@ -213,10 +213,10 @@ TEST_F(Queue, AFallingDepthOutweighsAStillCounterUnlessMessagesExpire) {
 
 TEST_F(Queue, ScheduledMessagesAreNotAStallButWaitingOnesAre) {
   said_.unacknowledged = 30;
-  said_.asks_for_more = true;
+  said_.consumer_is_waiting = true;
   EXPECT_EQ(pass(200), "ok");
   EXPECT_EQ(seen_("consumer_lag_seconds"), 0);
-  said_.asks_for_more = false;
+  said_.consumer_is_waiting = false;
   EXPECT_EQ(pass(14), "stalled");
   add_entry("jobs").holds_messages = true;
   EXPECT_EQ(pass(200), "ok");

@@ -24,7 +24,7 @@ inline SteadyTime at(double milliseconds) {
   // Stories do not begin at the clock's zero, as nothing in real life does.
   return SteadyTime(std::chrono::hours(1)) + Nanoseconds(static_cast<std::int64_t>(milliseconds * 1e6));
 }
-inline Asked asked(double sent, double received) {
+inline RequestTimes asked(double sent, double received) {
   return {at(sent), at(received)};
 }
 
@@ -37,7 +37,7 @@ inline Traits redis() {
 }
 
 /// So many packets to the member, of which so many came back.
-inline PacketTrain packet_train(std::string_view member, std::string_view method, Asked when,
+inline PacketTrain packet_train(std::string_view member, std::string_view method, RequestTimes when,
                                 std::uint64_t sent, std::uint64_t received) {
   PacketTrain train;
   train.member = member;
@@ -149,7 +149,7 @@ class Look {
     return facts_.claims.back();
   }
 
-  Asked asked_;
+  RequestTimes asked_;
   Facts facts_;
 };
 

@@ -13,7 +13,7 @@ class CassandraNodes : public ::testing::Test {
   }
   /// As the first node knows it; no status: its gossip has forgotten it.
   void peer(const std::string& address, const std::string& host, const std::string& status, bool beats) {
-    answers_.front().said.peers.push_back({{{"peer", address}, {"host_id", host}}});
+    answers_.front().state.peers.push_back({{{"peer", address}, {"host_id", host}}});
     if (!status.empty())
       gossip_.push_back(
           {{{"address", address}, {"status_with_port", status}, {"heartbeat", beats ? "1" : ""}}});
@@ -21,7 +21,7 @@ class CassandraNodes : public ::testing::Test {
   void look(int rounds = 5) {
     for (int i = 0; i < rounds; ++i) {
       for (auto& row : gossip_) row.values["heartbeat"] += row["heartbeat"].empty() ? "" : "0";
-      answers_.front().said.gossip = gossip_;
+      answers_.front().state.gossip = gossip_;
       answers_.front().asked = seen_.asked();
       Facts facts;
       add_cassandra_ring(answers_, facts);
