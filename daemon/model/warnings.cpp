@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "daemon/base/error_codes.hpp"
+
 namespace qw {
 
 std::string_view name(GapPart part) {
@@ -28,8 +30,9 @@ GapReason gap_reason(const Error& error) {
       return GapReason::missing;
     case ErrorKind::protocol:
       // Any unexpected HTTP status is a protocol error.
-      if (error.message().contains("HTTP status 404")) return GapReason::missing;
-      return error.message().contains("HTTP status ") ? GapReason::unavailable : GapReason::unreadable;
+      if (const auto status = codes::http_status(error))
+        return *status == 404 ? GapReason::missing : GapReason::unavailable;
+      return GapReason::unreadable;
     case ErrorKind::refused:
     case ErrorKind::unreachable:
     case ErrorKind::canceled:
