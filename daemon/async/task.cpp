@@ -3,7 +3,9 @@
 #include <atomic>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/deferred.hpp>
 #include <boost/asio/error.hpp>
+#include <boost/asio/experimental/parallel_group.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/system/system_error.hpp>
 #include <map>
@@ -94,6 +96,44 @@ std::size_t TaskGroup::size() const {
 
 std::size_t live_tasks() {
   return live;
+}
+
+Task<bool> detail::ends_by(Task<void> op, SteadyTime deadline) {
+  auto executor = co_await asio::this_coro::executor;
+  asio::steady_timer timer(executor, std::chrono::time_point_cast<asio::steady_timer::duration>(deadline));
+  auto group = asio::experimental::make_parallel_group(
+      asio::co_spawn(executor, std::move(op), asio::deferred), timer.async_wait(asio::deferred));
+  auto ended = co_await group.async_wait(asio::experimental::wait_for_one(), asio::use_awaitable);
+  const auto& [order, thrown, timer_error] = ended;
+  const bool late = order[0] == 1 && !timer_error;
+  try {
+    if (thrown) std::rethrow_exception(thrown);
+  } catch (const boost::system::system_error& error) {
+    // Only the cancellation by the deadline is expected. Any other exception is a bug, however late.
+    if (!late || error.code() != asio::error::operation_aborted) throw;
+  }
+  co_return !late;
+}
+
+Task<void> detail::all(std::vector<Task<void>> tasks) {
+  if (tasks.empty()) co_return;
+  auto executor = co_await asio::this_coro::executor;
+  std::vector<decltype(asio::co_spawn(executor, Task<void>(), asio::deferred))> ops;
+  ops.reserve(tasks.size());
+  for (auto& task : tasks) ops.push_back(asio::co_spawn(executor, std::move(task), asio::deferred));
+  auto group = asio::experimental::make_parallel_group(std::move(ops));
+  auto ended = co_await group.async_wait(asio::experimental::wait_for_all(), asio::use_awaitable);
+  // A cancelled task must not hide the bug in another one.
+  std::exception_ptr cancelled;
+  for (const auto& thrown : std::get<1>(ended)) {
+    try {
+      if (thrown) std::rethrow_exception(thrown);
+    } catch (const boost::system::system_error& error) {
+      if (error.code() != asio::error::operation_aborted) throw;
+      cancelled = thrown;
+    }
+  }
+  if (cancelled) std::rethrow_exception(cancelled);
 }
 
 Task<bool> sleep_until(SteadyTime time) {
