@@ -1,32 +1,42 @@
 #pragma once
 #include <map>
+#include <memory>
 #include <string>
+
 #include "probes/probe.hpp"
 
 namespace qw::probes {
 
-/// A few values that a probe keeps over a restart, in one file below the storage folder.
+/// A few values that a probe keeps across a restart, in one file below the storage directory. They also
+/// outlast a change of members. The file is read and written in the background, so the disk cannot fail a
+/// probe round.
 class Bookmarks {
  public:
-  /// Keys and values have neither blanks nor line breaks.
+  /// Keys and values contain neither spaces nor line breaks.
   using Values = std::map<std::string, std::string>;
 
-  /// `what` tells the files of one target apart.
+  /// `what` distinguishes the files of one target.
   Bookmarks(const ProbeContext& context, std::string_view what);
 
-  /// Reads the file, the first time only; whether this was it. One that is missing or damaged has no values.
+  /// Call it in every round. Returns true once, when the stored values have been added to values(). That is
+  /// the first call unless the disk is slow. A file that is missing, damaged or not read in time has no
+  /// values.
   Task<bool> load();
-  Values& values() { return values_; }
-  /// Writes them where they have changed; a warning where that fails.
-  Task<void> save(Facts& into);
+  bool is_loaded() const { return loaded_; }
+  Values& values();
+  /// Starts to write the values if they have changed. Adds a warning if writing fails or hangs.
+  void save(Facts& into);
 
   static Values parse(std::string_view text);
 
  private:
-  ProbeContext context_;
-  std::string path_;  ///< empty: nothing is kept
+  struct File;
+  struct State;
+
+  async::WorkerPool* disk_;
+  const Clock* clock_;
+  std::shared_ptr<State> state_;
   bool loaded_ = false;
-  Values values_, saved_;
 };
 
 }  // namespace qw::probes
