@@ -64,7 +64,7 @@ qw_library(qw_placement daemon/placement LINK qw_model PRIVATE_LINK Boost::json)
 
 # on the loop
 qw_precompile(loop_headers LINK qw_small
-  OURS probes/probe.hpp daemon/net/http_client.hpp daemon/net/http_server.hpp daemon/rules/rule_engine.hpp daemon/journal/event.hpp config/config.hpp)
+  OURS daemon/async/worker.hpp config/tls.hpp daemon/net/http_client.hpp daemon/net/http_server.hpp daemon/rules/rule_engine.hpp daemon/journal/event.hpp config/config.hpp)
 qw_library(qw_async daemon/async LINK qw_base qw_asio)
 qw_library(qw_net daemon/net LINK qw_async PRIVATE_LINK PkgConfig::CARES Boost::url)
 qw_library(qw_members daemon/members LINK qw_config qw_model qw_net PRIVATE_LINK qw_storage qw_wire)

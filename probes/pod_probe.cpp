@@ -40,6 +40,7 @@ const Pod* pod_of_member(const std::vector<Pod>& pods, std::string_view member) 
   return found == pods.end() ? nullptr : &*found;
 }
 
+/// Kept across a change of members, because other kept state may refer to it.
 struct PodNetwork {
   explicit PodNetwork(net::Net& base)
       : resolver(std::in_place, base.resolver(), net::Resolver::Pinned()), net(base.executor(), *resolver) {}
@@ -50,42 +51,39 @@ struct PodNetwork {
 
 class PodProbe final : public Probe {
  public:
-  PodProbe(ProbeMaker make, ProbeContext context, std::shared_ptr<const std::vector<Pod>> pods)
-      : make_(std::move(make)), context_(std::move(context)), pods_(std::move(pods)) {}
+  PodProbe(const ProbeContext& context, std::shared_ptr<const std::vector<Pod>> pods)
+      : base_(context.net),
+        pods_(std::move(pods)),
+        network_(context.memory.keep<PodNetwork>({}, context.net)) {}
   PodProbe(const PodProbe&) = delete;
   PodProbe& operator=(const PodProbe&) = delete;
   /// The probe only posts the cancellation of its background tasks, which use the network until then.
   ~PodProbe() override {
     probe_.reset();
-    if (network_) asio::post(network_->net.executor(), [keep = network_] {});
+    asio::post(network_->net.executor(), [keep = network_] {});
   }
 
-  Result<void> make_on(const std::shared_ptr<PodNetwork>& network) {
-    network->resolver.emplace(context_.net.resolver(), pinned_addresses(*pods_));
-    auto probe = make_({.net = network->net,
-                        .clock = context_.clock,
-                        .port_systems = context_.port_systems,
-                        .last_heard = context_.last_heard,
-                        .last_round = context_.last_round,
-                        .pool = context_.pool,
-                        .last_rounds = context_.last_rounds,
-                        .offer = context_.offer,
-                        .storage = context_.storage,
-                        .target = context_.target});
+  Result<void> make_inner(const ProbeMaker& make, const ProbeContext& context) {
+    auto probe = make({.net = network_->net,
+                       .clock = context.clock,
+                       .port_systems = context.port_systems,
+                       .last_heard = context.last_heard,
+                       .last_round = context.last_round,
+                       .pool = context.pool,
+                       .last_rounds = context.last_rounds,
+                       .offer = context.offer,
+                       .storage = context.storage,
+                       .target = context.target,
+                       .disk = context.disk,
+                       .memory = context.memory});
     if (!probe) return std::unexpected(probe.error());
     probe_ = std::move(*probe);
-    network_ = network;
     return {};
   }
 
-  /// What a probe inherits may refer to the network of its predecessor, so this one is made again on that
-  /// network. If that fails because a file has just changed, it begins without the inheritance.
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<PodProbe*>(&before);
-    if (other != nullptr && make_on(other->network_)) probe_->inherit(*other->probe_);
-  }
-
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
+    // Not in the constructor, when the previous probe still uses the network.
+    if (!std::exchange(pinned_, true)) network_->resolver.emplace(base_.resolver(), pinned_addresses(*pods_));
     auto facts = co_await probe_->ask(std::move(question), deadline);
     if (facts) add_pods(*facts);
     co_return facts;
@@ -107,20 +105,19 @@ class PodProbe final : public Probe {
     }
   }
 
-  ProbeMaker make_;
-  ProbeContext context_;
+  net::Net& base_;
   std::shared_ptr<const std::vector<Pod>> pods_;
   std::shared_ptr<PodNetwork> network_;
   std::unique_ptr<Probe> probe_;  ///< refers to network_
+  bool pinned_ = false;
 };
 
 }  // namespace
 
 Result<std::unique_ptr<Probe>> make_pod_probe(const ProbeMaker& make, const ProbeContext& context,
                                               std::shared_ptr<const std::vector<Pod>> pods) {
-  auto probe = std::make_unique<PodProbe>(make, context, std::move(pods));
-  if (const auto made = probe->make_on(std::make_shared<PodNetwork>(context.net)); !made)
-    return std::unexpected(made.error());
+  auto probe = std::make_unique<PodProbe>(context, std::move(pods));
+  if (const auto made = probe->make_inner(make, context); !made) return std::unexpected(made.error());
   return probe;
 }
 

@@ -14,9 +14,11 @@
 #include "daemon/async/task.hpp"
 #include "daemon/async/worker.hpp"
 #include "daemon/base/time.hpp"
+#include "daemon/model/facts.hpp"
 #include "daemon/model/known_program.hpp"
 #include "daemon/model/round.hpp"
 #include "daemon/net/stream.hpp"
+#include "probes/probe_memory.hpp"
 
 /// What a probe is. Adding a system: probes/README.md.
 namespace qw::probes {
@@ -55,12 +57,10 @@ class Probe {
  public:
   virtual ~Probe() = default;
   /// Asks every member in question at the same time, each itself, and returns what they said by `deadline`.
-  /// Never called twice at a time. A member that cannot be asked is a fact (`unanswered`), not an error; an
-  /// error means that nobody could be asked for a reason that is ours.
+  /// Never called twice at a time. It lists the members that answered in `responded`. A member that cannot be
+  /// asked is a fact (`unanswered`), not an error; an error means that nobody could be asked for a reason
+  /// that is ours.
   virtual Task<Result<Facts>> ask(Question question, SteadyTime deadline) = 0;
-  /// Called before the first ask() of a probe that takes the place of `before`, of the same kind, because the
-  /// target's list of members changed: what that one knows and nobody can ask for again goes over.
-  virtual void inherit(Probe& before) { static_cast<void>(before); }
 };
 
 /// Which configured system is asked at a TCP port.
@@ -80,16 +80,15 @@ struct ProbeContext {
   LastHeard last_heard = {};                  ///< empty: not known
   /// The last round of another target, null where this daemon has none; empty: no daemon runs.
   std::function<RoundPtr(const TargetId&)> last_round = {};
-  async::WorkerPool* pool = nullptr;  ///< reads large replies; null: nothing else waits for the loop
+  async::WorkerPool* pool = nullptr;  ///< for computations, never for files; null: they run on the loop
   /// The last rounds of all targets; empty: they are not known.
   std::function<std::vector<RoundPtr>()> last_rounds = {};
   /// Lets the daemons of other hosts ask for what a system tells on this host alone; empty: no daemon runs.
   std::function<void(std::string system, std::weak_ptr<LocalWord>)> offer = {};
-  std::string storage = {};  ///< the daemon's folder of state; empty: nothing is kept
-  TargetId target = {};      ///< whose probe is made
-
-  /// Runs `job` on a worker where there is one, so it owns all that it touches.
-  Task<void> work(std::function<void()> job) const;
+  std::string storage = {};           ///< the daemon's folder of state; empty: nothing is kept
+  TargetId target = {};               ///< whose probe is made
+  async::WorkerPool* disk = nullptr;  ///< for calls that a file system can block; null: they run on the loop
+  ProbeMemory memory = {};            ///< state that outlasts a change of members
 
   /// What `tls:` of a target asks for; null where it is not there. Errors name the file.
   static Result<std::shared_ptr<net::TlsContext>> tls(const config::TlsOptions& options);

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/asio/error.hpp>
+#include <boost/system/system_error.hpp>
 #include <map>
 #include <tuple>
 
@@ -41,14 +43,6 @@ constexpr std::size_t kManySeries = 2'000;
 /// Names in one reason; a target of a hundred members must not fill the log.
 constexpr std::size_t kMaxNamed = 3;
 constexpr std::size_t kMaxReasons = 4;
-
-bool anybody_answered(const Facts& facts) {
-  return !facts.claims.empty() || !facts.memberships.empty() || !facts.positions.empty() ||
-         !facts.groups.empty() || !facts.topics.empty() || !facts.round_trips.empty() ||
-         !facts.clocks.empty() || !facts.clock_states.empty() || !facts.local_clocks.empty() ||
-         !facts.readings.empty() || !facts.grants.empty() || !facts.name_answers.empty() ||
-         !facts.backends.empty() || !facts.views.empty();
-}
 
 /// Then the facts name every member there is. A probe's own readings name none.
 bool any_member_spoke(const Facts& facts) {
@@ -102,13 +96,12 @@ void add_readings(const std::vector<Reading>& readings, Samples& out) {
 
 /// Follow-up requests repeat warnings.
 void keep_one_each(Round& round) {
-  auto& warnings = round.facts.warnings;
+  auto& warnings = round.facts->warnings;
   std::ranges::sort(warnings, {}, [](const Warning& one) { return std::tie(one.member, one.text); });
   const auto again = std::ranges::unique(warnings);
   warnings.erase(again.begin(), again.end());
   // Recordings hold what lies within the looks, and must not take in the warnings that signals append.
-  constexpr std::size_t kList = 13;
-  static_assert(std::get<kList>(kFactLists) == &Facts::warnings);
+  constexpr auto kList = fact_list_index(&Facts::warnings);
   for (auto& look : round.looks) look.until[kList] = std::min(look.until[kList], warnings.size());
 }
 
@@ -152,6 +145,7 @@ Target::Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock, Ea
       samples_(id_.system, id_.name) {}
 
 Task<Round> Target::measure(SteadyTime deadline) {
+  thread_.check();
   Round round;
   ++rounds_;
   started_ = clock_.steady();
@@ -182,13 +176,13 @@ Task<Round> Target::measure(SteadyTime deadline) {
     co_await send_trains(round, deadline);
   }
   round.finished = clock_.steady();
-  round.success = first && anybody_answered(round.facts);
+  round.success = first && !round.facts->responded.empty();
   if (!first) {
     round.reason = outside_in(id_, first.error().message());
   } else if (!round.success) {
-    round.reason = outside_in(id_, round.facts.unanswered.empty()
+    round.reason = outside_in(id_, round.facts->unanswered.empty()
                                        ? "the target has no members to probe"
-                                       : "no member answered: " + reasons_of(round.facts.unanswered));
+                                       : "no member answered: " + reasons_of(round.facts->unanswered));
   }
   if (round.success && earlier_) resume_absences();
   co_await judge([&] {
@@ -219,21 +213,26 @@ void Target::note_size(const Facts& facts) {
 }
 
 Task<void> Target::judge(std::function<void()> work) {
+  thread_.check();
   if (!large_ || pool_ == nullptr) {
     work();
     co_return;
   }
-  const bool undisturbed = co_await pool_->run_to_end(std::move(work));
-  cancelled_ = cancelled_ || !undisturbed;
+  if (retired_) throw boost::system::system_error(asio::error::operation_aborted);
+  co_await async::run_borrowed(pool_, std::move(work), async::IfCancelled::finish);
+  const auto cancellation = co_await asio::this_coro::cancellation_state;
+  cancelled_ = cancellation.cancelled() != asio::cancellation_type::none;
 }
 
 void Target::exchange_probe(std::unique_ptr<Probe> probe) {
-  probe->inherit(*probe_);
+  thread_.check();
   probe_ = std::move(probe);
+  memory_.prune();
   exchanged_ = true;
 }
 
 Round Target::abandon(std::string_view reason) {
+  thread_.check();
   Round round;
   begin(round);
   round.finished = clock_.steady();
@@ -243,6 +242,7 @@ Round Target::abandon(std::string_view reason) {
 }
 
 void Target::apply_tuning() {
+  thread_.check();
   const auto& tuning = pod_hosts_.apply(tuning_);
   if (samples_.tuning() != tuning) samples_.set_tuning(tuning);
 }
@@ -267,17 +267,17 @@ Task<bool> Target::look(Round& round, Question question, SteadyTime deadline) {
     auto facts = std::move(*seen);
     judgement_.derive(facts);
     judgement_.observe(facts);
-    round.facts.append(std::move(facts));
+    round.facts->append(std::move(facts));
   });
   note_look(round, about, std::move(member));
   co_return true;
 }
 
 void Target::note_look(Round& round, Look::About about, std::string member) {
-  Look look{.about = about, .member = std::move(member), .ended = clock_.steady()};
-  look.until = std::apply([&](auto... list) { return decltype(look.until){(round.facts.*list).size()...}; },
-                          kFactLists);
-  round.looks.push_back(std::move(look));
+  round.looks.push_back({.about = about,
+                         .member = std::move(member),
+                         .ended = clock_.steady(),
+                         .until = round.facts->counts()});
 }
 
 /// Only the first of the members that the signals want is asked each time: its answer may settle the matter
@@ -337,13 +337,13 @@ void Target::finish(Round& round) {
   const auto labelled = signals::report_target_labels(samples_);
   const auto always_present = 1 + labelled + reachability_.report(samples_);
   keep_one_each(round);
-  const bool judged = round.success || !round.facts.unanswered.empty();
+  const bool judged = round.success || !round.facts->unanswered.empty();
   if (judged) judgement_.report(round.finished, samples_);
-  if (judged) judgement_.add_readings(round.facts.readings);
-  add_readings(round.facts.readings, samples_);
-  if (round.success) judgement_.add_gaps(round.facts.warnings);
-  gaps_.report(round.facts.warnings, round.finished, samples_);
-  samples_.add(kWarnings, static_cast<double>(round.facts.warnings.size()));
+  if (judged) judgement_.add_readings(round.facts->readings);
+  add_readings(round.facts->readings, samples_);
+  if (round.success) judgement_.add_gaps(round.facts->warnings);
+  gaps_.report(round.facts->warnings, round.finished, samples_);
+  samples_.add(kWarnings, static_cast<double>(round.facts->warnings.size()));
   signals::report_thresholds(samples_);
   round.samples = samples_.take();
   round.layout = samples_.layout();

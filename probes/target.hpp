@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/base/thread_owner.hpp"
 #include "daemon/model/round.hpp"
 #include "probes/pod_hosts.hpp"
 #include "probes/probe.hpp"
@@ -40,6 +41,11 @@ class Target {
   /// The rounds to come ask by `probe`, because the list of members changed. Between two rounds. What the
   /// signals know stays, but for members of whom the first round that succeeds says nothing.
   void exchange_probe(std::unique_ptr<Probe> probe);
+  /// What the next probe must be given in its context to continue with this one's state.
+  const ProbeMemory& memory() const { return memory_; }
+  void set_memory(ProbeMemory memory) { memory_ = std::move(memory); }
+  /// The round under way will be discarded, so it submits no more work and ends as a cancelled one.
+  void retire() { retired_ = true; }
   /// The failed round that stands for a measure() that had to be cancelled.
   Round abandon(std::string_view reason);
   const TargetId& id() const { return id_; }
@@ -76,7 +82,9 @@ class Target {
   void resume_absences();
   void finish(Round& round);
 
+  ThreadOwner thread_;  ///< a worker may use only the signals, and only while the round waits for it
   TargetId id_;
+  ProbeMemory memory_;
   std::unique_ptr<Probe> probe_;
   const Clock& clock_;
   EarlierAbsences earlier_;  ///< empty once it has answered
@@ -91,6 +99,7 @@ class Target {
   bool exchanged_ = false;  ///< and no round has succeeded since
   async::WorkerPool* pool_ = nullptr;
   bool large_ = false;
+  bool retired_ = false;
   // Of the last round.
   bool cancelled_ = false;  ///< while a worker judged it
   SteadyTime started_;

@@ -48,7 +48,7 @@ void ChangeLog::forget_members(const TargetId& target, std::span<const std::stri
 
 void ChangeLog::observe_members(const Round& round, State& state) {
   std::map<std::string, const Unanswered*> silent;
-  for (const auto& one : round.facts.unanswered) silent[one.member] = &one;
+  for (const auto& one : round.facts->unanswered) silent[one.member] = &one;
   std::erase_if(state.silent, [&](const auto& entry) {
     if (silent.contains(entry.first)) return false;
     log::info("member recovered", {{"system", round.target.system},
@@ -67,14 +67,14 @@ void ChangeLog::observe_members(const Round& round, State& state) {
 }
 
 void ChangeLog::observe_warnings(const Round& round, State& state) {
-  for (const auto& warning : round.facts.warnings) {
+  for (const auto& warning : round.facts->warnings) {
     if (std::ranges::find(state.warnings, warning) != state.warnings.end()) continue;
     log::warning(sanitize(warning.text), {{"system", round.target.system},
                                           {"target", round.target.name},
                                           {"member", sanitize(warning.member)}});
   }
   if (round.success) state.warnings.clear();  // those that only an answer can tell still stand
-  for (const auto& warning : round.facts.warnings) {
+  for (const auto& warning : round.facts->warnings) {
     if (std::ranges::find(state.warnings, warning) == state.warnings.end()) state.warnings.push_back(warning);
   }
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/model/round.hpp"
 
 namespace qw {

@@ -26,8 +26,10 @@ namespace {
 
 Result<std::unique_ptr<probes::Probe>> make_probe(const std::any& plan,
                                                   const std::shared_ptr<const std::vector<Pod>>& pods,
-                                                  const TargetId& id, probes::ProbeContext context) {
+                                                  const TargetId& id, probes::ProbeContext context,
+                                                  const probes::ProbeMemory& memory) {
   context.target = id;
+  context.memory = memory;
   const auto& make = std::any_cast<const probes::ProbeMaker&>(plan);
   return pods ? probes::make_pod_probe(make, context, pods) : make(context);
 }
@@ -41,9 +43,11 @@ TargetId id_of(const config::TargetConfig& target) {
 Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& target,
                                                     const probes::ProbeContext& context,
                                                     const probes::EarlierAbsences& earlier) {
-  auto probe = make_probe(target.plan, target.pods, id_of(target), context);
+  const auto memory = probes::ProbeMemory::for_new_target();
+  auto probe = make_probe(target.plan, target.pods, id_of(target), context, memory);
   if (!probe) return std::unexpected(probe.error());
   auto made = std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock, earlier);
+  made->set_memory(memory);
   made->set_tuning(target.common.tuning);
   made->detect_own_host();
   made->set_pool(context.pool);
@@ -51,7 +55,7 @@ Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& 
 }
 
 Result<void> check_target(const config::TargetConfig& target, net::Net& net, const Clock& clock) {
-  const auto probe = make_probe(target.plan, target.pods, id_of(target), {.net = net, .clock = clock});
+  const auto probe = make_probe(target.plan, target.pods, id_of(target), {.net = net, .clock = clock}, {});
   if (!probe) return std::unexpected(probe.error());
   return {};
 }
@@ -96,16 +100,18 @@ std::vector<schedule::Entry> make_entries(const config::Config& config, const pr
   std::vector<schedule::Entry> entries;
   entries.reserve(config.targets.size());
   for (const auto& target : config.targets) {
-    entries.push_back({.id = id_of(target),
-                       .fingerprint = target.fingerprint,
-                       .interval = target.common.interval,
-                       .timeout = target.common.timeout,
-                       .make = [target, context, earlier] { return make_target(target, context, earlier); },
-                       // Whoever has other members or secrets is asked by another probe, and is the same.
-                       .members_fingerprint = target.members_fingerprint ^ target.secrets_fingerprint,
-                       .make_probe = [plan = target.plan, pods = target.pods, id = id_of(target),
-                                      context] { return make_probe(plan, pods, id, context); },
-                       .tuning = target.common.tuning});
+    entries.push_back(
+        {.id = id_of(target),
+         .fingerprint = target.fingerprint,
+         .interval = target.common.interval,
+         .timeout = target.common.timeout,
+         .make = [target, context, earlier] { return make_target(target, context, earlier); },
+         // Whoever has other members or secrets is asked by another probe, and is the same.
+         .members_fingerprint = target.members_fingerprint ^ target.secrets_fingerprint,
+         .make_probe =
+             [plan = target.plan, pods = target.pods, id = id_of(target), context](
+                 const probes::ProbeMemory& memory) { return make_probe(plan, pods, id, context, memory); },
+         .tuning = target.common.tuning});
   }
   return entries;
 }

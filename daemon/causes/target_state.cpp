@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "daemon/causes/lone_host.hpp"
+#include "daemon/model/facts.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/tuning.hpp"
 
@@ -71,8 +72,8 @@ void read_failures(TargetState& target, const Round& round) {
   for_each_sample(round, metric::kMemberUp, [&](const PackedLabels& labels, double up) {
     if (up != 0) return;
     auto& member = *target.find(labels.get("member"));
-    const auto found = std::ranges::find(round.facts.unanswered, member.name, &Unanswered::member);
-    member.failure = found == round.facts.unanswered.end() ? ErrorKind::internal : found->error.kind();
+    const auto found = std::ranges::find(round.facts->unanswered, member.name, &Unanswered::member);
+    member.failure = found == round.facts->unanswered.end() ? ErrorKind::internal : found->error.kind();
   });
 }
 
@@ -105,7 +106,7 @@ void read_standings(TargetState& target, const Round& round) {
       if (auto* member = target.find(fact.member)) read(fact, *member);
     }
   };
-  with(round.facts.positions, [](const ReplicaPosition& position, MemberState& member) {
+  with(round.facts->positions, [](const ReplicaPosition& position, MemberState& member) {
     if (position.role != Role::replica) return;
     auto& standing = member.standing;
     standing.clustered = standing.replica = true;
@@ -113,21 +114,21 @@ void read_standings(TargetState& target, const Round& round) {
       standing.link_up = standing.link_up.value_or(true) && position.link == Link::up;
     if (standing.link_up == false) standing.trouble = "has lost its replication link";
   });
-  with(round.facts.memberships, [](const Membership& membership, MemberState& member) {
+  with(round.facts->memberships, [](const Membership& membership, MemberState& member) {
     if (membership.voters > 2 && membership.heard_from == 1U)
       member.standing.trouble = "hears from no other voter";
   });
-  with(round.facts.claims, [](const LeadershipClaim& claim, MemberState& member) {
+  with(round.facts->claims, [](const LeadershipClaim& claim, MemberState& member) {
     // With scopes, a member leads some and follows in others.
     member.standing.clustered = true;
     if (claim.scope.empty()) read_claim(claim, member);
   });
-  with(round.facts.views,
+  with(round.facts->views,
        [](const ClusterView& view, MemberState& member) { read_view(view, member.standing); });
 }
 
 void read_clocks(TargetState& target, const Round& round) {
-  for (const auto& reading : round.facts.clocks) {
+  for (const auto& reading : round.facts->clocks) {
     if (reading.asked.sent >= round.started) continue;
     if (auto* member = target.find(reading.member)) member->probed = reading.asked.sent;
   }
@@ -152,8 +153,8 @@ void read_clocks(TargetState& target, const Round& round) {
 }
 
 void read_paths(TargetState& target, const Round& round) {
-  if (round.facts.trains.empty()) return;
-  for (const auto& train : round.facts.trains) {
+  if (round.facts->trains.empty()) return;
+  for (const auto& train : round.facts->trains) {
     auto* member = target.find(train.member);
     if (member == nullptr) continue;
     member->pinged = true;
@@ -237,7 +238,7 @@ bool TargetState::update(const Round& round) {
   previous_started = members.empty() ? round.started : started;
   started = round.started;
   list_members(*this, round);
-  own_host = machine_of(tuning.get(), round.facts.traits.own_host);
+  own_host = machine_of(tuning.get(), round.facts->traits.own_host);
   for (auto& member : members) {
     member.probed = round.started;
     member.failure.reset();

@@ -129,7 +129,7 @@ Cell claim_cell(const Member& member, bool others_claim) {
 class Printer {
  public:
   Printer(const Round& round, bool color, std::vector<std::string>& notes)
-      : round_(round), color_(color), judged_(round), members_(members_of(round.facts)), notes_(notes) {}
+      : round_(round), color_(color), judged_(round), members_(members_of(*round.facts)), notes_(notes) {}
 
   std::string print() {
     std::string out =
@@ -153,7 +153,7 @@ class Printer {
 
  private:
   std::string leader_line() {
-    if (std::ranges::none_of(round_.facts.claims, &std::string::empty, &LeadershipClaim::scope)) return "";
+    if (std::ranges::none_of(round_.facts->claims, &std::string::empty, &LeadershipClaim::scope)) return "";
     std::vector<const LeadershipClaim*> leaders;
     for (const auto& [name, member] : members_) {
       if (member.claim && member.claim->claim == Claim::leader) leaders.push_back(member.claim);
@@ -282,7 +282,7 @@ class Printer {
 
   /// Where nobody leads or replicates (nodes, clocks), the columns about that are left out.
   std::vector<Cell> relevant(std::vector<Cell> row) const {
-    const bool all = !round_.success || !round_.facts.claims.empty() || !round_.facts.positions.empty();
+    const bool all = !round_.success || !round_.facts->claims.empty() || !round_.facts->positions.empty();
     if (!all) row.erase(row.begin() + 2, row.end() - 2);
     return row;
   }
@@ -380,7 +380,7 @@ class Printer {
     if (member.claim->tenure.epoch) return std::to_string(*member.claim->tenure.epoch);
     // Where nobody has an epoch, the system counts none.
     const bool counted = std::ranges::any_of(
-        round_.facts.claims, [](const auto& claim) { return claim.tenure.epoch.has_value(); });
+        round_.facts->claims, [](const auto& claim) { return claim.tenure.epoch.has_value(); });
     return counted ? Cell(kUnknown) : Cell(kNone, Tone::faint);
   }
 

@@ -414,7 +414,7 @@ void write_members(const Round& round, JsonStream& out) {
   out.key("duration_seconds").value(number(seconds(round.finished - round.started)));
   out.key("success").value(round.success);
   out.key("reason").value(text(round.reason));
-  out.key("facts").object([&] { FactWriter(round).write(round.facts, out); });
+  out.key("facts").object([&] { FactWriter(round).write(*round.facts, out); });
   out.key("consumers").value(consumers(round));
   out.key("peers").value(peers(round));
   out.key("samples").array([&] {

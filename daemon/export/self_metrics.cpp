@@ -12,6 +12,7 @@
 #include "daemon/base/version.hpp"
 #include "daemon/export/own_registry.hpp"
 #include "daemon/export/process_metrics.hpp"
+#include "daemon/model/facts.hpp"
 #include "daemon/model/probe_counters.hpp"
 
 namespace qw::exporting {
@@ -216,7 +217,7 @@ void SelfMetrics::round_finished(const Round& round) {
   target.rounds->Increment();
   if (target.duration == nullptr) target.duration = &impl_->durations.Add(target.labels);
   target.duration->Set(seconds(round.finished - round.started));
-  for (const auto& member : round.facts.unanswered) {
+  for (const auto& member : round.facts->unanswered) {
     Impl::count(impl_->unanswered, target, target.unanswered, member.error.kind());
   }
   if (!round.success) {

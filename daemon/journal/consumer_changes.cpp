@@ -200,7 +200,7 @@ void find_consumers(const Round& round, const Picked& samples, Memory& memory, F
     if (is_wrong || (!open.empty() && open.contains(name_of(pair)))) wanted.insert(pair);
   }
   std::map<Pair, const Backlog*> backlogs;
-  for (const auto& one : round.facts.backlogs) {
+  for (const auto& one : round.facts->backlogs) {
     if (wanted.contains({one.group, one.topic})) backlogs[{one.group, one.topic}] = &one;
   }
   if (!wanted.empty()) {

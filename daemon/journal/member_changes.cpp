@@ -12,7 +12,7 @@ namespace qw::journal {
 void find_silent_members(const Round& round, Findings& out) {
   // A member may have been asked twice in a round.
   std::set<std::string> silent;
-  for (const auto& one : round.facts.unanswered) {
+  for (const auto& one : round.facts->unanswered) {
     const auto member = subject_of(one.member);
     if (!silent.insert(member).second) continue;
     out.holds({.kind = Kind::target,
@@ -24,7 +24,7 @@ void find_silent_members(const Round& round, Findings& out) {
   }
   if (out.open_subjects("member_silent").empty()) return;
   std::set<std::string> heard;
-  for (const auto& member : members_in(round.facts)) heard.insert(subject_of(member));
+  for (const auto& member : members_in(*round.facts)) heard.insert(subject_of(member));
   for (const auto& member : out.open_subjects("member_silent")) {
     if (!silent.contains(member))
       out.fine(Kind::target, "member_silent", member,
@@ -35,7 +35,7 @@ void find_silent_members(const Round& round, Findings& out) {
 
 void find_warnings(const Round& round, Findings& out) {
   std::map<std::string, std::set<std::string>> by_member;
-  for (const auto& warning : round.facts.warnings)
+  for (const auto& warning : round.facts->warnings)
     by_member[subject_of(warning.member)].insert(sanitize(warning.text, kMaxText));
   std::set<std::string> warned;
   for (const auto& [member, texts] : by_member) {
@@ -54,7 +54,7 @@ void find_warnings(const Round& round, Findings& out) {
 
 void find_another_cluster(const Round& round, Memory& memory, Findings& out) {
   std::set<std::string> led;
-  for (const auto& claim : round.facts.claims) {
+  for (const auto& claim : round.facts->claims) {
     if (claim.scope.empty() && claim.claim == Claim::leader && !claim.tenure.lineage.empty())
       led.insert(claim.tenure.lineage);
   }

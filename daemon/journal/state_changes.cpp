@@ -36,7 +36,7 @@ Severity severity_of(const MetricFamily& family, const std::vector<Sample>& samp
 
 std::vector<Detail> details_of(const Round& round) {
   std::vector<Detail> out;
-  for (const auto& reading : round.facts.readings) {
+  for (const auto& reading : round.facts->readings) {
     const auto when = reading.family->fault.when;
     if (!reading.detail.empty() && (when == FaultWhen::never || when == FaultWhen::rises))
       out.push_back({subject_of(subject_in(reading)), reading.detail});
@@ -46,7 +46,7 @@ std::vector<Detail> details_of(const Round& round) {
 
 void find_states(const Round& round, const Picked& samples, Memory& memory, Findings& out) {
   Details details;
-  for (const auto& reading : round.facts.readings) {
+  for (const auto& reading : round.facts->readings) {
     if (!reading.detail.empty()) details[{reading.family, subject_in(reading)}] = reading.detail;
   }
   for (const auto& sample : samples.states) {

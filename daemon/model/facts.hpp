@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <tuple>
+#include <type_traits>
 #include <vector>
 
 #include "daemon/base/error.hpp"
@@ -16,6 +17,7 @@
 #include "daemon/model/packet_facts.hpp"
 #include "daemon/model/queue_facts.hpp"
 #include "daemon/model/request_times.hpp"
+#include "daemon/model/round_facts.hpp"
 #include "daemon/model/shard_facts.hpp"
 #include "daemon/model/writer_facts.hpp"
 
@@ -256,6 +258,11 @@ struct Warning {
   bool operator==(const Warning&) const = default;
 };
 
+/// A member that responded. A probe round succeeds if there is one.
+struct Responded {
+  std::string member;  ///< empty: the target has no named members, or an old recording does not name it
+};
+
 /// A member that could not be asked, and why. Unknown is a state: its claim is not "not leader".
 struct Unanswered {
   std::string member;
@@ -322,6 +329,14 @@ struct Traits {
 
 /// All that one look at a target found out.
 struct Facts {
+  // Not inline, because the code for all the lists would be compiled in every probe.
+  Facts();
+  Facts(const Facts&);
+  Facts(Facts&&) noexcept;
+  Facts& operator=(const Facts&);
+  Facts& operator=(Facts&&) noexcept;
+  ~Facts();
+
   Traits traits;
   std::vector<LeadershipClaim> claims;
   std::vector<Membership> memberships;
@@ -347,9 +362,11 @@ struct Facts {
   std::vector<NameAnswer> name_answers = {};
   std::vector<ProxyBackend> backends = {};
   std::vector<ShardReplicas> shard_replicas = {};
+  std::vector<Responded> responded = {};
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
+  FactCounts counts() const;
 };
 
 /// All of its lists, for whoever treats them alike.
@@ -358,6 +375,18 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::first_readable, &Facts::round_trips, &Facts::trains, &Facts::clocks, &Facts::clock_states,
     &Facts::local_clocks, &Facts::readings, &Facts::warnings, &Facts::unanswered, &Facts::grants,
     &Facts::lock_claims, &Facts::backlogs, &Facts::views, &Facts::writers, &Facts::names,
-    &Facts::name_answers, &Facts::backends, &Facts::shard_replicas);
+    &Facts::name_answers, &Facts::backends, &Facts::shard_replicas, &Facts::responded);
+
+/// The position of a list in kFactLists: `fact_list_index(&Facts::warnings)`.
+template <class Fact>
+constexpr std::size_t fact_list_index(std::vector<Fact> Facts::* /*list*/) {
+  std::size_t index = 0;
+  std::apply(
+      [&index](auto... list) {
+        ((std::is_same_v<decltype(list), std::vector<Fact> Facts::*> || (++index, false)) || ...);
+      },
+      kFactLists);
+  return index;
+}
 
 }  // namespace qw

@@ -1,13 +1,13 @@
 #pragma once
-#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <tuple>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/base/error.hpp"
+#include "daemon/base/time.hpp"
 #include "daemon/model/page_layout.hpp"
+#include "daemon/model/round_facts.hpp"
 
 namespace qw {
 
@@ -26,7 +26,7 @@ struct Look {
   About about = About::members;
   std::string member;  ///< the only one that was asked; empty: all were
   SteadyTime ended;
-  std::array<std::size_t, std::tuple_size_v<decltype(kFactLists)>> until{};
+  FactCounts until{};
 };
 
 /// What one measurement of one target reports; published whole or not at all, and never changed after that.
@@ -42,7 +42,7 @@ struct Round {
   bool success = false;
   /// Why not, outside in; empty on success. The reasons of single members are in facts.unanswered.
   std::string reason;
-  Facts facts;  ///< of all looks of this round, in order
+  RoundFacts facts;  ///< of all looks of this round, in order
   std::vector<Look> looks;
   std::vector<Sample> samples;
   /// Of no target: what a group of rules wrote. Snapshots list such rounds apart.

@@ -50,10 +50,10 @@ std::string describe_owner(const PartitionOwner& owner) {
 }  // namespace
 
 StalledOwners::StalledOwners(const Round& round) {
-  if (round.facts.groups.empty()) return;
+  if (round.facts->groups.empty()) return;
   const auto stalled = stalled_partitions(round);
   if (stalled.empty()) return;
-  for (const auto& group : round.facts.groups) {
+  for (const auto& group : round.facts->groups) {
     for (const auto& topic : group.topics) {
       const auto found = stalled.find({group.name, topic.topic});
       if (found != stalled.end()) owners_[found->first] = owners_among(topic, found->second);

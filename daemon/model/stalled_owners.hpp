@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/model/round.hpp"
 
 namespace qw {

@@ -12,10 +12,11 @@
 #include "daemon/base/pattern.hpp"
 #include "daemon/base/time.hpp"
 #include "daemon/model/metric.hpp"
-#include "daemon/model/queue_facts.hpp"
 
 /// What a team sets for a target: alert thresholds, labels, and overrides for some of its consumers.
 namespace qw {
+
+enum class QueueUse : std::uint8_t;  // queue_facts.hpp
 
 /// To add one: a row in threshold_specs(), and a rule that falls back to the same default.
 enum class Threshold : std::uint8_t {

@@ -81,6 +81,9 @@ constexpr Words words_of(QueueState) {
 constexpr Words words_of(GapReason) {
   return kGapReasonNames;
 }
+constexpr Words words_of(ErrorStep) {
+  return kErrorStepNames;
+}
 constexpr Words words_of(Claim) {
   return words::kClaim;
 }
@@ -108,9 +111,10 @@ constexpr Words words_of(Look::About) {
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
-    "claim",      "members", "position", "group",  "topic",   "offset",      "readable",   "trip",
-    "train",      "clock",   "state",    "clocks", "reading", "warning",     "unanswered", "grant",
-    "lock_claim", "backlog", "view",     "writer", "name",    "name_answer", "backend",    "shards"};
+    "claim",       "members", "position",   "group",    "topic",  "offset",  "readable",
+    "trip",        "train",   "clock",      "state",    "clocks", "reading", "warning",
+    "unanswered",  "grant",   "lock_claim", "backlog",  "view",   "writer",  "name",
+    "name_answer", "backend", "shards",     "responded"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. What stands in lists begins with a
 // field that is never missing.
@@ -129,7 +133,8 @@ struct Head {
   WallTime at;
   Nanoseconds took{};
   bool new_members = false;
-  std::string reason;  ///< why nobody could be asked
+  std::string reason;   ///< why the probe could not run
+  bool failed = false;  ///< no member responded; releases up to 0.2.0 do not write it
 };
 void fields(auto& io, Is<Head> auto& x) {
   io.text("system", x.system, Text::word);
@@ -140,6 +145,7 @@ void fields(auto& io, Is<Head> auto& x) {
   io("took", x.took);
   io("new_members", x.new_members);
   io.text("reason", x.reason, Text::said);
+  io("failed", x.failed);
 }
 
 /// `until` is counted by the facts that follow.
@@ -402,6 +408,10 @@ void fields(auto& io, Is<Warning> auto& x) {
   io.text("text", x.text, Text::said);
   io.text("part", x.part, Text::word);
   io("reason", x.reason);
+}
+
+void fields(auto& io, Is<Responded> auto& x) {
+  io.text("member", x.member, Text::member);
 }
 
 void fields(auto& io, Is<Unanswered> auto& x) {

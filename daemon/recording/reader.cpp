@@ -62,7 +62,10 @@ class Fields {
       while (kind != ErrorKind::timeout && name(kind) != *written) kind = ErrorKind(int(kind) - 1);
     }
     const auto reason = next("reason");
-    value = Error(kind, reason ? unescaped(*reason) : "");
+    auto step = ErrorStep::unknown;
+    (*this)("step", step);
+    const auto code = next("code");
+    value = Error(kind, reason ? unescaped(*reason) : "", code.value_or("")).at(step);
   }
 
   /// What is wrong with the line; empty: nothing.
@@ -184,11 +187,24 @@ Unanswered blank() {
   return {.member = {}, .asked = {}, .error = Error(ErrorKind::internal, "")};
 }
 
+/// Releases up to 0.2.0 did not record which members responded. They took any of these facts for a response.
+void infer_responded(Round& round) {
+  auto& facts = *round.facts;
+  const bool responded = !facts.claims.empty() || !facts.memberships.empty() || !facts.positions.empty() ||
+                         !facts.groups.empty() || !facts.topics.empty() || !facts.round_trips.empty() ||
+                         !facts.clocks.empty() || !facts.clock_states.empty() ||
+                         !facts.local_clocks.empty() || !facts.readings.empty() || !facts.grants.empty() ||
+                         !facts.name_answers.empty() || !facts.backends.empty() || !facts.views.empty();
+  if (!responded) return;
+  facts.responded.emplace_back();
+  for (auto& look : round.looks) look.until[fact_list_index(&Facts::responded)] = 1;
+}
+
 }  // namespace
 
 Facts take_look(Round& round, std::size_t look) {
   Facts out;
-  out.traits = round.facts.traits;
+  out.traits = round.facts->traits;
   std::size_t number = 0;
   const auto take_list = [&](auto& from, auto& to) {
     const auto at = [&](std::size_t index) {
@@ -202,7 +218,7 @@ Facts take_look(Round& round, std::size_t look) {
     }
     ++number;
   };
-  std::apply([&](auto... list) { (take_list(round.facts.*list, out.*list), ...); }, kFactLists);
+  std::apply([&](auto... list) { (take_list((*round.facts).*list, out.*list), ...); }, kFactLists);
   return out;
 }
 
@@ -233,7 +249,7 @@ struct Reader::Impl {
     if (!run) return "the line is outside a run";
     if (word == "round") return read_head(rest);
     if (!now) return "the line is outside a probe round";
-    if (word == "traits") return read_fields(rest, now->round.facts.traits);
+    if (word == "traits") return read_fields(rest, now->round.facts->traits);
     if (word == "look") {
       end_look();
       return read_fields(rest, now->round.looks.emplace_back());
@@ -244,7 +260,7 @@ struct Reader::Impl {
     const auto try_list = [&](auto& list) {
       if (kFactWords[at++] == word) problem = read_fact(rest, list);
     };
-    std::apply([&](auto... list) { (try_list(now->round.facts.*list), ...); }, kFactLists);
+    std::apply([&](auto... list) { (try_list((*now->round.facts).*list), ...); }, kFactLists);
     return problem.value_or("unknown line type");
   }
 
@@ -285,6 +301,7 @@ struct Reader::Impl {
     if (!problem.empty()) return problem;
     now.emplace();
     facts = 0;
+    failed = head.failed;
     now->run = run;
     auto& round = now->round;
     round.target = {.system = std::move(head.system), .name = std::move(head.target)};
@@ -300,17 +317,13 @@ struct Reader::Impl {
   }
 
   void end_look() {
-    if (now->round.looks.empty()) return;
-    auto& until = now->round.looks.back().until;
-    until = std::apply(
-        [&](auto... list) {
-          return std::remove_reference_t<decltype(until)>{(now->round.facts.*list).size()...};
-        },
-        kFactLists);
+    if (!now->round.looks.empty()) now->round.looks.back().until = now->round.facts->counts();
   }
   void end_round() {
     if (!now) return;
     end_look();
+    if (!failed && now->round.facts->responded.empty()) infer_responded(now->round);
+    now->round.success = !now->round.facts->responded.empty();
     ++outcome.rounds;
     last_whole = now->round.at;
     parts.take(*std::exchange(now, std::nullopt));
@@ -323,6 +336,7 @@ struct Reader::Impl {
   std::shared_ptr<const Run> run;
   std::optional<Recorded> now;
   std::size_t facts = 0;  ///< of `now`
+  bool failed = false;    ///< of `now`
   std::optional<WallTime> last_whole;
   Outcome outcome;
 };

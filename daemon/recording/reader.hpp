@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/model/round.hpp"
 #include "daemon/recording/run.hpp"
 

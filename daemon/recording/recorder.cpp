@@ -48,7 +48,7 @@ void Recorder::set_limit(std::uint64_t max_bytes) {
 
 void Recorder::on_round(const RoundPtr& round) {
   if (!files_ || max_bytes_ == 0 || waiting_.size() >= kMostWaiting) return;
-  if (const auto bytes = fact_bytes(round->facts) + std::span(round->samples).size_bytes();
+  if (const auto bytes = fact_bytes(*round->facts) + std::span(round->samples).size_bytes();
       bytes > kManyFactBytes) {
     if (large_bytes_ >= kMostWaitingBytes) return;
     large_bytes_ += bytes;
@@ -66,7 +66,7 @@ Task<void> Recorder::run() {
     }
     const bool few = large_bytes_ == 0 && waiting_.size() < kFewRounds * static_cast<std::size_t>(ticks);
     const bool all_well = std::ranges::all_of(
-        waiting_, [](const RoundPtr& round) { return round->success && round->facts.unanswered.empty(); });
+        waiting_, [](const RoundPtr& round) { return round->success && round->facts->unanswered.empty(); });
     if (few && all_well && !forgets_ && ticks < kMostTicks) continue;
     ticks = 0;
     co_await flush();

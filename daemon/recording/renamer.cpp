@@ -46,7 +46,7 @@ class RenamedFields {
   void error(Error& value) {
     auto reason = value.message();
     by_.rename(reason, Text::said);
-    value = Error(value.kind(), std::move(reason));
+    value = value.reworded(std::move(reason));
   }
 
  private:
@@ -82,12 +82,12 @@ void Renamer::rename(Round& round) {
   rename(round.target.name, Text::target);
   rename(round.reason, Text::said);
   RenamedFields io(*this);
-  fields(io, round.facts.traits);
+  fields(io, round.facts->traits);
   for (auto& look : round.looks) fields(io, look);
   const auto rename_list = [&io](auto& list) {
     for (auto& fact : list) fields(io, fact);
   };
-  std::apply([&](auto... list) { (rename_list(round.facts.*list), ...); }, kFactLists);
+  std::apply([&](auto... list) { (rename_list((*round.facts).*list), ...); }, kFactLists);
 }
 
 }  // namespace qw::recording

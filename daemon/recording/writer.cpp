@@ -47,6 +47,8 @@ class Line {
   void error(const Error& value) {
     if (begin("error", false)) out_ += name(value.kind());
     if (begin("reason", value.message().empty())) put(value.message());
+    (*this)("step", value.step());
+    if (begin("code", value.code().empty())) put(value.code());
   }
 
  private:
@@ -170,14 +172,15 @@ void write_round(std::string& out, const Round& round, GzipWriter* packer) {
             .at = round.at,
             .took = round.finished - round.started,
             .new_members = round.new_members,
-            .reason = round.looks.empty() ? round.reason : ""};
+            .reason = round.looks.empty() ? round.reason : "",
+            .failed = !round.success};
   out += "round";
   Line io(out);
   fields(io, head);
   out += '\n';
   if (round.looks.empty()) return;
-  line("traits", round.facts.traits);
-  decltype(Look::until) from{};
+  line("traits", round.facts->traits);
+  FactCounts from{};
   for (const auto& look : round.looks) {
     line("look", look);
     std::size_t at = 0;
@@ -187,7 +190,7 @@ void write_round(std::string& out, const Round& round, GzipWriter* packer) {
       for (; from[at] < until; ++from[at]) line(kFactWords[at], list[from[at]]);
       ++at;
     };
-    std::apply([&](auto... list) { (write_list(round.facts.*list), ...); }, kFactLists);
+    std::apply([&](auto... list) { (write_list((*round.facts).*list), ...); }, kFactLists);
   }
 }
 

@@ -1,10 +1,12 @@
 #include "daemon/replay/round_counters.hpp"
 
+#include "daemon/model/facts.hpp"
+
 namespace qw::replay {
 
 RoundPtr RoundCounters::count(const Round& round) {
   ++rounds_;
-  for (const auto& member : round.facts.unanswered) ++unanswered_[member.error.kind()];
+  for (const auto& member : round.facts->unanswered) ++unanswered_[member.error.kind()];
   if (!round.success) ++failures_[main_reason(round)];
 
   samples_.set_tuning(round.tuning);

@@ -27,6 +27,7 @@ RulePlayer::RulePlayer(std::vector<rules::RuleGroup> groups, rules::GroupSetting
   if (settings_.scrape_labels) index_.set_added(*settings_.scrape_labels);
   restart(0);
   store_.set_retention(std::max(Nanoseconds(1), rules::keep_history(store_, engine_)));
+  store_.release_thread();  // a RuleThread plays on another thread
 }
 
 /// As the daemon begins: with the alerts that it knew, and the time in which it was down counts for nothing.

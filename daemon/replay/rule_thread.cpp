@@ -30,7 +30,7 @@ RuleThread::~RuleThread() {
 }
 
 void RuleThread::hear(RoundPtr round) {
-  const auto bytes = round ? fact_bytes(round->facts) + std::span(round->samples).size_bytes() : 0;
+  const auto bytes = round ? fact_bytes(*round->facts) + std::span(round->samples).size_bytes() : 0;
   next_bytes_ += bytes;
   next_.push_back(std::move(round));
   if (next_.size() >= kAtOnce || next_bytes_ >= kBytesAtOnce) hand_over();

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
+#include "daemon/model/hidden_consumers.hpp"
 #include "daemon/model/metric_names.hpp"
-#include "daemon/rules/hidden_consumers.hpp"
 
 namespace qw::rules {
 namespace {

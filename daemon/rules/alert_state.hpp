@@ -13,9 +13,11 @@
 #include "daemon/rules/rule_file.hpp"
 #include "daemon/rules/selectors.hpp"
 
-namespace qw::rules {
-
+namespace qw {
 class HiddenConsumers;
+}
+
+namespace qw::rules {
 
 enum class AlertState : std::uint8_t { inactive, pending, firing };
 /// "inactive", "pending", "firing".

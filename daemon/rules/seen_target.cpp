@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "daemon/rules/hidden_consumers.hpp"
+#include "daemon/model/hidden_consumers.hpp"
 
 namespace qw::rules {
 namespace {
@@ -33,8 +33,7 @@ SeenTarget::Heard SeenTarget::hear(const Round& round, Millis now) {
     watched_since = now;
     out.news = true;
   }
-  std::set<std::string, std::less<>> silent_now;
-  for (const auto& one : round.facts.unanswered) silent_now.insert(one.member);
+  auto silent_now = round.facts.unreachable_members();
   out.news = out.news || answered != round.success || silent != silent_now;
   auto hidden = HiddenConsumers::of(round);
   out.changed = out.news || hidden != hidden_consumers;

@@ -48,6 +48,11 @@ struct Scheduler::Runner {
         target(std::move(target_)),
         group(state->executor, state->on_bug) {}
 
+  void cancel() {
+    canceled = true;
+    target->retire();
+    group.cancel();
+  }
   bool same_as(const Entry& entry) const {
     return fingerprint == entry.fingerprint && interval == entry.interval && timeout == entry.timeout;
   }
@@ -80,8 +85,7 @@ Scheduler::~Scheduler() {
   state_->stopped = true;
   for (auto* runners : {&state_->running, &state_->ending}) {
     for (auto& [id, runner] : *runners) {
-      runner->canceled = true;
-      runner->group.cancel();
+      runner->cancel();
     }
     runners->clear();  // runners refer to the state
   }
@@ -107,7 +111,7 @@ std::vector<Error> Scheduler::replace(std::vector<Entry> entries) {
     if (old != state_->running.end() && old->second->same_as(entry) && !old->second->over) {
       next.emplace(entry.id, old->second);
       if (old->second->members == entry.members_fingerprint) continue;
-      auto probe = entry.make_probe();
+      auto probe = entry.make_probe(old->second->target->memory());
       if (probe) {
         exchanges.push_back({old->second, entry.members_fingerprint, std::move(*probe)});
       } else {
@@ -152,7 +156,7 @@ void Scheduler::State::retire(std::shared_ptr<Runner> runner) {
     if (!running.contains(runner->id)) observer.on_removed(runner->id);
     return;
   }
-  runner->group.cancel();
+  runner->cancel();
   ending.emplace(runner->id, std::move(runner));
 }
 
@@ -232,8 +236,7 @@ Task<void> Scheduler::stop() {
   std::vector<std::shared_ptr<Runner>> all;
   for (auto* runners : {&state->running, &state->ending}) {
     for (auto& [id, runner] : *runners) {
-      runner->canceled = true;
-      runner->group.cancel();
+      runner->cancel();
       all.push_back(runner);
     }
     runners->clear();

@@ -28,7 +28,8 @@ struct Entry {
       make;  ///< called only when the target is not running yet
   /// Where only this differs, the running target goes on with another probe from its next round on.
   std::uint64_t members_fingerprint = 0;
-  std::function<Result<std::unique_ptr<probes::Probe>>()> make_probe = {};  ///< called only for that
+  std::function<Result<std::unique_ptr<probes::Probe>>(const probes::ProbeMemory&)> make_probe =
+      {};                      ///< called only for that
   TuningPtr tuning = nullptr;  ///< also applies to a target that keeps running
 };
 

@@ -15,14 +15,14 @@ constexpr RowList::Limits kAll{.rows = 400, .bytes = 40'000};
 constexpr std::size_t kMostReasons = 3;
 
 bool is_failing(const Round& round) {
-  return !round.success || !round.facts.unanswered.empty();
+  return !round.success || !round.facts->unanswered.empty();
 }
 
 void write_reasons(Html& html, const Round& round) {
   const auto cell = html.in("td", {{"data-n", "reason"}});
   const auto list = html.in("ul", {{"class", "plain"}});
   if (!round.reason.empty()) html.leaf("li", round.reason);
-  const auto& unanswered = round.facts.unanswered;
+  const auto& unanswered = round.facts->unanswered;
   for (std::size_t i = 0; i < std::min(kMostReasons, unanswered.size()); ++i) {
     html.leaf("li", fmt::format("{}: {}", unanswered[i].member, unanswered[i].error.message()));
   }
@@ -64,7 +64,7 @@ void write_failing_ones(const std::vector<const Round*>& failing, Html& html) {
 }
 
 void write_link(Html& html, const Round& round) {
-  const bool all = round.facts.unanswered.empty();
+  const bool all = round.facts->unanswered.empty();
   const auto item = html.in("li", {{"class", !round.success ? "bad" : all ? "good" : "part"}});
   const auto mark = !round.success ? "\xE2\x9C\x95 " : all ? "\xE2\x9C\x93 " : "~ ";
   html.leaf("a", {{"href", path_of(round.target)}}, mark + round.target.name);

@@ -63,7 +63,7 @@ void write_last_round(Html& html, const Round& round, WallTime now) {
   html.leaf("dt", "state");
   {
     const auto state = html.in("dd");
-    const bool all = round.facts.unanswered.empty();
+    const bool all = round.facts->unanswered.empty();
     html.leaf("span",
               {{"class", !round.success ? "bad"
                          : all          ? "good"
@@ -87,7 +87,7 @@ void write_last_round(Html& html, const Round& round, WallTime now) {
 void write_facts(Html& html, const Round& round) {
   using Cells = std::vector<std::string>;
   const auto section = begin_section(html, "facts", "Probe results");
-  const auto& facts = round.facts;
+  const auto& facts = *round.facts;
   write_table(html, "Failed probes", facts.unanswered, {"member", "reason"}, kFacts,
               [](const Unanswered& fact) { return Cells{fact.member, fact.error.message()}; });
   write_table(html, "Leadership", facts.claims, {"member", "role", "epoch", "follows"}, kFacts,

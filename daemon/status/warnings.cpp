@@ -18,7 +18,7 @@ struct Advice {
 std::vector<Advice> find_advice(const View& view, const TargetId* target) {
   std::vector<Advice> out;
   for (const auto& round : view.snapshot->rounds) {
-    for (const auto& warning : round->facts.warnings)
+    for (const auto& warning : round->facts->warnings)
       out.push_back({&round->target, warning.member, warning.text});
   }
   for (const auto& one : view.conditions) {

@@ -27,7 +27,7 @@ struct Cluster {
 std::string silent_members(const Round& round, const LeadershipRow& row) {
   if (row.held) return {};
   std::set<std::string_view> members;
-  for (const auto& one : round.facts.unanswered) {
+  for (const auto& one : round.facts->unanswered) {
     if (one.scope.empty() || one.scope == row.scope) members.insert(one.member);
   }
   if (members.empty()) return {};

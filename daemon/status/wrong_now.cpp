@@ -227,7 +227,7 @@ void write_faults(Html& html, const std::vector<Fault>& faults, bool first_in_he
 /// Where a probe warns, something may be wrong that it cannot see. `target` null: any.
 std::string all_clear(const View& view, const TargetId* target) {
   const bool warned = std::ranges::any_of(view.snapshot->rounds, [target](const auto& round) {
-    return (target == nullptr || round->target == *target) && !round->facts.warnings.empty();
+    return (target == nullptr || round->target == *target) && !round->facts->warnings.empty();
   });
   if (warned) return "No faults detected, but some warnings need attention.";
   return target == nullptr ? "All targets are healthy." : "This target is healthy.";

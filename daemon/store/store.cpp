@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "daemon/base/thread_owner.hpp"
 #include "daemon/store/history.hpp"
 #include "daemon/store/matchers.hpp"
 
@@ -38,6 +39,7 @@ struct Store::Impl {
   bool keeps_history() const { return options.retention.count() > 0; }
   std::vector<bool> room_for(const Round& round, std::size_t before) const;
 
+  ThreadOwner thread;
   Options options;
   std::map<TargetId, RoundPtr> rounds;
   History history;
@@ -53,33 +55,42 @@ struct Store::Impl {
 Store::Store(Options options) : impl_(std::make_unique<Impl>(options)) {}
 Store::~Store() = default;
 
+Store::Impl& Store::impl() const {
+  impl_->thread.check();
+  return *impl_;
+}
+
+void Store::release_thread() {
+  impl_->thread.release();
+}
+
 void Store::publish(RoundPtr round) {
-  auto& last = impl_->rounds[round->target];
+  auto& last = impl().rounds[round->target];
   const std::size_t before = last ? last->samples.size() : 0;
-  if (impl_->samples - before + round->samples.size() > impl_->most_series) set_retention({});
-  const auto kept = impl_->keeps_history() ? impl_->history.append(*round) : impl_->room_for(*round, before);
+  if (impl().samples - before + round->samples.size() > impl().most_series) set_retention({});
+  const auto kept = impl().keeps_history() ? impl().history.append(*round) : impl().room_for(*round, before);
   const auto left_out = static_cast<std::uint64_t>(std::ranges::count(kept, false));
   if (left_out > 0) {
     round = cut(*round, kept);
-    impl_->dropped += left_out;
+    impl().dropped += left_out;
   }
-  impl_->samples = impl_->samples - before + round->samples.size();
+  impl().samples = impl().samples - before + round->samples.size();
   last = std::move(round);
-  ++impl_->generation;
-  impl_->cached = nullptr;
+  ++impl().generation;
+  impl().cached = nullptr;
 }
 
 bool Store::stage(const RoundPtr& round, std::size_t series) {
   // publish() may be about to give up the history.
   const auto last = last_round(round->target);
-  const auto others = impl_->samples - (last ? last->samples.size() : 0);
-  if (!impl_->keeps_history() || others + round->samples.size() > impl_->most_series) return true;
-  return impl_->history.stage(round, series);
+  const auto others = impl().samples - (last ? last->samples.size() : 0);
+  if (!impl().keeps_history() || others + round->samples.size() > impl().most_series) return true;
+  return impl().history.stage(round, series);
 }
 
 void Store::remember(const Round& round) {
-  if (!impl_->keeps_history()) return;
-  impl_->dropped += static_cast<std::uint64_t>(std::ranges::count(impl_->history.append(round), false));
+  if (!impl().keeps_history()) return;
+  impl().dropped += static_cast<std::uint64_t>(std::ranges::count(impl().history.append(round), false));
 }
 
 std::vector<bool> Store::Impl::room_for(const Round& round, std::size_t before) const {
@@ -91,39 +102,39 @@ std::vector<bool> Store::Impl::room_for(const Round& round, std::size_t before) 
 }
 
 void Store::forget(const TargetId& target) {
-  impl_->history.forget(target);
-  const auto found = impl_->rounds.find(target);
-  if (found == impl_->rounds.end()) return;
-  impl_->samples -= found->second->samples.size();
-  impl_->rounds.erase(found);
-  ++impl_->generation;
-  impl_->cached = nullptr;
+  impl().history.forget(target);
+  const auto found = impl().rounds.find(target);
+  if (found == impl().rounds.end()) return;
+  impl().samples -= found->second->samples.size();
+  impl().rounds.erase(found);
+  ++impl().generation;
+  impl().cached = nullptr;
 }
 
 SnapshotPtr Store::snapshot() const {
-  if (!impl_->cached) {
+  if (!impl().cached) {
     auto made = std::make_shared<Snapshot>();
-    made->generation = impl_->generation;
-    made->rounds.reserve(impl_->rounds.size());
-    for (const auto& [target, round] : impl_->rounds) {
+    made->generation = impl().generation;
+    made->rounds.reserve(impl().rounds.size());
+    for (const auto& [target, round] : impl().rounds) {
       (round->derived ? made->derived : made->rounds).push_back(round);
     }
-    impl_->cached = std::move(made);
+    impl().cached = std::move(made);
   }
-  return impl_->cached;
+  return impl().cached;
 }
 
 RoundPtr Store::last_round(const TargetId& target) const {
-  const auto found = impl_->rounds.find(target);
-  return found == impl_->rounds.end() ? nullptr : found->second;
+  const auto found = impl().rounds.find(target);
+  return found == impl().rounds.end() ? nullptr : found->second;
 }
 
 std::vector<SeriesView> Store::select(std::span<const Matcher> matchers, SteadyTime from,
                                       SteadyTime to) const {
-  const Selector selector(matchers, impl_->patterns);
-  if (impl_->keeps_history()) return impl_->history.select(selector, from, to);
+  const Selector selector(matchers, impl().patterns);
+  if (impl().keeps_history()) return impl().history.select(selector, from, to);
   std::vector<SeriesView> out;
-  for (const auto& [target, round] : impl_->rounds) {
+  for (const auto& [target, round] : impl().rounds) {
     if (round->finished < from || round->finished > to) continue;
     for (const auto& sample : round->samples) {
       if (!selector.matches(*sample.series)) continue;
@@ -134,27 +145,27 @@ std::vector<SeriesView> Store::select(std::span<const Matcher> matchers, SteadyT
 }
 
 std::vector<const Track*> Store::find(std::span<const Matcher> matchers) const {
-  if (!impl_->keeps_history()) return {};
-  return impl_->history.find(Selector(matchers, impl_->patterns));
+  if (!impl().keeps_history()) return {};
+  return impl().history.find(Selector(matchers, impl().patterns));
 }
 
 std::uint64_t Store::tracks_version(std::span<const Matcher> matchers) const {
   const auto named = std::ranges::find_if(matchers, [](const Matcher& matcher) {
     return matcher.type == MatchType::equal && matcher.label == "__name__" && !matcher.value.empty();
   });
-  return named == matchers.end() ? impl_->history.version() : impl_->history.version_of(named->value);
+  return named == matchers.end() ? impl().history.version() : impl().history.version_of(named->value);
 }
 
 std::uint64_t Store::changes_of(const std::string& name) const {
-  return impl_->history.changes_of(name);
+  return impl().history.changes_of(name);
 }
 
 void Store::mark() {
-  impl_->history.mark();
+  impl().history.mark();
 }
 
 std::uint64_t Store::tracks_version() const {
-  return impl_->history.version();
+  return impl().history.version();
 }
 
 void Store::set_retention(Nanoseconds retention) {
@@ -162,36 +173,36 @@ void Store::set_retention(Nanoseconds retention) {
 }
 
 void Store::set_retention(Nanoseconds retention, std::size_t most_series) {
-  impl_->most_series = most_series;
-  if (impl_->samples > most_series) retention = {};
-  const bool kept = impl_->keeps_history();
-  impl_->options.retention = retention;
-  if (!impl_->keeps_history()) {
-    for (const auto& [target, round] : impl_->rounds) impl_->history.forget(target);
+  impl().most_series = most_series;
+  if (impl().samples > most_series) retention = {};
+  const bool kept = impl().keeps_history();
+  impl().options.retention = retention;
+  if (!impl().keeps_history()) {
+    for (const auto& [target, round] : impl().rounds) impl().history.forget(target);
     return;
   }
-  impl_->history.set_retention(retention);
+  impl().history.set_retention(retention);
   if (kept) return;
-  for (const auto& [target, round] : impl_->rounds) impl_->history.append(*round);
+  for (const auto& [target, round] : impl().rounds) impl().history.append(*round);
 }
 
 Nanoseconds Store::retention() const {
-  return impl_->options.retention;
+  return impl().options.retention;
 }
 
 void Store::keep_longer(std::map<std::string, Nanoseconds> names) {
-  impl_->history.keep_longer(std::move(names));
+  impl().history.keep_longer(std::move(names));
 }
 
 std::size_t Store::history_bytes() const {
-  return impl_->history.bytes();
+  return impl().history.bytes();
 }
 
 std::size_t Store::series() const {
-  return impl_->keeps_history() ? impl_->history.series() : impl_->samples;
+  return impl().keeps_history() ? impl().history.series() : impl().samples;
 }
 std::uint64_t Store::series_dropped() const {
-  return impl_->dropped;
+  return impl().dropped;
 }
 
 }  // namespace qw::store

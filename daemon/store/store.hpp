@@ -102,8 +102,12 @@ class Store {
   std::size_t series() const;
   std::uint64_t series_dropped() const;
 
+  /// One thread owns the store, and every call asserts that. This passes it on to the thread that calls next.
+  void release_thread();
+
  private:
   struct Impl;
+  Impl& impl() const;
   std::unique_ptr<Impl> impl_;
 };
 

@@ -15,12 +15,4 @@ Result<std::shared_ptr<net::TlsContext>> ProbeContext::tls(const config::TlsOpti
   return std::move(*made);
 }
 
-Task<void> ProbeContext::work(std::function<void()> job) const {
-  if (pool == nullptr) {
-    job();
-  } else {
-    co_await pool->run(std::move(job));
-  }
-}
-
 }  // namespace qw::probes

@@ -91,7 +91,7 @@ Task<void> WatchedTarget::measure(std::optional<Round>& into) {
 
 std::string reasons_in(const Round& round) {
   std::string text = round.reason;
-  for (const auto& none : round.facts.unanswered) text += "; " + none.member + ": " + none.error.message();
+  for (const auto& none : round.facts->unanswered) text += "; " + none.member + ": " + none.error.message();
   return text;
 }
 

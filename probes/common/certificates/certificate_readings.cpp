@@ -129,7 +129,7 @@ ClockOffsets find_clock_offsets(const std::vector<std::string>& members,
   ClockOffsets out;
   for (const auto& round : rounds) {
     // A source that may be asked only rarely has no fact in most rounds, and its target no claims.
-    const auto& facts = round->facts;
+    const auto& facts = *round->facts;
     if (!facts.claims.empty() && std::ranges::none_of(facts.clocks, [&](const ClockReading& one) {
           return by_host.contains(host_in(one.member));
         }))

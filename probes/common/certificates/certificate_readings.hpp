@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include "daemon/model/facts.hpp"
 #include "daemon/model/round.hpp"
 #include "daemon/net/certificate.hpp"
 

@@ -96,12 +96,6 @@ class WithCertificates final : public Probe {
     co_return facts;
   }
 
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<WithCertificates*>(&before);
-    probe_->inherit(other != nullptr ? *other->probe_ : before);
-    if (other != nullptr) watch_.inherit(other->watch_);
-  }
-
  private:
   std::unique_ptr<Probe> probe_;
   CertificateWatch watch_;
@@ -112,15 +106,6 @@ class WithCertificates final : public Probe {
 CertificateWatch::CertificateWatch(const ProbeContext& context, std::shared_ptr<net::TlsContext> tls,
                                    Options options)
     : context_(context), tls_(std::move(tls)), options_(std::move(options)), habits_(context, "renewals") {}
-
-void CertificateWatch::inherit(CertificateWatch& before) {
-  habits_.values() = before.habits_.values();
-  sources_ = before.sources_;
-  for (auto& [name, source] : sources_) {
-    source.next = {};
-    source.handshakes.succeeded();
-  }
-}
 
 Task<std::vector<Unanswered>> CertificateWatch::ask(std::set<std::string> members, Facts& into,
                                                     SteadyTime deadline) {
@@ -160,7 +145,7 @@ Task<std::vector<Unanswered>> CertificateWatch::ask(std::set<std::string> member
     next_clocks_ = now + options_.pause / 20;
   }
   if (!all.empty()) add_certificate_readings(all, clocks_, context_.clock.wall(), into);
-  co_await habits_.save(into);
+  habits_.save(into);
   co_return silent;
 }
 

@@ -24,8 +24,6 @@ class CertificateWatch {
 
   /// Adds the readings, and returns those of `members` that did not show theirs when last asked.
   Task<std::vector<Unanswered>> ask(std::set<std::string> members, Facts& into, SteadyTime deadline);
-  /// All is read anew, since the secrets may be new; what was served shows whether it was renewed.
-  void inherit(CertificateWatch& before);
 
  private:
   struct Source {

@@ -29,6 +29,13 @@ Access read_keys(config::Fields& fields, const MemberKey& key, std::string_view 
 
 }  // namespace
 
+std::vector<std::string> Access::member_names() const {
+  std::vector<std::string> names;
+  names.reserve(members.size());
+  for (const auto& member : members) names.push_back(member.print());
+  return names;
+}
+
 Access read_access(config::Fields& fields, std::uint16_t default_port, std::string_view members) {
   return read_keys(fields, {.default_port = default_port}, members, true);
 }

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -13,6 +14,9 @@ struct Access {
   std::vector<net::HostPort> members;
   bool found = false;  ///< files or DNS name the members, and there may be none yet
   config::TlsOptions tls;
+
+  /// The members as they are named in facts.
+  std::vector<std::string> member_names() const;
 };
 
 /// Declares `members` and `tls` and reads them. `members`: a sentence for the reference.

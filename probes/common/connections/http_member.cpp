@@ -36,7 +36,8 @@ bool is_failed_http_login(const net::HttpReply& reply) {
 Task<Result<void>> put_piece(async::WorkerPool* pool,
                              const std::function<Result<void>(std::string_view)>* put, std::string piece) {
   Result<void> taken;
-  co_await run_off_loop(piece.size() < kLargeReplyBytes ? nullptr : pool, [&] { taken = (*put)(piece); });
+  co_await async::run_borrowed(piece.size() < kLargeReplyBytes ? nullptr : pool,
+                               [&] { taken = (*put)(piece); });
   co_return taken;
 }
 

@@ -10,7 +10,6 @@
 #include "probes/common/connections/access.hpp"
 #include "probes/common/connections/backoff_http_client.hpp"
 #include "probes/common/connections/large_reply.hpp"
-#include "probes/common/off_loop.hpp"
 #include "probes/probe.hpp"
 #include "probes/wire/json_items.hpp"
 
@@ -67,8 +66,8 @@ class HttpMember {
     const auto asked = co_await get_in_pieces(path, put, deadline);
     if (!asked) co_return std::unexpected(asked.error());
     std::optional<Result<T>> value;
-    co_await run_off_loop(bytes < kLargeReplyBytes ? nullptr : pool_,
-                          [&] { value.emplace(reader->finish()); });
+    co_await async::run_borrowed(bytes < kLargeReplyBytes ? nullptr : pool_,
+                                 [&] { value.emplace(reader->finish()); });
     if (!*value) co_return std::unexpected(masked(value->error()).within(path.substr(0, path.find('?'))));
     co_return Response<T>{std::move(**value), *asked};
   }

@@ -14,9 +14,8 @@ template <class T>
 Task<Result<T>> read_reply(async::WorkerPool* pool, std::string body,
                            std::function<Result<T>(std::string_view)> parse) {
   if (pool == nullptr || body.size() < kLargeReplyBytes) co_return parse(body);
-  const auto value = std::make_shared<Result<T>>();
-  co_await pool->run([value, text = std::move(body), parse] { *value = parse(text); });
-  co_return std::move(*value);
+  auto parsing = async::run(pool, [text = std::move(body), parse] { return parse(text); });
+  co_return co_await std::move(parsing);
 }
 
 }  // namespace qw::probes

@@ -126,7 +126,7 @@ Task<void> EventCheck::end(Result<bool> outcome, Facts& into) {
   }
   add_readings(into);
   add_warnings(outcome, into);
-  co_await bookmarks_.save(into);
+  bookmarks_.save(into);
 }
 
 void EventCheck::add_readings(Facts& into) const {

@@ -75,7 +75,7 @@ bool QueueMemory::had_consumer(std::string_view topic, std::string_view group) c
 Task<void> QueueMemory::annotate(Facts& facts, WallTime now) {
   co_await load(now);
   update(facts, now);
-  co_await save(facts);
+  save(facts);
 }
 
 void QueueMemory::update(Facts& facts, WallTime now) {

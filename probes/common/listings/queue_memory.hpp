@@ -20,7 +20,7 @@ class QueueMemory {
   Task<void> annotate(Facts& facts, WallTime now);
   /// The two steps of annotate() after load(). The first does no I/O, so it can run on a worker.
   void update(Facts& facts, WallTime now);
-  Task<void> save(Facts& facts) { return bookmarks_.save(facts); }
+  void save(Facts& facts) { bookmarks_.save(facts); }
 
  private:
   /// Times are in Unix seconds.

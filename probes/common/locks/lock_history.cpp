@@ -32,7 +32,7 @@ Task<void> LockHistory::annotate(std::span<const std::string> configured, Facts&
     if (has_live_holder(grant)) held.emplace(key, "held");
     grant.seen_held = held.contains(key);
   }
-  co_await bookmarks_.save(facts);
+  bookmarks_.save(facts);
 }
 
 // A Lease keeps the name of a dead holder, so only a renewal shows that the holder is alive.

@@ -13,7 +13,7 @@ class Balancers {
   /// `client` has just heard of this identity. While that is in doubt its connection is closed, since a
   /// balancer chooses once a connection. Errors: config, where it is a balancer.
   template <class Client>
-  Result<void> hear(Client& client, const std::string& identity) {
+  Result<void> observe(Client& client, const std::string& identity) {
     auto& known = known_[client.name()];
     const bool changed = known.looks > 0 && known.identity != identity;
     known.changes = static_cast<std::uint16_t>(known.changes * 2U + (changed ? 1U : 0U));

@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "probes/common/off_loop.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {
@@ -44,18 +43,21 @@ class MemberProbe : public Probe {
         answers.push_back(std::move(*one.answer));
         heard.push_back(one.client);
       } else {
-        unanswered.push_back({.member = one.client->name(), .asked = one.asked, .error = one.answer.error()});
+        unanswered.push_back({.member = one.client->name(),
+                              .asked = one.asked,
+                              .error = one.answer.error().at(ErrorStep::request)});
       }
     }
     Facts facts;
     if (auto* const pool = worker_for(answers)) {
-      co_await run_off_loop(pool, [&] { facts = read(answers); });
+      co_await async::run_borrowed(pool, [&] { facts = read(answers); });
     } else {
       facts = read(answers);
     }
     if constexpr (kTimes) {
       for (auto* const client : heard) client->add_timing(facts);
     }
+    for (auto* const client : heard) facts.responded.push_back({client->name()});
     facts.unanswered = std::move(unanswered);
     if (more && !answers.empty()) co_await query_cluster(answers, facts, deadline);
     if (!is_confirmation) co_await add_history(facts);

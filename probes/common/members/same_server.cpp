@@ -45,23 +45,26 @@ void rename(std::vector<Reading>& readings, const NewNames& names) {
 
 }  // namespace
 
-SameServer::SameServer(const std::vector<std::string>& members, bool found) : found_(found) {
-  for (const auto& name : members) members_.push_back({.name = name, .identity = {}});
+SameServer::SameServer(const std::vector<std::string>& members, bool discovered, const ProbeMemory& memory)
+    : discovered_(discovered) {
+  for (const auto& name : members)
+    members_.push_back({.name = name, .identity = memory.keep<Identity>(name)});
 }
 
-SameServer::SameServer(const Access& access) : found_(access.found) {
-  for (const auto& address : access.members) members_.push_back({.name = address.print(), .identity = {}});
-}
+SameServer::SameServer(const Access& access, const ProbeMemory& memory)
+    : SameServer(access.member_names(), access.found, memory) {}
 
-void SameServer::hear(std::string_view member, std::string_view identity) {
+void SameServer::observe(std::string_view member, std::string_view identity) {
   const auto found = std::ranges::find(members_, member, &Member::name);
-  if (found != members_.end() && !identity.empty()) found->identity = identity;
+  if (found != members_.end() && !identity.empty()) found->identity->value = identity;
 }
 
-std::string_view SameServer::stands_for(std::string_view member) const {
+std::string_view SameServer::representative(std::string_view member) const {
   const auto found = std::ranges::find(members_, member, &Member::name);
-  if (found == members_.end() || found->identity.empty()) return member;
-  return std::ranges::find(members_, found->identity, &Member::identity)->name;
+  if (found == members_.end() || found->identity->value.empty()) return member;
+  return std::ranges::find_if(
+             members_, [&](const Member& one) { return one.identity->value == found->identity->value; })
+      ->name;
 }
 
 void SameServer::join(Facts& facts) const {
@@ -70,12 +73,12 @@ void SameServer::join(Facts& facts) const {
   NewNames names;
   std::set<std::string> answered_for;
   for (const auto& member : members_) {
-    const std::string first(stands_for(member.name));
+    const std::string first(representative(member.name));
     if (first == member.name) continue;
     if (silent.contains(member.name)) continue;
     const bool speaks_for_it = silent.contains(first) && answered_for.insert(first).second;
     names.emplace(member.name, speaks_for_it ? first : "");
-    if (found_) continue;
+    if (discovered_) continue;
     facts.warnings.push_back(hint(
         fmt::format("{} is the same server: list each server once, by its own address rather than a proxy's",
                     member.name),
@@ -84,9 +87,9 @@ void SameServer::join(Facts& facts) const {
   if (names.empty()) return;
   std::erase_if(facts.unanswered, [&](const Unanswered& one) { return answered_for.contains(one.member); });
   for (auto& claim : facts.claims) {
-    if (claim.follows) claim.follows = stands_for(*claim.follows);
+    if (claim.follows) claim.follows = representative(*claim.follows);
   }
-  for (auto& position : facts.positions) position.reported_by = stands_for(position.reported_by);
+  for (auto& position : facts.positions) position.reported_by = representative(position.reported_by);
   rename(facts.claims, names);
   rename(facts.memberships, names);
   rename(facts.views, names);
@@ -96,10 +99,7 @@ void SameServer::join(Facts& facts) const {
   rename(facts.clocks, names);
   rename(facts.clock_states, names);
   rename(facts.readings, names);
-}
-
-void SameServer::inherit(const SameServer& before) {
-  for (const auto& member : before.members_) hear(member.name, member.identity);
+  rename(facts.responded, names);
 }
 
 }  // namespace qw::probes

@@ -1,43 +1,46 @@
 #pragma once
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "daemon/model/facts.hpp"
 #include "probes/common/connections/access.hpp"
+#include "probes/probe_memory.hpp"
 
 namespace qw::probes {
 
 /// Finds configured members that are one server: a host with two address families, a virtual address, a
-/// proxy, a name that moved at a fail-over. Addresses and names prove nothing; what the server says of itself
-/// does. Of such members the one that was configured first stands for the server, so that it is counted once
-/// and is never a second leader beside itself.
+/// proxy, or a name that moved in a failover. Only the identity that the server reports proves this. The
+/// member that is configured first represents the server, so that it is counted once and is never a second
+/// leader beside itself.
 class SameServer {
  public:
-  /// `members` as they are configured, in that order. `found`: nobody wrote them down, and that a name has an
-  /// address of each family is well.
-  explicit SameServer(const std::vector<std::string>& members, bool found = false);
-  explicit SameServer(const Access& access);
+  /// `members` are in the order of the configuration. `discovered`: they come from service discovery, where
+  /// two addresses of one server are normal. `memory` keeps the identities across a change of members.
+  explicit SameServer(const std::vector<std::string>& members, bool discovered = false,
+                      const ProbeMemory& memory = {});
+  explicit SameServer(const Access& access, const ProbeMemory& memory = {});
 
-  /// Whoever answers for `member` calls itself `identity`, which no two running servers share and which one
-  /// server keeps as long as it runs. Empty: it did not say, and what was known of it stays.
-  void hear(std::string_view member, std::string_view identity);
-  /// The member that stands for the server which `member` leads to: mostly `member` itself.
-  std::string_view stands_for(std::string_view member) const;
-  /// Of one look, after all that was heard in it: facts of members for which another one stands go away, or
-  /// become that one's where it did not answer itself. A warning names a pair that somebody wrote down.
+  /// `identity` is unique among running servers, and constant while a server runs. If it is empty, the last
+  /// known one stays.
+  void observe(std::string_view member, std::string_view identity);
+  /// The member that represents the server behind `member`, which is usually `member` itself.
+  std::string_view representative(std::string_view member) const;
+  /// Call it after observe(). Removes the facts of members that another one represents, or gives them to the
+  /// representative if that did not respond. Warns about a pair that is written in the configuration.
   void join(Facts& facts) const;
 
-  /// What another one knows of the members that both have.
-  void inherit(const SameServer& before);
-
  private:
+  struct Identity {
+    std::string value;
+  };
   struct Member {
     std::string name;
-    std::string identity;
+    std::shared_ptr<Identity> identity;
   };
   std::vector<Member> members_;
-  bool found_;
+  bool discovered_;
 };
 
 }  // namespace qw::probes

@@ -113,7 +113,7 @@ class Application final : public MemberProbe<HttpMember, Said> {
                     .leader_reports_itself = true};
     for (const auto& answer : answers) {
       if (const auto instance = answer.state.value(Part::instance)) {
-        same_.hear(answer.member, *instance);
+        same_.observe(answer.member, *instance);
         if (lock_) lock_->hear(answer.member, *instance);
       }
       options_.all_active ? add_activity(answer, facts) : add_claims(answer, facts);

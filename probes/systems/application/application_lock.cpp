@@ -11,8 +11,8 @@ namespace {
 
 const Grant* find_grant(const Round* keeper, std::string_view scope) {
   if (keeper == nullptr) return nullptr;
-  const auto found = std::ranges::find(keeper->facts.grants, scope, &Grant::scope);
-  return found == keeper->facts.grants.end() ? nullptr : &*found;
+  const auto found = std::ranges::find(keeper->facts->grants, scope, &Grant::scope);
+  return found == keeper->facts->grants.end() ? nullptr : &*found;
 }
 
 }  // namespace

@@ -73,7 +73,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
     if (time && time->rows && !time->rows->empty())
       time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
                        std::chrono::milliseconds(1), said.besides);
-    if (const auto one = balancers_.hear(node, std::string(said.local["host_id"])); !one)
+    if (const auto one = balancers_.observe(node, std::string(said.local["host_id"])); !one)
       co_return std::unexpected(one.error());
     co_return answer;
   }
@@ -82,7 +82,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
     Facts facts;
     facts.traits.clock_profile = clock_profile_;
     for (const auto& answer : answers) {
-      same_.hear(answer.member, answer.state.local["host_id"]);
+      same_.observe(answer.member, answer.state.local["host_id"]);
       facts.append(Facts(answer.state.besides));
     }
     add_cassandra_ring(answers, facts);

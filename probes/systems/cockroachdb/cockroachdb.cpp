@@ -83,7 +83,7 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     if (health->status != 200 && health->status < 500)
       co_return std::unexpected(member.refusal_in(*health).within("/health"));
     Said answer{member.name(), vars->asked, {vars->value, health->status == 200}};
-    if (const auto one = balancers_.hear(member, answer.state.identity()); !one)
+    if (const auto one = balancers_.observe(member, answer.state.identity()); !one)
       co_return std::unexpected(one.error());
     co_return answer;
   }
@@ -92,11 +92,11 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     Facts facts;
     double most = 0;
     for (const auto& answer : answers) {
-      same_.hear(answer.member, answer.state.identity());
+      same_.observe(answer.member, answer.state.identity());
       most = std::max(most, answer.state.vars.live_nodes.value_or(0));
     }
     std::set<std::string> nodes;
-    for (const auto& member : options_.access.members) nodes.emplace(same_.stands_for(member.print()));
+    for (const auto& member : options_.access.members) nodes.emplace(same_.representative(member.print()));
     const bool all_live = std::ranges::all_of(answers, [&](const Said& one) {
       return one.state.vars.live_nodes >= std::max(most, static_cast<double>(nodes.size()));
     });

@@ -189,7 +189,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
     names_[self.address] = answer.member;
     datacenters_[answer.member] = self.datacenter;
-    same_.hear(answer.member, self.id);
+    same_.observe(answer.member, self.id);
     if (self.heartbeat_timeout) heartbeat_timeout_ = self.heartbeat_timeout;
     for (const auto& server : answer.state.servers) {
       if (server.id != self.id) continue;

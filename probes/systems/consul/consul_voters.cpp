@@ -23,7 +23,7 @@ Task<void> ConsulVoters::report(Facts& facts) {
               {"expected", std::to_string(expected)}};
   }
   if (expected > 0) Readings(facts).add(kQuorumExpectedMembers, expected);
-  co_await bookmarks_.save(facts);
+  bookmarks_.save(facts);
 }
 
 }  // namespace qw::probes

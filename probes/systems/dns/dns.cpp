@@ -98,8 +98,8 @@ class Dns final : public Probe {
       co_return;
     }
     std::map<std::string, bool> leads;
-    for (const auto& one : (*round)->facts.unanswered) leads[one.member] = false;
-    for (const auto& claim : (*round)->facts.claims) {
+    for (const auto& one : (*round)->facts->unanswered) leads[one.member] = false;
+    for (const auto& claim : (*round)->facts->claims) {
       if (claim.scope.empty() && claim.may_lead) leads[claim.member] = claim.claim == Claim::leader;
     }
     if (std::ranges::count_if(leads, [](const auto& one) { return one.second; }) != 1) co_return;

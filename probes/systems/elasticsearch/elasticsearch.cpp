@@ -78,7 +78,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     auto facts = nodes_.read(answers);
     facts.traits.clock_profile = clock_profile_;
     for (const auto& answer : answers)
-      same_.hear(answer.member, nodes_.is_balancer(answer.member) ? answer.member : answer.state.node.id);
+      same_.observe(answer.member, nodes_.is_balancer(answer.member) ? answer.member : answer.state.node.id);
     return facts;
   }
 

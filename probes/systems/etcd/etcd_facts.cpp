@@ -187,7 +187,7 @@ std::optional<Error> EtcdCluster::identify(const EtcdAnswer& answer) {
                  "different members respond at this address, which suggests a load balancer");
   }
   member.identity = said;
-  same_.hear(member.name, fmt::format("{:x}/{:x}", said.cluster, said.member));
+  same_.observe(member.name, fmt::format("{:x}/{:x}", said.cluster, said.member));
   if (vars) {
     member.times = {.election_timeout = vars->election_timeout,
                     .heartbeat_interval = vars->heartbeat_interval};
@@ -201,7 +201,7 @@ void EtcdCluster::learn(std::span<const EtcdAnswer> answers) {
     auto& member = members_[answer.index];
     member.commit = answer.vars.value ? answer.vars.value->commit : answer.status.value->commit;
     std::erase_if(names_, [&](const auto& entry) { return entry.second == member.name; });
-    names_[member.identity->member] = same_.stands_for(member.name);
+    names_[member.identity->member] = same_.representative(member.name);
   }
   const auto has_list = [](const EtcdAnswer& answer) { return answer.members.value.has_value(); };
   if (std::ranges::any_of(answers, has_list)) learners_.clear();

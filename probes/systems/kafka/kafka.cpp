@@ -16,7 +16,6 @@
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/listings/listing_pace.hpp"
-#include "probes/common/off_loop.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/kafka/kafka_controllers.hpp"
@@ -109,7 +108,7 @@ class Kafka final : public Probe {
       if (cluster_.is_fresh()) {
         co_await broker_names_.load();
         brokers_.recall_names(broker_names_.values());
-        co_await broker_names_.save(facts);
+        broker_names_.save(facts);
         co_await read_events(facts, deadline);
       }
       facts.traits.listing_deferred = defers_groups_;
@@ -237,7 +236,7 @@ class Kafka final : public Probe {
     }
     const auto took = clock_.steady() - listing_started;
     const bool large = has_large_metadata_ || pace_.cost() > Nanoseconds{};
-    co_await run_off_loop(large ? pool_ : nullptr, [&] {
+    co_await async::run_borrowed(large ? pool_ : nullptr, [&] {
       groups.move_to(facts);
       cluster_.add_logs(facts);
     });
@@ -358,7 +357,7 @@ class Kafka final : public Probe {
   /// Only while no other request of this round uses the cluster.
   Task<void> read_large_metadata() {
     if (!large_metadata_) co_return;
-    co_await run_off_loop(pool_, [this] {
+    co_await async::run_borrowed(pool_, [this] {
       const auto reply = std::exchange(large_metadata_, std::nullopt);
       const auto read = kafka::MetadataReply::read(reply->first, reply->second);
       if (read) cluster_.update(*read);

@@ -108,7 +108,7 @@ class Mongodb final : public Probe {
     auto report = co_await server.member->poll(deadline);
     // Routers are interchangeable, so they may share an address.
     if (report && report->is_member()) {
-      const auto single = balancers_.hear(*server.member, report->hello.me);
+      const auto single = balancers_.observe(*server.member, report->hello.me);
       if (!single) report = std::unexpected(single.error());
     }
     co_return Polled{&server, {sent, context_.clock.steady()}, std::move(report)};
@@ -131,7 +131,7 @@ class Mongodb final : public Probe {
       }
       if (sharded_ && server->set.empty()) server->set = report->hello.set;
       report->scope = server->set;
-      same_.hear(report->member, report->hello.process);
+      same_.observe(report->member, report->hello.process);
       replies.reports.push_back(std::move(*report));
     }
   }

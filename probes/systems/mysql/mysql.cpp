@@ -245,7 +245,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
     if (!answer) co_return answer;
     by_position_.erase(member.name());
     if (answer->state.follows_by_position()) by_position_.insert(member.name());
-    if (const auto one = balancers_.hear(member, answer->state.identity()); !one)
+    if (const auto one = balancers_.observe(member, answer->state.identity()); !one)
       co_return std::unexpected(one.error());
     co_return answer;
   }
@@ -256,7 +256,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
     facts.traits = {
         .settling = std::chrono::seconds(2), .clock_profile = options_.clock_profile, .shows_causes = false};
     for (const auto& answer : answers) {
-      same_.hear(answer.member, answer.state.identity());
+      same_.observe(answer.member, answer.state.identity());
       facts.append(Facts(answer.state.besides));
     }
     replication_.add(answers, facts);

@@ -122,10 +122,10 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     const auto& server = servers_.at(member.name());
     Said answer{member.name(), state->asked, {server.name, std::move(state->value)}};
     answer.state.with_consumers = with_consumers;
-    co_await run_off_loop(worker_for({&answer, 1}), [&] { answer.state.narrow(options_.wanted); });
+    co_await async::run_borrowed(worker_for({&answer, 1}), [&] { answer.state.narrow(options_.wanted); });
     if (!answer.state.state.meta) co_return answer;
     auto done = co_await ask_terms(member, answer, deadline);
-    if (done) done = balancers_.hear(member, server.name);
+    if (done) done = balancers_.observe(member, server.name);
     if (!done) co_return std::unexpected(done.error());
     co_return answer;
   }
@@ -178,7 +178,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     for (auto& answer : all) {
       const auto& domain = servers_[answer.member].domain;
       if (several && !domain.empty()) answer.state.prefix = domain + "/";
-      same_.hear(answer.member, answer.state.state.server_id);
+      same_.observe(answer.member, answer.state.state.server_id);
       if (too_large_.contains(answer.member))
         facts.warnings.push_back(
             gap(GapPart::queues, GapReason::limit,

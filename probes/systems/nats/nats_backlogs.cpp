@@ -110,7 +110,7 @@ Backlog NatsBacklogs::describe_unread(const std::string& topic, const Answer<Nat
 }
 
 Task<void> NatsBacklogs::store(Facts& facts) {
-  co_await memory_.save(facts);
+  memory_.save(facts);
   co_await consumers_.store(facts);
 }
 

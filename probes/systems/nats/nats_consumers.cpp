@@ -67,7 +67,7 @@ void NatsConsumers::update_bookmarks() {
 Task<void> NatsConsumers::store(Facts& facts) {
   if (!unsaved_) co_return;
   const auto warnings = facts.warnings.size();
-  co_await bookmarks_.save(facts);
+  bookmarks_.save(facts);
   unsaved_ = facts.warnings.size() != warnings;
 }
 

@@ -64,9 +64,10 @@ Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime de
     pace_.make_due();
     std::uint64_t size = streams;
     for (const auto& answer : round.answers) size += answer.state.state.consumers;
-    co_await finish_off_loop(size > kFewNatsConsumers ? pool_ : nullptr, [&] {
-      backlogs_.add(std::exchange(round.answers, {}), round.members, clock_.wall(), into);
-    });
+    co_await async::run_borrowed(
+        size > kFewNatsConsumers ? pool_ : nullptr,
+        [&] { backlogs_.add(std::exchange(round.answers, {}), round.members, clock_.wall(), into); },
+        async::IfCancelled::finish);
     co_await backlogs_.store(into);
     co_return;
   }
@@ -92,14 +93,17 @@ Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime de
         *parts_, [](const Part& one) { return one.error && one.error->kind() != ErrorKind::too_large; });
     pace_.note_listing(took->sent, took->received - took->sent, failed);
   }
-  co_await finish_off_loop(pool_, [&] {
-    round.answers.clear();
-    if (took) {
-      read(std::move(round.members), into);
-    } else {
-      background_.stand_in(kNatsSubject, into);
-    }
-  });
+  co_await async::run_borrowed(
+      pool_,
+      [&] {
+        round.answers.clear();
+        if (took) {
+          read(std::move(round.members), into);
+        } else {
+          background_.stand_in(kNatsSubject, into);
+        }
+      },
+      async::IfCancelled::finish);
   co_await backlogs_.store(into);
   pace_.report(kNatsSubject, into);
 }

@@ -138,7 +138,7 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
       }
       if (source.known_as != address) names_.values()[address] = source.known_as;
     }
-    co_await names_.save(facts);
+    names_.save(facts);
   }
 
   /// In a second look the other nodes are not unknown: they were asked a moment ago.

@@ -83,7 +83,7 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
   }
   learn(outcomes);
   const auto primaries = std::ranges::count_if(outcomes, [this](const auto& one) {
-    return one.said && !one.said->in_recovery && same_.stands_for(one.member) == one.member;
+    return one.said && !one.said->in_recovery && same_.representative(one.member) == one.member;
   });
   for (const auto& outcome : outcomes) {
     if (!outcome.said) continue;
@@ -128,7 +128,7 @@ void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {
       continue;
     }
     const PostgresSaid& said = *outcome.said;
-    same_.hear(said.member, identity_of(said));
+    same_.observe(said.member, identity_of(said));
     if (said.in_recovery) {
       leading_.erase(said.member);
     } else {
@@ -165,7 +165,7 @@ std::optional<PostgresCluster::Leader> PostgresCluster::find_leader(const Postgr
   const Standby* below = &standbys_.at(standby.member);
   Leader leader{.name = below->sender, .heard = below->link == Link::up};
   for (std::size_t climbed = 0; !leading_.contains(leader.name); ++climbed) {
-    const auto next = standbys_.find(std::string(same_.stands_for(leader.name)));
+    const auto next = standbys_.find(std::string(same_.representative(leader.name)));
     if (next == standbys_.end() || next->second.sender.empty()) break;
     // They follow each other in a circle.
     if (climbed == members_.size()) return Leader{.name = standbys_.at(standby.member).sender};
@@ -186,7 +186,7 @@ const std::string* PostgresCluster::only_leader_of(const Timeline& timeline) con
   const std::string* found = nullptr;
   for (const auto& [member, leading] : leading_) {
     if (leading.timeline != timeline || timeline.second == 0) continue;
-    if (found != nullptr && same_.stands_for(*found) != same_.stands_for(member)) return nullptr;
+    if (found != nullptr && same_.representative(*found) != same_.representative(member)) return nullptr;
     found = &member;
   }
   return found;

@@ -46,12 +46,12 @@ void PostgresStreams::miss(std::string_view member) {
 
 PostgresStreams::Standbys PostgresStreams::candidates(const PostgresSaid& sender,
                                                       const SameServer& same) const {
-  const auto itself = same.stands_for(sender.member);
+  const auto itself = same.representative(sender.member);
   Standbys out;
   for (const auto& standby : standbys_) {
-    const bool other_sender = standby.named && same.stands_for(*standby.named) != itself;
+    const bool other_sender = standby.named && same.representative(*standby.named) != itself;
     const bool other_system = !standby.system.empty() && standby.system != sender.system;
-    const bool counted = same.stands_for(standby.name) == standby.name && standby.name != itself;
+    const bool counted = same.representative(standby.name) == standby.name && standby.name != itself;
     if (counted && !standby.leads && !standby.fed && !other_sender && !other_system) out.push_back(&standby);
   }
   return out;
@@ -59,7 +59,7 @@ PostgresStreams::Standbys PostgresStreams::candidates(const PostgresSaid& sender
 
 bool PostgresStreams::is_at(const Standby& standby, std::string_view address, const SameServer& same) const {
   return std::ranges::any_of(standbys_, [&](const Standby& name) {
-    return same.stands_for(name.name) == standby.name && names_.is_at(name.name, address);
+    return same.representative(name.name) == standby.name && names_.is_at(name.name, address);
   });
 }
 

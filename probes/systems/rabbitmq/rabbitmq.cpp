@@ -69,11 +69,11 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
     Facts facts;
     facts.traits = traits_;
     for (const auto& answer : answers) {
-      same_.hear(answer.member, answer.state.self);
+      same_.observe(answer.member, answer.state.self);
       // One address for several nodes may be a balancer, which is none of them.
       if (size() == 1 && answer.state.nodes.size() > 1) continue;
       std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
-      names_[answer.state.self] = same_.stands_for(answer.member);
+      names_[answer.state.self] = same_.representative(answer.member);
     }
     for (const auto& answer : answers) facts.views.push_back(view_of(answer));
     add_alarms(answers, facts);

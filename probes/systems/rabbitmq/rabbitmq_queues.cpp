@@ -92,7 +92,9 @@ Task<void> RabbitmqQueues::ask(HttpMember& node, RabbitmqNodes nodes, Facts& int
   if (!knows_leaders) co_return;
   // Claims must not go back in time, so those of a background listing all carry the time of the round.
   const auto asked = large ? nodes.asked : *took;
-  co_await finish_off_loop(worker_for(leaders_.size()), [&] { leaders_.add_claims(nodes, asked, into); });
+  co_await async::run_borrowed(
+      worker_for(leaders_.size()), [&] { leaders_.add_claims(nodes, asked, into); },
+      async::IfCancelled::finish);
   if (!failed) co_await leaders_.ask_replicas(node, nodes, into, deadline);
 }
 
@@ -153,26 +155,30 @@ Task<bool> RabbitmqQueues::stand_in(Facts& into) {
     background_.forget();
   }
   bool deferred = false;
-  co_await finish_off_loop(worker_for(down_),
-                           [&] { deferred = background_.stand_in(kRabbitmqSubject, into); });
+  co_await async::run_borrowed(
+      worker_for(down_), [&] { deferred = background_.stand_in(kRabbitmqSubject, into); },
+      async::IfCancelled::finish);
   if (!deferred && attempt_.listing->pages > kRabbitmqMostPages) into.warnings.push_back(too_many_queues());
   co_return deferred || preview;
 }
 
 Task<void> RabbitmqQueues::report(RabbitmqListing& listing, bool complete, Facts& into) {
-  co_await finish_off_loop(worker_for(listing.queues.size()), [&] {
-    Facts listed;
-    read(listing, complete, listed);
-    listing.queues = RabbitmqQueueList();
-    listing.totals = RabbitmqQueueList();
-    listing.bindings.reset();
-    add_warnings(listing, complete, listed);
-    memory_.update(listed, clock_.wall());
-    background_.keep(listed);
-    into.backlogs = std::exchange(listed.backlogs, {});
-    into.append(std::move(listed));
-  });
-  co_await memory_.save(into);
+  co_await async::run_borrowed(
+      worker_for(listing.queues.size()),
+      [&] {
+        Facts listed;
+        read(listing, complete, listed);
+        listing.queues = RabbitmqQueueList();
+        listing.totals = RabbitmqQueueList();
+        listing.bindings.reset();
+        add_warnings(listing, complete, listed);
+        memory_.update(listed, clock_.wall());
+        background_.keep(listed);
+        into.backlogs = std::exchange(listed.backlogs, {});
+        into.append(std::move(listed));
+      },
+      async::IfCancelled::finish);
+  memory_.save(into);
 }
 
 void RabbitmqQueues::read(RabbitmqListing& listing, bool complete, Facts& into) {

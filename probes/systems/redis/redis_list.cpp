@@ -61,7 +61,7 @@ Task<void> RedisList::ask(std::string member, RedisConnection& master, Facts& in
   }
   store(backlog->unmoved);
   into.backlogs.push_back(std::move(*backlog));
-  co_await bookmarks_.save(into);
+  bookmarks_.save(into);
 }
 
 Result<Backlog> RedisList::read(const RedisExchange& told) {

@@ -21,7 +21,7 @@ RedisNames::RedisNames(const std::vector<std::string>& members, bool found) : se
 }
 
 void RedisNames::learn(std::string_view member, std::string_view peer, std::string_view run_id) {
-  servers_.hear(member, run_id);
+  servers_.observe(member, run_id);
   const auto found = std::ranges::find(known_, member, &Known::member);
   if (found == known_.end()) return;
   if (!peer.empty()) found->peer = peer;

@@ -35,7 +35,9 @@ class RedisNames {
   bool is_member(std::string_view name) const;
   std::size_t count() const { return known_.size(); }
   /// The name of the server that answers for `member`.
-  std::string server_of(std::string_view member) const { return std::string(servers_.stands_for(member)); }
+  std::string server_of(std::string_view member) const {
+    return std::string(servers_.representative(member));
+  }
   const SameServer& servers() const { return servers_; }
 
   /// What another one knows of the servers that both have.

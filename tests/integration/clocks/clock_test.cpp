@@ -169,13 +169,13 @@ TEST(ClockLab, AChronydThatIsGoneIsNamedAndTheOthersStay) {
   expect_quiet(target);
   ASSERT_TRUE(lab.kill("chrony-2"));
   // Until an NTP server may be asked again, its last word serves.
-  const auto round = target.until([](const Round& now) { return !now.facts.unanswered.empty(); });
+  const auto round = target.until([](const Round& now) { return !now.facts->unanswered.empty(); });
   EXPECT_TRUE(round.success);
   EXPECT_EQ(series(round, "quorumwatch_clock_offset_seconds", second), std::nullopt);
   EXPECT_EQ(series(round, "quorumwatch_clock_state", second, "state", "cannot_prove"), 1);
   EXPECT_EQ(series(round, "quorumwatch_clock_state", first, "state", "proved_in_sync"), 1);
-  ASSERT_EQ(round.facts.unanswered.size(), 1u);
-  EXPECT_EQ(round.facts.unanswered.front().error.kind(), ErrorKind::refused);
+  ASSERT_EQ(round.facts->unanswered.size(), 1u);
+  EXPECT_EQ(round.facts->unanswered.front().error.kind(), ErrorKind::refused);
   expect_alert(target, "QuorumwatchClockUnproved");
 }
 

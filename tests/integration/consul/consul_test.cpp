@@ -44,8 +44,8 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
   const auto first = term_of(leader_in(round, lab));
   EXPECT_EQ(count(round, "quorumwatch_leader_epoch"), static_cast<double>(first));
   EXPECT_EQ(count(round, "quorumwatch_quorum_failures_tolerated"), 1);
-  EXPECT_EQ(round.facts.traits.election_timeout, 1s);
-  EXPECT_EQ(round.facts.clocks.size(), 3U);
+  EXPECT_EQ(round.facts->traits.election_timeout, 1s);
+  EXPECT_EQ(round.facts->clocks.size(), 3U);
 
   const char* wanted = std::getenv("QW_HANDOVERS");
   const int handovers = wanted ? std::atoi(wanted) : 4;

@@ -39,10 +39,10 @@ constexpr Nanoseconds kShortTimeout = 500ms;
 
 /// The only member that claims to lead, when all of them agree on it; else empty.
 std::string settled_leader(const Round& round, std::size_t members) {
-  if (round.facts.claims.size() < members || !round.facts.unanswered.empty()) return {};
+  if (round.facts->claims.size() < members || !round.facts->unanswered.empty()) return {};
   std::set<std::string> named;
   std::set<std::string> claiming;
-  for (const auto& claim : round.facts.claims) {
+  for (const auto& claim : round.facts->claims) {
     named.insert(claim.follows.value_or(""));
     if (claim.claim == Claim::leader) claiming.insert(claim.member);
   }
@@ -218,11 +218,11 @@ TEST(EtcdCluster, SaysWhoLeadsInWhichTerm) {
             static_cast<double>(cluster.elections().rbegin()->first));
   EXPECT_EQ(count(round, "quorumwatch_quorum_members"), 3);
   EXPECT_EQ(count(round, "quorumwatch_quorum_failures_tolerated"), 1);
-  EXPECT_EQ(round.facts.traits.failure_detection, 1500ms);
-  EXPECT_EQ(round.facts.round_trips.size(), 3U);
-  EXPECT_EQ(round.facts.clocks.size(), 3U);
+  EXPECT_EQ(round.facts->traits.failure_detection, 1500ms);
+  EXPECT_EQ(round.facts->round_trips.size(), 3U);
+  EXPECT_EQ(round.facts->clocks.size(), 3U);
   EXPECT_EQ(value(round, "quorumwatch_alarm_active"), 0);
-  for (const auto& claim : round.facts.claims) EXPECT_EQ(claim.tenure.lineage.size(), 16U);
+  for (const auto& claim : round.facts->claims) EXPECT_EQ(claim.tenure.lineage.size(), 16U);
   expect_quiet(watch);
 }
 
@@ -283,7 +283,7 @@ class Handovers {
   void replaced(const std::string& old) {
     watch_.until([&](const Round& round) {
       bool another = false;
-      for (const auto& claim : round.facts.claims) {
+      for (const auto& claim : round.facts->claims) {
         if (claim.claim != Claim::leader) continue;
         if (claim.member == old) return false;
         another = true;
@@ -294,7 +294,7 @@ class Handovers {
 
   void raises_its_term(const std::string& member) {
     watch_.until([&](const Round& round) {
-      return std::ranges::any_of(round.facts.claims, [&](const auto& claim) {
+      return std::ranges::any_of(round.facts->claims, [&](const auto& claim) {
         return claim.member == member && claim.campaigning && claim.tenure.epoch >= epoch_of(round) + 2;
       });
     });
@@ -408,12 +408,12 @@ TEST(EtcdCluster, APartitionsOverlapIsFencedAndHasBounds) {
     const SteadyTime since = std::chrono::steady_clock::now();
     ASSERT_TRUE(cluster.lab().cut(cluster.node_of(leader)));
     const Round after = watch.until([&](const Round& round) {
-      return std::ranges::any_of(round.facts.claims, [&](const auto& claim) {
+      return std::ranges::any_of(round.facts->claims, [&](const auto& claim) {
         return claim.claim == Claim::leader && claim.member != leader;
       });
     });
     const Round over = watch.until([&](const Round& round) {
-      return std::ranges::none_of(round.facts.claims, [&](const auto& claim) {
+      return std::ranges::none_of(round.facts->claims, [&](const auto& claim) {
         return claim.claim == Claim::leader && claim.member == leader;
       });
     });
@@ -481,7 +481,7 @@ TEST(EtcdCluster, AStalledFollowerLagsInEntriesAndSeconds) {
   EXPECT_NEAR(*lag(later, "seconds") - *first, seconds(later.started - behind.started),
               longest_gap(watch.rounds()));
   EXPECT_TRUE(
-      std::ranges::any_of(later.facts.unanswered, [&](const auto& one) { return one.member == follower; }));
+      std::ranges::any_of(later.facts->unanswered, [&](const auto& one) { return one.member == follower; }));
 
   expect_alert(watch, "QuorumwatchQuorumAtRisk");
   ASSERT_TRUE(cluster.lab().cont(cluster.node_of(follower)));
@@ -533,7 +533,7 @@ TEST(EtcdCluster, ALearnerNeitherVotesNorLeads) {
   const auto learner = cluster.lab().node("etcd-learner-1").endpoint();
   EXPECT_EQ(value(round, "quorumwatch_leader_claim", "member", learner), std::nullopt);
   EXPECT_EQ(value(round, "quorumwatch_replication_lag_entries", "member", learner), 0);
-  for (const auto& claim : round.facts.claims) EXPECT_EQ(claim.votes, claim.member != learner);
+  for (const auto& claim : round.facts->claims) EXPECT_EQ(claim.votes, claim.member != learner);
   expect_quiet(watch);
 }
 
@@ -595,8 +595,8 @@ TEST(EtcdCluster, WithoutItsGatewayItIsWatchedAllTheSame) {
   EXPECT_EQ(count(round, "quorumwatch_leaders"), 1);
   EXPECT_GE(count(round, "quorumwatch_leader_epoch"), 3);
   EXPECT_EQ(count(round, "quorumwatch_quorum_failures_tolerated"), 1);
-  ASSERT_EQ(round.facts.warnings.size(), 1U);
-  EXPECT_THAT(round.facts.warnings[0].text, HasSubstr("enable-grpc-gateway"));
+  ASSERT_EQ(round.facts->warnings.size(), 1U);
+  EXPECT_THAT(round.facts->warnings[0].text, HasSubstr("enable-grpc-gateway"));
   // Known without the gateway. Who was asked before anybody led is asked again after 15 s.
   watch.until([](const Round& one) { return value(one, "quorumwatch_alarm_active") == 0; });
   // The members have only just begun to tell their positions.
@@ -625,8 +625,8 @@ TEST(EtcdCluster, VotersThatNobodyConfiguredAreNoDeadOnes) {
   members.resize(3);
   Watch watch(members);
   const Round round = watch.until(tolerates(2));
-  ASSERT_EQ(round.facts.warnings.size(), 1U);
-  EXPECT_THAT(round.facts.warnings[0].text, HasSubstr(unasked));
+  ASSERT_EQ(round.facts->warnings.size(), 1U);
+  EXPECT_THAT(round.facts->warnings[0].text, HasSubstr(unasked));
   expect_quiet(watch);
   ASSERT_TRUE(cluster.lab().kill(cluster.node_of(unasked)));
   watch.until(tolerates(1));
@@ -643,8 +643,8 @@ TEST(EtcdCluster, AcceptsAUserWithoutRolesAndReportsAWrongPassword) {
     ::setenv("QW_LAB_PASSWORD", "lab-monitor", 1);
     Watch watch(cluster.members(), "username: monitor, password_file: env:QW_LAB_PASSWORD");
     const Round round = watch.settled(3);
-    EXPECT_EQ(round.facts.memberships.size(), 3U);
-    EXPECT_TRUE(round.facts.unanswered.empty());
+    EXPECT_EQ(round.facts->memberships.size(), 3U);
+    EXPECT_TRUE(round.facts->unanswered.empty());
     expect_quiet(watch);
   }
   const auto member = cluster.members().front();
@@ -653,11 +653,11 @@ TEST(EtcdCluster, AcceptsAUserWithoutRolesAndReportsAWrongPassword) {
   Watch watch(cluster.members(), "username: monitor, password_file: env:QW_LAB_PASSWORD");
   if (!wanted) {
     // 3.4 tells everybody its status, so the password is never sent.
-    EXPECT_TRUE(watch.settled(3).facts.unanswered.empty());
+    EXPECT_TRUE(watch.settled(3).facts->unanswered.empty());
     return;
   }
-  const Round round = watch.until([](const Round& one) { return !one.facts.warnings.empty(); });
-  EXPECT_THAT(round.facts.warnings[0].text, HasSubstr("authenticate as monitor"));
+  const Round round = watch.until([](const Round& one) { return !one.facts->warnings.empty(); });
+  EXPECT_THAT(round.facts->warnings[0].text, HasSubstr("authenticate as monitor"));
 }
 
 class EtcdOverTls : public ::testing::Test {
@@ -678,18 +678,18 @@ TEST_F(EtcdOverTls, ClientCertificatesAreShownAndRefusalsAreSaid) {
     Watch watch(cluster.members(), tls(cluster.lab(), "client"));
     const Round round = watch.settled(3);
     EXPECT_TRUE(round.success);
-    EXPECT_EQ(round.facts.memberships.size(), 3U);
+    EXPECT_EQ(round.facts->memberships.size(), 3U);
     expect_quiet(watch);
   }
   for (const std::string client : {"", "client-expired", "client-other-ca"}) {
     Watch watch(cluster.members(), tls(cluster.lab(), client));
-    const Round round = watch.until([](const Round& one) { return one.facts.unanswered.size() == 3; });
+    const Round round = watch.until([](const Round& one) { return one.facts->unanswered.size() == 3; });
     EXPECT_FALSE(round.success);
-    EXPECT_EQ(round.facts.unanswered[0].error.kind(), ErrorKind::rejected)
-        << client << ": " << round.facts.unanswered[0].error.message();
+    EXPECT_EQ(round.facts->unanswered[0].error.kind(), ErrorKind::rejected)
+        << client << ": " << round.facts->unanswered[0].error.message();
   }
   Watch plain(cluster.members());
-  const Round round = plain.until([](const Round& one) { return one.facts.unanswered.size() == 3; });
+  const Round round = plain.until([](const Round& one) { return one.facts->unanswered.size() == 3; });
   EXPECT_FALSE(round.success);
   expect_alert(plain, "QuorumwatchTargetDown");
 }
@@ -700,11 +700,11 @@ TEST_F(EtcdOverTls, AServerThatIsNotWhoItShouldBeIsNotBelieved) {
     Cluster cluster({"--members", "1", "--tls", "--server-cert", certificate});
     ASSERT_TRUE(cluster.is_up()) << cluster.is_up().error().message();
     Watch watch(cluster.members(), tls(cluster.lab(), ""));
-    const Round round = watch.until([](const Round& one) { return one.facts.unanswered.size() == 1; });
+    const Round round = watch.until([](const Round& one) { return one.facts->unanswered.size() == 1; });
     EXPECT_FALSE(round.success);
-    EXPECT_EQ(round.facts.unanswered[0].error.kind(), ErrorKind::rejected)
-        << round.facts.unanswered[0].error.message();
-    EXPECT_THAT(round.facts.unanswered[0].error.message(), HasSubstr("certificate"));
+    EXPECT_EQ(round.facts->unanswered[0].error.kind(), ErrorKind::rejected)
+        << round.facts->unanswered[0].error.message();
+    EXPECT_THAT(round.facts->unanswered[0].error.message(), HasSubstr("certificate"));
     expect_alert(watch, "QuorumwatchTargetDown");
   }
 }

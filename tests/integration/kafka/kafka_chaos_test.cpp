@@ -193,7 +193,7 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
     const Round round = watched.round();
     longest = std::max(longest, Nanoseconds(round.finished - round.started));
     truth.check(round);
-    dark += round.facts.unanswered.empty() ? 0 : 1;
+    dark += round.facts->unanswered.empty() ? 0 : 1;
     whole += is_whole(round) ? 1 : 0;
   }
   havoc.mend_all();

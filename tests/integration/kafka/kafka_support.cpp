@@ -53,8 +53,8 @@ std::map<int, std::int64_t> shown(const std::string& text, const std::string& ke
 }
 
 const TopicLog* orders_in(const Round& round) {
-  const auto found = std::ranges::find(round.facts.topics, "orders", &TopicLog::topic);
-  return found == round.facts.topics.end() ? nullptr : &*found;
+  const auto found = std::ranges::find(round.facts->topics, "orders", &TopicLog::topic);
+  return found == round.facts->topics.end() ? nullptr : &*found;
 }
 
 std::map<int, std::int64_t> ends_in(const Round& round) {
@@ -69,7 +69,7 @@ std::map<int, std::int64_t> ends_in(const Round& round) {
 
 std::map<int, std::int64_t> commits_in(const Round& round, std::string_view group) {
   std::map<int, std::int64_t> found;
-  for (const auto& one : round.facts.groups) {
+  for (const auto& one : round.facts->groups) {
     if (one.name != group) continue;
     for (const auto& topic : one.topics) {
       for (const auto& commit : topic.commits)
@@ -80,7 +80,7 @@ std::map<int, std::int64_t> commits_in(const Round& round, std::string_view grou
 }
 
 bool is_whole(const Round& round) {
-  return round.facts.unanswered.empty() && ends_in(round).size() == 6 &&
+  return round.facts->unanswered.empty() && ends_in(round).size() == 6 &&
          commits_in(round, "shop").size() == 6 && value(round, "quorumwatch_leaders") == 1 &&
          value(round, "quorumwatch_leader_views") == 1;
 }

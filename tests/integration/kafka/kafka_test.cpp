@@ -35,7 +35,7 @@ double elections(const Round& round, std::string_view cause) {
 }
 
 std::string leader_of(const Round& round) {
-  for (const auto& claim : round.facts.claims) {
+  for (const auto& claim : round.facts->claims) {
     if (claim.claim == Claim::leader) return claim.member;
   }
   return {};
@@ -95,11 +95,11 @@ void reports_every_offset_as_a_consumer_sees_it(const lab::Lab& lab) {
     EXPECT_EQ(partition.stable_end, partition.end);
   }
   EXPECT_EQ(orders_in(round)->retention, Nanoseconds(168h));
-  EXPECT_EQ(round.facts.groups.at(0).state, ConsumerState::unknown) << "nobody ever joined it";
+  EXPECT_EQ(round.facts->groups.at(0).state, ConsumerState::unknown) << "nobody ever joined it";
   EXPECT_EQ(value(round, "quorumwatch_kafka_brokers"), 3);
   EXPECT_EQ(value(round, "quorumwatch_kafka_partitions_leaderless"), 0);
   EXPECT_EQ(value(round, "quorumwatch_quorum_members"), 3);
-  EXPECT_EQ(round.facts.round_trips.size(), 6U);
+  EXPECT_EQ(round.facts->round_trips.size(), 6U);
   expect_quiet(watched, {kShopHasNoConsumer});
 }
 
@@ -177,7 +177,7 @@ void the_canary_survives_the_death_of_a_broker(lab::Lab& lab) {
   watched.until([&](const Round& round) { return received(round) >= 10; });
   expect_quiet(watched, {kShopHasNoConsumer});
   ASSERT_TRUE(lab.kill("kafka-2"));
-  const Round dead = watched.until([](const Round& round) { return !round.facts.unanswered.empty(); });
+  const Round dead = watched.until([](const Round& round) { return !round.facts->unanswered.empty(); });
   const Round later =
       watched.until([&](const Round& round) { return received(round) >= received(dead) + 100; });
   EXPECT_EQ(value(later, "quorumwatch_kafka_canary_lost_total"), 0);
@@ -214,7 +214,7 @@ void darkens_only_its_share(lab::Lab& lab, const std::string& fail, const std::s
   const Round before = watched.until(is_whole);
   const auto truth = ends_in(before);
   const auto commits = commits_in(before, "shop");
-  const std::string coordinator = before.facts.groups.at(0).coordinator;
+  const std::string coordinator = before.facts->groups.at(0).coordinator;
   // A broker that leads partitions and does not coordinate the group, nor is the active controller.
   std::string victim;
   for (const auto& node : lab.nodes("kafka")) {
@@ -233,7 +233,7 @@ void darkens_only_its_share(lab::Lab& lab, const std::string& fail, const std::s
     EXPECT_EQ(ends.size(), 4U) << "two of six partitions are its own" << reasons_in(dark);
     for (const auto& [partition, end] : ends) EXPECT_EQ(end, truth.at(partition));
     EXPECT_EQ(commits_in(dark, "shop"), commits);
-    EXPECT_EQ(std::ranges::count(dark.facts.unanswered, member, &Unanswered::member), 1);
+    EXPECT_EQ(std::ranges::count(dark.facts->unanswered, member, &Unanswered::member), 1);
     EXPECT_EQ(value(dark, "quorumwatch_kafka_broker_up", "member", member), 0);
     EXPECT_EQ(value(dark, "quorumwatch_kafka_broker_up"), 2);
   }
@@ -325,7 +325,7 @@ class ControllerFaults {
   void until(const std::function<bool(const Round&)>& wanted) {
     watched_.until([&](const Round& round) {
       EXPECT_NE(value(round, "quorumwatch_split_brain", "kind", "unfenced"), 1);
-      for (const auto& claim : round.facts.claims) {
+      for (const auto& claim : round.facts->claims) {
         if (claim.follows && claim.tenure.epoch) seen_.insert(*claim.tenure.epoch);
       }
       longest_gap_ = std::max<Nanoseconds>(longest_gap_, round.finished - last_.started);
@@ -346,7 +346,7 @@ class ControllerFaults {
     until([&](const Round& round) {
       if (!is_whole(round)) return false;
       const auto newest = elected(lab_).rbegin()->first;
-      return std::ranges::all_of(round.facts.claims, [&](const auto& claim) {
+      return std::ranges::all_of(round.facts->claims, [&](const auto& claim) {
         return claim.follows && claim.tenure.epoch == newest;
       });
     });
@@ -440,7 +440,7 @@ TEST(Kafka, LogsInByEveryMechanismOverTls) {
         kKafka, fmt::format("{}{}, sasl: {{mechanism: {}, {}}}", kafka_options_of(lab), tls, mechanism, how),
         {.interval = 500ms, .timeout = 30s});
     const Round round = watched.round();
-    EXPECT_TRUE(round.facts.unanswered.empty()) << mechanism << reasons_in(round);
+    EXPECT_TRUE(round.facts->unanswered.empty()) << mechanism << reasons_in(round);
     EXPECT_EQ(value(round, "quorumwatch_kafka_broker_up"), 1) << mechanism;
     EXPECT_EQ(value(round, "quorumwatch_leaders"), 1) << mechanism;
     expect_quiet(watched);
@@ -452,8 +452,8 @@ TEST(Kafka, LogsInByEveryMechanismOverTls) {
                            {.interval = 500ms, .timeout = 30s});
     const Round refused = stranger.round();
     EXPECT_FALSE(refused.success);
-    ASSERT_FALSE(refused.facts.unanswered.empty());
-    EXPECT_EQ(refused.facts.unanswered[0].error.kind(), ErrorKind::rejected) << reasons_in(refused);
+    ASSERT_FALSE(refused.facts->unanswered.empty());
+    EXPECT_EQ(refused.facts->unanswered[0].error.kind(), ErrorKind::rejected) << reasons_in(refused);
     EXPECT_FALSE(refused.reason.contains("wrong-word"));
     expect_alert(stranger, "QuorumwatchTargetDown");
   }

@@ -20,7 +20,7 @@ constexpr WatchedTarget::Pace kPace{.interval = 200ms, .timeout = kLongTimeout};
 /// The program of the lab that holds the lock; empty: none.
 std::string holder_in(const Round& round) {
   if (value(round, "quorumwatch_lock_held") != 1) return "";
-  const auto& holder = round.facts.grants.front().holder;
+  const auto& holder = round.facts->grants.front().holder;
   return holder.substr(0, holder.find('_'));
 }
 
@@ -74,7 +74,7 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
     const auto holder = holder_in(leases.until([&](const Round& now) {
       const auto said = schedulers.round();
       const auto stands_by =
-          std::ranges::count(said.facts.claims, Claim::not_leader, &LeadershipClaim::claim);
+          std::ranges::count(said.facts->claims, Claim::not_leader, &LeadershipClaim::claim);
       return stands_by == 1 && !holder_in(now).empty() && leader_in(said, lab).name == holder_in(now);
     }));
     ASSERT_TRUE(i < planned ? lab.run({"kill", holder, "--in-order"}) : lab.run({"kill", holder}));

@@ -48,13 +48,13 @@ double elections(const Round& round, std::string_view cause) {
 }
 
 const Unanswered* unanswered_by(const Round& round, const lab::Node& node) {
-  const auto found = std::ranges::find(round.facts.unanswered, node.endpoint(), &Unanswered::member);
-  return found == round.facts.unanswered.end() ? nullptr : &*found;
+  const auto found = std::ranges::find(round.facts->unanswered, node.endpoint(), &Unanswered::member);
+  return found == round.facts->unanswered.end() ? nullptr : &*found;
 }
 
 std::string warnings_in(const Round& round) {
   std::string out;
-  for (const auto& warning : round.facts.warnings) out += warning.member + ": " + warning.text + "\n";
+  for (const auto& warning : round.facts->warnings) out += warning.member + ": " + warning.text + "\n";
   return out;
 }
 
@@ -107,8 +107,8 @@ void start(lab::Lab& lab, std::vector<std::string> options = {}) {
 /// One primary, and every standby linked and with all that there is.
 bool is_healthy(const Round& round) {
   const auto links = value(round, "quorumwatch_replication_link_up");
-  return value(round, "quorumwatch_leaders") == 1 && round.facts.unanswered.empty() &&
-         links.value_or(0) == static_cast<double>(round.facts.claims.size()) - 1 &&
+  return value(round, "quorumwatch_leaders") == 1 && round.facts->unanswered.empty() &&
+         links.value_or(0) == static_cast<double>(round.facts->claims.size()) - 1 &&
          value(round, "quorumwatch_replication_lag_bytes") == 0;
 }
 
@@ -133,9 +133,9 @@ TEST(Postgres, SeesAHealthyPairAsItIs) {
   EXPECT_EQ(value(round, "quorumwatch_leader_views"), 1);
   EXPECT_EQ(value(round, "quorumwatch_split_brain"), 0);
   EXPECT_FALSE(value(round, "quorumwatch_quorum_members")) << "replication by itself has no quorum";
-  ASSERT_EQ(round.facts.claims.size(), 2u);
-  EXPECT_EQ(round.facts.claims[1].follows, primary.endpoint());
-  EXPECT_EQ(round.facts.claims[0].tenure.lineage,
+  ASSERT_EQ(round.facts->claims.size(), 2u);
+  EXPECT_EQ(round.facts->claims[1].follows, primary.endpoint());
+  EXPECT_EQ(round.facts->claims[0].tenure.lineage,
             sql(primary, "select system_identifier from pg_control_system()"));
   EXPECT_EQ(value(round, "quorumwatch_postgres_synchronous_standbys"), 1);
   EXPECT_EQ(value(round, "quorumwatch_postgres_slot_active", "slot", "postgres_2"), 1);
@@ -149,10 +149,10 @@ TEST(Postgres, SeesAHealthyPairAsItIs) {
   EXPECT_FALSE(value(round, "quorumwatch_postgres_hidden")) << "pg_monitor is enough";
   EXPECT_EQ(value(round, "quorumwatch_postgres_commits_hanging"), 0);
   EXPECT_EQ(warnings_in(round), "");
-  EXPECT_TRUE(round.facts.claims[1].hears_leader);
-  EXPECT_EQ(round.facts.round_trips.size(), 2u);
-  ASSERT_EQ(round.facts.clocks.size(), 2u);
-  for (const auto& clock : round.facts.clocks) {
+  EXPECT_TRUE(round.facts->claims[1].hears_leader);
+  EXPECT_EQ(round.facts->round_trips.size(), 2u);
+  ASSERT_EQ(round.facts->clocks.size(), 2u);
+  for (const auto& clock : round.facts->clocks) {
     EXPECT_LE(clock.remote, clock.local_received) << clock.member << " runs on our own clock";
     EXPECT_GE(clock.remote + clock.resolution, clock.local_sent) << clock.member;
   }
@@ -650,7 +650,7 @@ TEST(Postgres, ChangeCaptureIsNoStandby) {
   write_rows(primary, 2000);
   for (int i = 0; i < 10; ++i) {
     const Round round = watched.round();
-    for (const auto& position : round.facts.positions) {
+    for (const auto& position : round.facts->positions) {
       EXPECT_TRUE(position.member == primary.endpoint() ||
                   position.member == lab.node("postgres-2").endpoint())
           << position.member;
@@ -675,7 +675,7 @@ TEST(Postgres, ADroppedConnectionIsNotADownMember) {
               "t");
   }
   const Round round = watched.round();
-  EXPECT_TRUE(round.facts.unanswered.empty()) << reasons_in(round);
+  EXPECT_TRUE(round.facts->unanswered.empty()) << reasons_in(round);
   EXPECT_EQ(value(round, "quorumwatch_leaders"), 1);
   expect_quiet(watched);
 }
@@ -686,7 +686,7 @@ TEST(Postgres, ARoleWithLessThanPgMonitorIsToldWhatItDoesNotSee) {
   start(lab);
   const auto standby = lab.node("postgres-2");
   Watched watched(lab, "username: nobody");
-  const Round round = watched.until([](const Round& now) { return now.facts.unanswered.empty(); });
+  const Round round = watched.until([](const Round& now) { return now.facts->unanswered.empty(); });
   EXPECT_EQ(value(round, "quorumwatch_leaders"), 1) << "the role of each server is everybody's to know";
   EXPECT_TRUE(lag_bytes(round, standby)) << "so is its position";
   EXPECT_FALSE(link_up(round, standby)) << "unknown, not 'down'";

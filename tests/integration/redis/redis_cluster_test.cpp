@@ -61,7 +61,7 @@ TEST_F(ClusterOfSix, OnlyTheShardOfAKilledMasterHasAnAbsenceAndAnElection) {
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "cause", "unplanned"), 1);
   EXPECT_EQ(value(round, "quorumwatch_scopes"), 3);
   WatchedTarget later(kRedis, "members: " + replica_.endpoint(), kPace);
-  EXPECT_THAT(later.round().facts.unanswered, IsEmpty()) << "a dead master without slots is not asked";
+  EXPECT_THAT(later.round().facts->unanswered, IsEmpty()) << "a dead master without slots is not asked";
   const auto degraded = expect_alert(later, "QuorumwatchShardWithoutReplica");
   EXPECT_EQ(value(degraded, "quorumwatch_redis_failed_nodes"), 1);
   EXPECT_EQ(value(degraded, "quorumwatch_redis_shard_replicas", "scope", "0-5460"), 0);
@@ -78,7 +78,7 @@ TEST_F(ClusterOfSix, OnlyTheShardOfAKilledMasterHasAnAbsenceAndAnElection) {
   ASSERT_TRUE(lab_->kill(replica_.name));
   cluster.until([](const Round& now) { return value(now, "quorumwatch_slots_unserved") == 5461; });
   expect_alert(cluster, "QuorumwatchSlotsUnserved");
-  EXPECT_EQ(expect_alert(given, "QuorumwatchSlotsUnserved").facts.claims.size(), 1U);
+  EXPECT_EQ(expect_alert(given, "QuorumwatchSlotsUnserved").facts->claims.size(), 1U);
 }
 
 TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
@@ -86,14 +86,14 @@ TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
   WatchedTarget shard(kRedis, fmt::format("members: [{}, {}]", master_.endpoint(), replica_.endpoint()),
                       kPace);
   cluster.until(&is_well);
-  EXPECT_THAT(shard.round().facts.warnings, IsEmpty());
+  EXPECT_THAT(shard.round().facts->warnings, IsEmpty());
   cli(replica_, "cluster failover");
   cluster.until(after_elections(1));
   EXPECT_EQ(value(cluster.until(&is_well), "quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
   const auto alone = shard.round();
   EXPECT_EQ(value(alone, "quorumwatch_leader_elections_total", "scope", ""), 1)
       << "a target of one shard has no scope";
-  EXPECT_EQ(alone.facts.claims.size(), 2U);
+  EXPECT_EQ(alone.facts->claims.size(), 2U);
   EXPECT_EQ(value(alone, "quorumwatch_slots_unserved"), 0);
   expect_quiet(shard);
 
@@ -150,8 +150,8 @@ TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
     round = expect_alert(empty, "QuorumwatchSlotsUnserved");
     EXPECT_EQ(value(round, "quorumwatch_slots_unserved"), 16384);
     EXPECT_FALSE(value(round, "quorumwatch_leaders"));
-    ASSERT_EQ(round.facts.warnings.size(), 1U);
-    EXPECT_TRUE(round.facts.warnings[0].text.starts_with("no hash slots are assigned"));
+    ASSERT_EQ(round.facts->warnings.size(), 1U);
+    EXPECT_TRUE(round.facts->warnings[0].text.starts_with("no hash slots are assigned"));
   }
 }
 
@@ -166,7 +166,7 @@ TEST(RedisLock, IsReadFromItsDatabaseBesideStreamsInDatabaseZero) {
       kRedis, "members: " + node.endpoint() + ", locks: beat, locks_database: 1, streams: jobs", kPace);
   const auto round = target.round();
   EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "job-1"), 1);
-  EXPECT_THAT(round.facts.warnings, IsEmpty());
+  EXPECT_THAT(round.facts->warnings, IsEmpty());
   cli(node, "acl setuser default -select");
   EXPECT_EQ(value(target.round(), "quorumwatch_lock_unreadable", "reason", "permission"), 1);
 }

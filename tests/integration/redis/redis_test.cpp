@@ -38,19 +38,19 @@ double elections(const Round& round) {
 }
 
 const LeadershipClaim* claim_of(const Round& round, std::string_view member) {
-  const auto found = std::ranges::find(round.facts.claims, member, &LeadershipClaim::member);
-  return found == round.facts.claims.end() ? nullptr : &*found;
+  const auto found = std::ranges::find(round.facts->claims, member, &LeadershipClaim::member);
+  return found == round.facts->claims.end() ? nullptr : &*found;
 }
 
 const Unanswered* unanswered_by(const Round& round, std::string_view member) {
-  const auto found = std::ranges::find(round.facts.unanswered, member, &Unanswered::member);
-  return found == round.facts.unanswered.end() ? nullptr : &*found;
+  const auto found = std::ranges::find(round.facts->unanswered, member, &Unanswered::member);
+  return found == round.facts->unanswered.end() ? nullptr : &*found;
 }
 
 /// Every position that was told, in one text.
 std::string positions(const Round& round) {
   std::string text;
-  for (const auto& one : round.facts.positions) {
+  for (const auto& one : round.facts->positions) {
     text += fmt::format("{} by {}: {} in {}, data until {}, forked at {}\n", one.member, one.reported_by,
                         one.position, one.lineage, one.data_until.value_or(0),
                         one.forked_from ? one.forked_from->position : 0);
@@ -102,7 +102,7 @@ std::string file(const lab::Lab& lab, const std::string& name, const std::string
 
 bool is_healthy(const Round& round) {
   return value(round, "quorumwatch_leaders") == 1 && value(round, "quorumwatch_leader_views") == 1 &&
-         round.facts.unanswered.empty();
+         round.facts->unanswered.empty();
 }
 
 TEST(Redis, SeesAHealthyClusterAsItIs) {
@@ -138,13 +138,13 @@ TEST(Redis, SeesAHealthyClusterAsItIs) {
     EXPECT_EQ(of_member(round, "quorumwatch_sentinel_quorum_reachable", sentinel), 1);
     EXPECT_EQ(of_member(round, "quorumwatch_sentinel_master_down", sentinel), 0);
   }
-  EXPECT_EQ(round.facts.round_trips.size(), 6u);
-  EXPECT_EQ(round.facts.clocks.size(), 6u);
-  for (const auto& clock : round.facts.clocks) {
+  EXPECT_EQ(round.facts->round_trips.size(), 6u);
+  EXPECT_EQ(round.facts->clocks.size(), 6u);
+  for (const auto& clock : round.facts->clocks) {
     EXPECT_LE(clock.remote, clock.local_received) << clock.member << " runs on our own clock";
     EXPECT_GE(clock.remote + clock.resolution, clock.local_sent) << clock.member;
   }
-  EXPECT_EQ(round.facts.traits.failure_detection, 1s) << "read from the Sentinels";
+  EXPECT_EQ(round.facts->traits.failure_detection, 1s) << "read from the Sentinels";
   expect_quiet(watched);
 }
 
@@ -206,11 +206,11 @@ TEST(Redis, KnowsAReplicaByAnAddressThatOnlyItsPrimaryKnows) {
   const std::string replica = lab.node("redis-2").endpoint();
   Watched watched(fmt::format("members: {}", list(lab.endpoints("redis"))));
   const Round round = watched.until([&](const Round& one) {
-    return std::ranges::any_of(one.facts.positions, [&](const ReplicaPosition& position) {
+    return std::ranges::any_of(one.facts->positions, [&](const ReplicaPosition& position) {
       return position.member == replica && position.reported_by != replica;
     });
   });
-  for (const auto& position : round.facts.positions) EXPECT_FALSE(position.member.contains("example"));
+  for (const auto& position : round.facts->positions) EXPECT_FALSE(position.member.contains("example"));
   EXPECT_EQ(value(round, "quorumwatch_replication_link_up"), 1);
   expect_quiet(watched);
 }
@@ -247,8 +247,8 @@ TEST(Redis, FollowsThePrimaryToTheNameThatItsSentinelsGiveItAnew) {
   }
   const Round renamed = watched.until(
       [](const Round& round) { return value(round, "quorumwatch_quorum_failures_tolerated") == 1; });
-  ASSERT_EQ(renamed.facts.warnings.size(), 3u);
-  EXPECT_TRUE(renamed.facts.warnings[0].text.contains("'orders'")) << renamed.facts.warnings[0].text;
+  ASSERT_EQ(renamed.facts->warnings.size(), 3u);
+  EXPECT_TRUE(renamed.facts->warnings[0].text.contains("'orders'")) << renamed.facts->warnings[0].text;
   expect_quiet(watched);
 }
 
@@ -258,14 +258,14 @@ TEST(Redis, CountsNoVoteOfASentinelThatHasForgottenTheMaster) {
   const auto up = lab.up({"redis"});
   ASSERT_TRUE(up) << up.error().message();
   Watched watched(members_of(lab));
-  EXPECT_TRUE(watched.until(is_healthy).facts.warnings.empty());
+  EXPECT_TRUE(watched.until(is_healthy).facts->warnings.empty());
 
   cli(lab.node("sentinel-3"), "sentinel remove mymaster");
   const std::string counting = lab.node("sentinel-1").endpoint();
   const Round forgotten = watched.round();
   EXPECT_TRUE(claim_of(forgotten, lab.node("sentinel-3").endpoint())->abstains);
   EXPECT_EQ(of_member(forgotten, "quorumwatch_sentinel_quorum_reachable", counting), 1);
-  EXPECT_EQ(forgotten.facts.warnings.size(), 1u);
+  EXPECT_EQ(forgotten.facts->warnings.size(), 1u);
   expect_alert(watched, "QuorumwatchQuorumAtRisk");
 
   ASSERT_TRUE(lab.kill("sentinel-2"));
@@ -427,7 +427,7 @@ TEST(Redis, KnowsOfAStoppedReplicaWhatItsMasterKnows) {
   // A replica acknowledges once a second; until it has, its master knows no position of it.
   watched.until([&](const Round& round) {
     return of_member(round, "quorumwatch_replication_lag_bytes", replica) == 0 &&
-           std::ranges::any_of(round.facts.positions, [&](const ReplicaPosition& position) {
+           std::ranges::any_of(round.facts->positions, [&](const ReplicaPosition& position) {
              return position.member == replica && position.reported_by == primary.endpoint();
            });
   });
@@ -484,9 +484,9 @@ TEST(Redis, NeedsNoMoreRightsThanItDocumentsAndNeverShowsItsPassword) {
                               good, sentinels));
   // Two positions of their own, and one that the master sees once the replica has acknowledged something.
   const Round round =
-      watched.until([](const Round& r) { return is_healthy(r) && r.facts.positions.size() == 3; });
+      watched.until([](const Round& r) { return is_healthy(r) && r.facts->positions.size() == 3; });
   EXPECT_EQ(reasons_in(round), "");
-  EXPECT_EQ(round.facts.clocks.size(), 5u);
+  EXPECT_EQ(round.facts->clocks.size(), 5u);
   EXPECT_EQ(value(round, "quorumwatch_sentinel_quorum_reachable"), 3);
   expect_quiet(watched);
 
@@ -494,15 +494,15 @@ TEST(Redis, NeedsNoMoreRightsThanItDocumentsAndNeverShowsItsPassword) {
       fmt::format("members: {}, username: monitor, password_file: {}", list(lab.endpoints("redis")), bad));
   const Round refused = wrong.round();
   EXPECT_FALSE(refused.success);
-  ASSERT_EQ(refused.facts.unanswered.size(), 2u);
+  ASSERT_EQ(refused.facts->unanswered.size(), 2u);
   EXPECT_EQ(
-      refused.facts.unanswered[0].error,
+      refused.facts->unanswered[0].error,
       Error(ErrorKind::rejected, "AUTH: WRONGPASS invalid username-password pair or user is disabled."));
   EXPECT_EQ(reasons_in(refused).find("Geheim"), std::string::npos);
   expect_alert(wrong, "QuorumwatchTargetDown");
 
   Watched without(fmt::format("members: {}", list(lab.endpoints("redis"))));
-  EXPECT_EQ(without.round().facts.unanswered.at(0).error,
+  EXPECT_EQ(without.round().facts->unanswered.at(0).error,
             Error(ErrorKind::rejected, "INFO: NOAUTH Authentication required."));
 
   Watched by_password(fmt::format("members: {}, password_file: {}", list(lab.endpoints("redis")), master));
@@ -532,13 +532,13 @@ TEST(Redis, SpeaksTlsWithACertificateOfItsOwn) {
     Watched refused(tls("ca.crt", client));
     const Round none = refused.round();
     EXPECT_FALSE(none.success) << client;
-    ASSERT_EQ(none.facts.unanswered.size(), 5u) << client;
-    for (const auto& one : none.facts.unanswered) {
+    ASSERT_EQ(none.facts->unanswered.size(), 5u) << client;
+    for (const auto& one : none.facts->unanswered) {
       EXPECT_EQ(one.error.kind(), ErrorKind::rejected) << client << ": " << one.error.message();
     }
   }
   Watched stranger(tls("client-other-ca.crt", "client"));
-  EXPECT_EQ(stranger.round().facts.unanswered.at(0).error.kind(), ErrorKind::rejected);
+  EXPECT_EQ(stranger.round().facts->unanswered.at(0).error.kind(), ErrorKind::rejected);
 }
 
 TEST(Redis, RefusesAServerWhoseCertificateIsNotItsOwn) {
@@ -551,8 +551,8 @@ TEST(Redis, RefusesAServerWhoseCertificateIsNotItsOwn) {
     const std::string members = fmt::format("members: {}", list(lab.endpoints("redis")));
     Watched strict(members + fmt::format(", tls: {{ca_file: {}}}", lab.certificate("ca.crt")));
     const Round refused = strict.round();
-    ASSERT_EQ(refused.facts.unanswered.size(), 1u) << certificate;
-    EXPECT_EQ(refused.facts.unanswered[0].error.kind(), ErrorKind::rejected) << reasons_in(refused);
+    ASSERT_EQ(refused.facts->unanswered.size(), 1u) << certificate;
+    EXPECT_EQ(refused.facts->unanswered[0].error.kind(), ErrorKind::rejected) << reasons_in(refused);
     expect_alert(strict, "QuorumwatchTargetDown");
     Watched lenient(members + ", tls: {insecure_skip_verify: true}");
     EXPECT_TRUE(lenient.round().success) << certificate;

@@ -45,7 +45,7 @@ void OnCall::hear(const RoundPtr& round) {
                      .target = round->target.name,
                      .answered = round->success,
                      .names = nullptr}};
-  for (const auto& one : round->facts.unanswered) health.targets[0].silent.insert(one.member);
+  for (const auto& one : round->facts->unanswered) health.targets[0].silent.insert(one.member);
   const promql::StoreSource source(index_, Nanoseconds{});
   active_.clear();
   for (std::size_t i = 0; i < engine_.size(); ++i) {
@@ -56,7 +56,7 @@ void OnCall::hear(const RoundPtr& round) {
       if (!states || states->state() == rules::AlertState::inactive) continue;
       // It stays pending for two minutes after the member is back, which is less than its `for:` period.
       const bool lingers = states->rule().name == "QuorumwatchMemberUnanswered" &&
-                           states->state() == rules::AlertState::pending && round->facts.unanswered.empty();
+                           states->state() == rules::AlertState::pending && round->facts->unanswered.empty();
       if (!lingers) active_.insert(states->rule().name);
       raised_.insert(states->rule().name);
       if (states->state() == rules::AlertState::firing) fired_.insert(states->rule().name);

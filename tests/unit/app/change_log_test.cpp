@@ -25,9 +25,9 @@ class ChangeLogTest : public testing::Test {
     round.success = success;
     round.reason = success ? "" : "redis sessions: no member answered: connection\nrefused";
     for (auto& member : silent) {
-      round.facts.unanswered.push_back({.member = std::move(member),
-                                        .asked = {},
-                                        .error = Error(ErrorKind::timeout, "deadline exceeded")});
+      round.facts->unanswered.push_back({.member = std::move(member),
+                                         .asked = {},
+                                         .error = Error(ErrorKind::timeout, "deadline exceeded")});
     }
     changes.observe(round);
   }
@@ -103,8 +103,8 @@ TEST_F(ChangeLogTest, AWarningIsLoggedOnceAsLongAsItStands) {
       round.target = {.system = "postgres", .name = "orders"};
       round.finished = SteadyTime(seconds(second));
       round.success = true;
-      round.facts.warnings = {{.member = "a:1", .text = "columns are hidden"}};
-      if (second == 13) round.facts.warnings.push_back({.member = "b:1", .text = "a pooler answers"});
+      round.facts->warnings = {{.member = "a:1", .text = "columns are hidden"}};
+      if (second == 13) round.facts->warnings.push_back({.member = "b:1", .text = "a pooler answers"});
       changes.observe(round);
     }
   });
@@ -119,7 +119,7 @@ TEST_F(ChangeLogTest, WhatIsToldWhileNobodyAnswersIsLoggedAndRepeatsNothingLater
       Round round;
       round.target = {.system = "etcd", .name = "moved"};
       round.success = success;
-      round.facts.warnings = {
+      round.facts->warnings = {
           {.member = "", .text = success ? "a right is missing" : "it has other members"}};
       changes.observe(round);
     }

@@ -60,7 +60,7 @@ TEST(FoundMembers, OtherMembersAreAnotherFingerprintOfTheSameTarget) {
   const auto after = make_entries(loaded.config, {.net = net, .clock = clock}).front();
   EXPECT_EQ(before.fingerprint, after.fingerprint);
   EXPECT_EQ(after.members_fingerprint, 7U);
-  EXPECT_TRUE(after.make_probe());
+  EXPECT_TRUE(after.make_probe({}));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <functional>
 #include <set>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/tuning.hpp"
 
@@ -37,15 +38,15 @@ class Estate : public testing::Test {
     const auto failure = failures_.find(member);
     samples.add(kUp, failure == failures_.end() ? 1 : 0, {{"member", member}});
     if (failure != failures_.end()) {
-      round.facts.unanswered.push_back({.member = member, .asked = {}, .error = Error(failure->second, "")});
+      round.facts->unanswered.push_back({.member = member, .asked = {}, .error = Error(failure->second, "")});
       return;
     }
     const auto leader = clusters_.at(round.target.name).front();
-    auto& claim = round.facts.claims.emplace_back();
+    auto& claim = round.facts->claims.emplace_back();
     claim.member = member;
     claim.claim = member == leader ? Claim::leader : Claim::not_leader;
     claim.follows = leader;
-    auto& position = round.facts.positions.emplace_back();
+    auto& position = round.facts->positions.emplace_back();
     position.member = member;
     position.role = member == leader ? Role::leader : Role::replica;
     position.link = links_down_.contains(member) ? Link::down : Link::up;
@@ -59,7 +60,7 @@ class Estate : public testing::Test {
     round.started = now_;
     round.finished = now_ + seconds(1);
     round.tuning = tuning_;
-    round.facts.traits.own_host = own_host_;
+    round.facts->traits.own_host = own_host_;
     Samples samples("toy", name);
     for (const auto& member : clusters_.at(name)) add_member(member, round, samples);
     round.samples = samples.take();
@@ -186,10 +187,10 @@ TEST_F(Estate, AMemberOnTheIsolatedHostIsExplainedWhileItRejoins) {
   fail_host("b");
   // Like a ZooKeeper server without a quorum.
   more_ = [](const std::string& member, Round& round, Samples&) {
-    round.facts.positions.clear();
-    round.facts.claims = {LeadershipClaim()};
-    round.facts.claims[0].member = member;
-    round.facts.claims[0].refuses_clients = true;
+    round.facts->positions.clear();
+    round.facts->claims = {LeadershipClaim()};
+    round.facts->claims[0].member = member;
+    round.facts->claims[0].refuses_clients = true;
   };
   run(60);
   ASSERT_THAT(found(), ElementsAre("monitor_isolated c"));
@@ -236,7 +237,7 @@ TEST_F(Estate, ARepeatedClockReadingIsNoSignOfLife) {
   clusters_["ntp"] = {"a:3", "b:3", "c:3"};
   more_ = [read_at = now_](const std::string& member, Round& round, Samples&) {
     if (round.target.name != "ntp") return;
-    auto& reading = round.facts.clocks.emplace_back();
+    auto& reading = round.facts->clocks.emplace_back();
     reading.member = member;
     reading.asked.sent = read_at;
   };
@@ -331,7 +332,7 @@ TEST_F(Estate, ABadPathNeedsCurrentLossAndACleanPath) {
   own_host_ = "a";
   more_ = [&](const std::string& member, Round& round, Samples& samples) {
     if (!member.ends_with(":2")) return;
-    auto& train = round.facts.trains.emplace_back();
+    auto& train = round.facts->trains.emplace_back();
     train.member = member;
     train.sent = 10;
     train.received = losing.contains(member) ? 6 : 10;

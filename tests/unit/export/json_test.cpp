@@ -35,7 +35,7 @@ Round full_round() {
   round.finished = start + std::chrono::milliseconds(250);
   round.at = WallTime(std::chrono::milliseconds(1'700'000'000'125));
   constexpr auto kMax = std::numeric_limits<std::uint64_t>::max();
-  auto& facts = round.facts;
+  auto& facts = *round.facts;
   facts.claims.push_back({.member = "m1",
                           .asked = asked,
                           .claim = Claim::leader,
@@ -151,14 +151,14 @@ Round mesh_round() {
   train.received = 49;
   train.lost_forward = 1;
   train.lost_backward = 0;
-  round.facts.trains.push_back(train);
+  round.facts->trains.push_back(train);
   for (int i = 0; i < 600; ++i) {
-    round.facts.round_trips.push_back({.member = "<n1>",
-                                       .method = "stamp",
-                                       .asked = {},
-                                       .value = std::chrono::milliseconds(1),
-                                       .error = {}});
-    round.facts.round_trips.back().held = std::chrono::milliseconds(4);
+    round.facts->round_trips.push_back({.member = "<n1>",
+                                        .method = "stamp",
+                                        .asked = {},
+                                        .value = std::chrono::milliseconds(1),
+                                        .error = {}});
+    round.facts->round_trips.back().held = std::chrono::milliseconds(4);
   }
   return round;
 }
@@ -166,7 +166,7 @@ Round mesh_round() {
 TEST(RoundJson, MarksARoundBetweenTwoListings) {
   Round round;
   EXPECT_FALSE(json::parse(round_json(round)).at("facts").as_object().contains("listing_deferred"));
-  round.facts.traits.listing_deferred = true;
+  round.facts->traits.listing_deferred = true;
   EXPECT_EQ(json::parse(round_json(round)).at("facts").at("listing_deferred"), true);
 }
 

@@ -9,6 +9,7 @@
 
 #include "daemon/export/own_samples.hpp"
 #include "daemon/export/page.hpp"
+#include "daemon/model/facts.hpp"
 #include "tests/unit/export/exposition.hpp"
 
 namespace qw::exporting {
@@ -28,7 +29,7 @@ class SelfMetricsTest : public testing::Test {
     round.success = false;
     round.reason = "nobody answered";
     for (const auto* member : {"m1", "m2"}) {
-      round.facts.unanswered.push_back({.member = member, .asked = {}, .error = Error(kind, "no")});
+      round.facts->unanswered.push_back({.member = member, .asked = {}, .error = Error(kind, "no")});
     }
     return round;
   }

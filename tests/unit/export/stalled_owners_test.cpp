@@ -23,7 +23,7 @@ Round round_with_stalled_instance() {
        {std::pair("1", "stalled"), std::pair("2", "slow"), std::pair("5", "stalled")})
     rounds.say("consumer_partition_status", 1, {group, topic, {"partition", partition}, {"status", status}});
   auto round = rounds.good(0);
-  auto& billing = round.facts.groups.emplace_back();
+  auto& billing = round.facts->groups.emplace_back();
   billing.name = "billing";
   auto& orders = billing.topics.emplace_back();
   orders.topic = "orders";

@@ -44,7 +44,7 @@ class Rounds {
   Round good(int second) {
     auto round = begin(second);
     round.success = true;
-    round.facts.unanswered = std::exchange(unanswered_, {});
+    round.facts->unanswered = std::exchange(unanswered_, {});
     round.samples = samples_.take();
     return round;
   }

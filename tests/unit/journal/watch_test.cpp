@@ -498,7 +498,7 @@ TEST(Watch, WarningsStandAsLongAsTheyAreTold) {
   Watch watch;
   Rounds rounds("postgres", "orders");
   auto warned = well(rounds).good(0);
-  warned.facts.warnings = {{.member = "a:1", .text = "columns are hidden"}};
+  warned.facts->warnings = {{.member = "a:1", .text = "columns are hidden"}};
   EXPECT_THAT(words(watch.on_round(warned)), ElementsAre("began warned a:1"));
   ASSERT_EQ(watch.conditions().size(), 1U);
   EXPECT_EQ(watch.conditions()[0].severity, Severity::info) << "nothing is in trouble";
@@ -516,7 +516,7 @@ TEST(Watch, AnotherClusterAtTheSameAddressesIsToldOnce) {
       LeadershipClaim claim;
       claim.claim = Claim::leader;
       claim.tenure.lineage = cluster;
-      round.facts.claims.push_back(std::move(claim));
+      round.facts->claims.push_back(std::move(claim));
     }
     return words(watch.on_round(round));
   };

@@ -190,21 +190,21 @@ TEST_P(ClockIsSet, WhilePacketsAreUnderWayAndNoRoundTripIsWrong) {
   ASSERT_TRUE(round.success) << round.reason;
   ASSERT_GT(true_now(), set_at);
   std::uint64_t received = 0, disturbed = 0;
-  for (const auto& train : round.facts.trains) {
+  for (const auto& train : round.facts->trains) {
     received += train.received;
     disturbed += train.disturbed;
   }
   EXPECT_GE(received, 95U) << "an answer across a step is no loss";
   EXPECT_GE(disturbed, 5U) << "40 ms of packets were under way";
-  EXPECT_EQ(round.facts.round_trips.size() + disturbed, received);
-  EXPECT_GE(round.facts.round_trips.size(), 50U) << "before the step and after it";
-  for (const auto& trip : round.facts.round_trips) {
+  EXPECT_EQ(round.facts->round_trips.size() + disturbed, received);
+  EXPECT_GE(round.facts->round_trips.size(), 50U) << "before the step and after it";
+  for (const auto& trip : round.facts->round_trips) {
     EXPECT_GE(trip.value, Nanoseconds(0));
     EXPECT_LT(trip.value, qw::test::kNoHang) << "of an hour";
     EXPECT_LT(*trip.held, qw::test::kNoHang);
   }
   const double step = GetParam();
-  for (const auto& reading : round.facts.clocks) {
+  for (const auto& reading : round.facts->clocks) {
     const double from = seconds(*reading.remote_sent - reading.local_received);
     const double to = seconds(reading.remote + reading.resolution - reading.local_sent);
     const bool before = from <= 0 && to >= 0, after = from <= -step && to >= -step;

@@ -111,7 +111,7 @@ TEST_F(TargetTest, ARoundSaysWhenItWasAndWhatWasFound) {
   EXPECT_EQ(round.started, start);
   EXPECT_EQ(round.finished, start + milliseconds(1));
   EXPECT_EQ(round.at, WallTime(seconds(1'700'000'100)));
-  EXPECT_EQ(round.facts.claims.size(), 2U);
+  EXPECT_EQ(round.facts->claims.size(), 2U);
   EXPECT_EQ(lines(round).front(), "quorumwatch_probe_success{system=\"redis\",target=\"sessions\"} 1");
   EXPECT_THAT(lines(round),
               testing::Contains("quorumwatch_test_alarms{alarm=\"nospace\",member=\"a\",system=\"redis\","
@@ -242,7 +242,7 @@ TEST_F(TargetTest, WhenNoMemberAnsweredOnlyReachabilityIsExported) {
   EXPECT_EQ(value(round, "quorumwatch_member_probes_total"), 3);
   EXPECT_EQ(value(round, "quorumwatch_member_probe_failures_total", "reason", "refused"), 3);
   EXPECT_EQ(round.samples.size(), 1U + 3 * 3);
-  EXPECT_EQ(round.facts.unanswered.size(), 3U);
+  EXPECT_EQ(round.facts->unanswered.size(), 3U);
 }
 
 TEST_F(TargetTest, AReasonStaysShortHoweverManyMembersAreSilent) {
@@ -332,7 +332,7 @@ TEST_F(TargetTest, TwoClaimsAreLookedAtAgainOneMemberAtATimeWithTheWholeDeadline
     EXPECT_EQ(script.asked[i].only.size(), 1U);
     EXPECT_EQ(script.asked[i].deadline, start + seconds(1));
   }
-  EXPECT_EQ(round.facts.claims.size(), 1 + script.asked.size()) << "the facts of all looks are kept";
+  EXPECT_EQ(round.facts->claims.size(), 1 + script.asked.size()) << "the facts of all looks are kept";
 }
 
 TEST_F(TargetTest, NoSecondLookWhenTheTimeIsUp) {
@@ -351,7 +351,7 @@ TEST_F(TargetTest, ASecondLookThatFailsTakesNothingAway) {
   script.answers.push_back(fail(ErrorKind::internal, "no sockets"));
   const auto round = measure();
   EXPECT_TRUE(round.success);
-  EXPECT_EQ(round.facts.claims.size(), 2U);
+  EXPECT_EQ(round.facts->claims.size(), 2U);
 }
 
 TEST_F(TargetTest, AReadingThatComesTwiceIsOneSample) {
@@ -441,8 +441,8 @@ TEST_F(GapTest, TheLimitOfASignalIsAGapButNoRecordedFact) {
   script.answers.push_back(facts);
   const auto round = measure();
   EXPECT_EQ(value(round, kIncomplete, "reason", "limit"), 1);
-  ASSERT_EQ(round.facts.warnings.size(), 2U);
-  EXPECT_THAT(round.facts.warnings[1].text, HasSubstr("raise 'series_limit'"));
+  ASSERT_EQ(round.facts->warnings.size(), 2U);
+  EXPECT_THAT(round.facts->warnings[1].text, HasSubstr("raise 'series_limit'"));
   EXPECT_EQ(round.looks.at(0).until[13], 1U) << "a replay applies its own limits";
 }
 

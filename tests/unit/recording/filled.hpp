@@ -69,7 +69,7 @@ inline Round filled_round() {
   round.at = WallTime(std::chrono::seconds(1'795'000'000));
   round.new_members = true;
   Filler filler;
-  fields(filler, round.facts.traits);
+  fields(filler, round.facts->traits);
   for (int look = 0; look < 2; ++look) {
     const auto add = [&]<class T>(std::vector<T>& list) {
       if constexpr (std::same_as<T, Unanswered>) {
@@ -79,10 +79,10 @@ inline Round filled_round() {
       }
       fields(filler, list.back());
     };
-    std::apply([&](auto... list) { (add(round.facts.*list), ...); }, kFactLists);
+    std::apply([&](auto... list) { (add((*round.facts).*list), ...); }, kFactLists);
     Look& made = round.looks.emplace_back();
     fields(filler, made);
-    std::apply([&](auto... list) { made.until = {(round.facts.*list).size()...}; }, kFactLists);
+    std::apply([&](auto... list) { made.until = {((*round.facts).*list).size()...}; }, kFactLists);
   }
   return round;
 }

@@ -63,14 +63,14 @@ TEST(Recording, EveryFieldOfEveryFactIsReadAgain) {
 TEST(Recording, AFactOfDefaultsAloneIsShort) {
   Round round;
   round.looks.emplace_back();
-  round.facts.claims.emplace_back();
-  round.facts.groups.emplace_back();
+  round.facts->claims.emplace_back();
+  round.facts->groups.emplace_back();
   round.looks[0].until = {1, 0, 0, 1};
   const auto text = write_one(round);
   EXPECT_THAT(text, HasSubstr("\nclaim asked=0+0\n"));
   const auto again = read_text(text);
   ASSERT_EQ(again.all.size(), 1U);
-  EXPECT_TRUE(again.all[0].round.facts.claims.at(0).votes);
+  EXPECT_TRUE(again.all[0].round.facts->claims.at(0).votes);
   EXPECT_EQ(write_one(again.all[0].round), text);
 }
 
@@ -166,14 +166,14 @@ TEST(Recording, ARoundWithoutEndTakesNoMoreMemory) {
   for (std::size_t i = 0; i < Reader::kMostFacts + 3; ++i) text += "warning\n";
   const auto again = read_text(text);
   ASSERT_EQ(again.all.size(), 1U);
-  EXPECT_EQ(again.all[0].round.facts.warnings.size(), Reader::kMostFacts);
+  EXPECT_EQ(again.all[0].round.facts->warnings.size(), Reader::kMostFacts);
   EXPECT_EQ(again.outcome.skipped, 3U);
 }
 
 TEST(Renamer, LeavesNoNameAndKeepsWhoIsWho) {
   auto round = filled_round();
-  round.facts.claims[0].member = round.facts.claims[1].follows.emplace("db-1.example.org:5432");
-  round.facts.unanswered[0].error = Error(ErrorKind::refused, "db-1.example.org: no entry for user bob");
+  round.facts->claims[0].member = round.facts->claims[1].follows.emplace("db-1.example.org:5432");
+  round.facts->unanswered[0].error = Error(ErrorKind::refused, "db-1.example.org: no entry for user bob");
   Renamer renamer;
   renamer.rename(round);
   const auto text = write_one(round);
@@ -189,11 +189,11 @@ TEST(Renamer, LeavesNoNameAndKeepsWhoIsWho) {
       EXPECT_EQ(line.find(name), std::string::npos) << line;
     }
   }
-  EXPECT_EQ(round.facts.claims[0].member, *round.facts.claims[1].follows);
-  EXPECT_EQ(round.facts.claims[0].member.substr(0, 7), "member-");
-  EXPECT_EQ(round.facts.readings[0].labels[1].second, "x y") << "rules ask for kinds";
-  EXPECT_EQ(round.facts.warnings[0].part, filled_round().facts.warnings[0].part);
-  EXPECT_NE(round.facts.claims[0].member, round.facts.claims[1].member);
+  EXPECT_EQ(round.facts->claims[0].member, *round.facts->claims[1].follows);
+  EXPECT_EQ(round.facts->claims[0].member.substr(0, 7), "member-");
+  EXPECT_EQ(round.facts->readings[0].labels[1].second, "x y") << "rules ask for kinds";
+  EXPECT_EQ(round.facts->warnings[0].part, filled_round().facts->warnings[0].part);
+  EXPECT_NE(round.facts->claims[0].member, round.facts->claims[1].member);
 }
 
 }  // namespace

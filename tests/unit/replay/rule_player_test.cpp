@@ -38,7 +38,7 @@ class Played {
       round->success = true;
       round->samples = samples_.take();
       if (member_fails) {
-        round->facts.unanswered.push_back(
+        round->facts->unanswered.push_back(
             {.member = "m", .asked = {}, .error = Error(ErrorKind::timeout, "timed out")});
       }
       player_.hear(round);

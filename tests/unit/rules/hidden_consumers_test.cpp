@@ -20,13 +20,13 @@ AlertState after_round(const std::vector<Warning>& warnings, std::string_view me
   Round round;
   round.number = 2;
   round.success = true;
-  round.facts.warnings = warnings;
+  round.facts->warnings = warnings;
   Samples samples(id.system, id.name);
   if (!measured.empty()) {
     samples.add(kBacklogSize, 0, {{.name = "topic", .value = measured}});
-    round.facts.backlogs.emplace_back();
+    round.facts->backlogs.emplace_back();
   }
-  if (!down.empty()) round.facts.backlogs.push_back({.topic = down, .state = QueueState::down});
+  if (!down.empty()) round.facts->backlogs.push_back({.topic = down, .state = QueueState::down});
   round.samples = samples.take();
   SeenTarget seen;
   seen.hear(round, 0);

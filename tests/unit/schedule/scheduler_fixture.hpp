@@ -121,7 +121,7 @@ class SchedulerTest : public ::testing::Test {
   /// The same target whose probe is now called `probe`.
   Entry with_members(Entry of, std::uint64_t members, std::string probe) {
     of.members_fingerprint = members;
-    of.make_probe = [this, probe]() -> Result<std::unique_ptr<probes::Probe>> {
+    of.make_probe = [this, probe](const probes::ProbeMemory&) -> Result<std::unique_ptr<probes::Probe>> {
       if (probe.empty()) return fail(ErrorKind::config, "no such file: x.pem");
       ++made[probe];
       return std::make_unique<FakeProbe>(seen, probe, Behaviour::answers, Nanoseconds{});

@@ -60,7 +60,7 @@ TEST_F(ClusterViewsTest, ANodeThatRespondsIsCutOffAndOneThatDoesNotIsDown) {
   EXPECT_EQ(seen_("members_unseen", "member", "a"), 1);
   EXPECT_EQ(seen_("members_unseen", "member", "b"), 0);
   EXPECT_EQ(seen_("members_down"), 2);
-  EXPECT_THAT(seen_.last().facts.readings, ::testing::Contains(::testing::Field(&Reading::detail, "b")));
+  EXPECT_THAT(seen_.last().facts->readings, ::testing::Contains(::testing::Field(&Reading::detail, "b")));
   EXPECT_EQ(split(), std::nullopt);
   EXPECT_EQ(tolerated(), std::nullopt);
 }

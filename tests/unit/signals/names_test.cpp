@@ -171,7 +171,7 @@ TEST_F(DnsServers, TheSerialShowsWhichAuthoritativeServerIsStale) {
   EXPECT_EQ(behind("p"), 0);
   EXPECT_EQ(behind("zone2"), 60);
   EXPECT_EQ(behind("r"), 60);
-  EXPECT_THAT(seen_.last().facts.readings, Contains(Field(&Reading::detail, HasSubstr("and zone1 has 3"))));
+  EXPECT_THAT(seen_.last().facts->readings, Contains(Field(&Reading::detail, HasSubstr("and zone1 has 3"))));
 }
 
 TEST_F(DnsServers, EqualSerialsBlameNeitherServer) {

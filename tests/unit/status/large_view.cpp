@@ -56,7 +56,7 @@ View large_view() {
         maker.add(kConsumerLag, p, {{"consumer_group", member}, {"topic", fmt::format("t{}", p)}});
       }
     }
-    maker.round.facts.unanswered.push_back(
+    maker.round.facts->unanswered.push_back(
         {.member = "m", .asked = {}, .error = Error(ErrorKind::timeout, "no answer within 2s")});
     rounds.push_back(maker.build());
     Condition condition;

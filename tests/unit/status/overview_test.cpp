@@ -25,7 +25,7 @@ RoundPtr cluster(const TargetId& id, std::string_view silent_hosts = "") {
     const bool silent = silent_hosts.contains(host);
     out.add(kUp, silent ? 0 : 1, {{"member", member}});
     if (silent) {
-      out.round.facts.unanswered.push_back(
+      out.round.facts->unanswered.push_back(
           {.member = member, .asked = {}, .error = Error(ErrorKind::timeout, "timeout")});
     } else {
       out.add(kLeads, host == "b" ? 1 : 0, {{"member", member}});

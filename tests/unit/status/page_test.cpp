@@ -176,7 +176,7 @@ TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
 
 TEST(WrongNow, SaysWhatAPersonShouldPutRightAndGivesNoAllClear) {
   Maker postgres("postgres", "orders");
-  postgres.round.facts.warnings = {{.member = "a:1", .text = "columns are hidden"}};
+  postgres.round.facts->warnings = {{.member = "a:1", .text = "columns are hidden"}};
   const auto view = view_of({etcd(), postgres.make()});
   const auto text = text_of(section(view, "part-wrong"));
   EXPECT_HAS(text, "No faults detected, but some warnings need attention.");
@@ -435,7 +435,7 @@ TEST(TargetList, FailingOnesStandFirstWithTheReason) {
   down.round.success = false;
   down.round.reason = "redis down: nobody answered";
   Maker part("etcd", "part");
-  part.round.facts.unanswered.push_back(
+  part.round.facts->unanswered.push_back(
       {.member = "m3", .asked = {}, .error = Error(ErrorKind::timeout, "no answer within 2s")});
   const auto text = text_of(section(view_of({part.make(), down.make()}), "part-targets"));
   EXPECT_HAS(text, "all probes failredis down: nobody answered");
@@ -483,7 +483,7 @@ TEST(TargetPage, ShowsItsFactsSamplesAndItsOwnTimeline) {
   claim.member = "m1";
   claim.claim = Claim::leader;
   claim.tenure.epoch = 18446744073709551615ULL;
-  maker.round.facts.claims.push_back(claim);
+  maker.round.facts->claims.push_back(claim);
   const auto round = maker.make();
   auto view = view_of({round});
   auto events = std::make_shared<std::vector<Event>>();
@@ -503,7 +503,7 @@ TEST(TargetPage, ShowsItsFactsSamplesAndItsOwnTimeline) {
   EXPECT_HAS(section(view, "part-targets"), "href=\"target/etcd/a%2Fb%20c\"");
   EXPECT_FALSE(text.contains("were not listed"));
   auto deferred = *round;
-  deferred.facts.traits.listing_deferred = true;
+  deferred.facts->traits.listing_deferred = true;
   EXPECT_HAS(text_of(target_page(view, deferred)), "Queues and consumer groups were not listed");
 }
 
@@ -530,12 +530,12 @@ TEST(StatusPage, SaysWhoAsksWhatOneDaemonAtATimeAsks) {
 View hostile_view(const std::string& bad) {
   Maker maker("etcd", bad);
   maker.round.reason = bad;
-  maker.round.facts.unanswered.push_back(
+  maker.round.facts->unanswered.push_back(
       {.member = bad, .asked = {}, .error = Error(ErrorKind::protocol, bad)});
   LeadershipClaim claim;
   claim.member = bad;
   claim.follows = bad;
-  maker.round.facts.claims.push_back(claim);
+  maker.round.facts->claims.push_back(claim);
   const Samples::Label member{"member", bad};
   maker.samples.add(kLeaders, 2);
   maker.samples.add(kClaim, 1, {member});

@@ -82,7 +82,7 @@ class TextCluster {
   /// All of the last round, in one text.
   std::string warnings() const {
     std::string out;
-    for (const auto& warning : round_.facts.warnings) out += warning.text + "\n";
+    for (const auto& warning : round_.facts->warnings) out += warning.text + "\n";
     return out;
   }
   /// Every other target has just found this.
@@ -131,7 +131,10 @@ class TextCluster {
     auto loaded = config::load_text(text, "test.yml", std::span(&table, 1));
     if (!loaded.problems.empty()) throw std::runtime_error(loaded.problems.front().print());
     auto probe = std::any_cast<ProbeMaker>(loaded.config.targets.at(0).plan)(
-        {.net = net_, .clock = clock_, .last_round = [this](const TargetId&) { return other_; }});
+        {.net = net_,
+         .clock = clock_,
+         .last_round = [this](const TargetId&) { return other_; },
+         .memory = memory_});
     if (!probe) throw std::runtime_error(probe.error().message());
     return std::move(*probe);
   }
@@ -146,6 +149,7 @@ class TextCluster {
 
   const ProbeKind& kind_;
   std::vector<Words> words_;
+  ProbeMemory memory_ = ProbeMemory::for_new_target();
   asio::io_context io_{1};
   SystemClock clock_;
   net::Resolver resolver_{io_.get_executor(), {}};

@@ -84,7 +84,7 @@ class Large : public ::testing::Test {
   }
   std::string warnings() const {
     std::string out;
-    for (const auto& warning : round_.facts.warnings) out += warning.text + "\n";
+    for (const auto& warning : round_.facts->warnings) out += warning.text + "\n";
     return out;
   }
 
@@ -182,7 +182,7 @@ TEST_F(LargeRabbitmq, AStoppedNodeLowersTheQuorumAtOnceAndRenewsTheList) {
   next_round(5s, 8s);
   EXPECT_EQ(seen("quorum_failures_tolerated", "scope", "q7"), 0);
   EXPECT_FALSE(seen("leader_absent_seconds", "scope", "q7")) << "it may have a new leader";
-  for (int i = 0; i < 1000 && round_.facts.traits.listing_deferred; ++i) next_round(0s);
+  for (int i = 0; i < 1000 && round_.facts->traits.listing_deferred; ++i) next_round(0s);
   EXPECT_EQ(seen("leader_claim", "member", "c"), 120);
   EXPECT_EQ(seen("leader_absent_seconds"), 0);
 }
@@ -210,7 +210,7 @@ TEST_F(LargeRabbitmq, NoRoundDefersToAListThatACanceledRoundDropped) {
   cancel_round_at("/status");
   status_hangs_ = false;
   next_round();
-  EXPECT_FALSE(round_.facts.traits.listing_deferred);
+  EXPECT_FALSE(round_.facts->traits.listing_deferred);
   EXPECT_EQ(seen("target_incomplete", "reason", "timeout"), 1);
 }
 
@@ -233,7 +233,7 @@ TEST_F(LargeRabbitmq, TheLastOfManyQueuesIsSeenToLoseItsLeader) {
   watch("rabbitmq", "username: u");
   EXPECT_EQ(seen("leaders", "scope", "q1199"), 0);
   EXPECT_EQ(seen("scopes"), 1200);
-  EXPECT_EQ(round_.facts.claims.size(), 3 * 400U);
+  EXPECT_EQ(round_.facts->claims.size(), 3 * 400U);
 }
 
 TEST_F(LargeRabbitmq, BeyondTheLimitTheWarningNamesItAndTheRemedy) {

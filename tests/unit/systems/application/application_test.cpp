@@ -138,7 +138,7 @@ TEST(Application, ALoadBalancerIsNamedAndOneInstanceIsNeverTwoLeaders) {
     jobs.member(1) = words;
     jobs.look_again();
   }
-  EXPECT_THAT(jobs.round().facts.unanswered.at(0).error.message(),
+  EXPECT_THAT(jobs.round().facts->unanswered.at(0).error.message(),
               HasSubstr("list each instance's own address"));
 }
 
@@ -149,7 +149,7 @@ TEST(Application, AStarInALabelMakesScopes) {
       "leader: {metric: up, labels: {name: '*'}}, epoch: term, silent_standbys: true");
   EXPECT_EQ(two.value("quorumwatch_leader_epoch", "scope", "a\"},"), 7);
   EXPECT_EQ(two.value("quorumwatch_leaders", "scope", "b"), 0);
-  EXPECT_TRUE(two.round().facts.unanswered.empty());
+  EXPECT_TRUE(two.round().facts->unanswered.empty());
   EXPECT_THAT(TextCluster(kApplication, {page("up{a=\"1\"} 1\nup{a=\"2\"} 0\n")}, "leader: {metric: up}")
                   .round()
                   .reason,

@@ -62,7 +62,7 @@ TEST(Consul, OneLeadsByItsTermAndTheOthersFollowItByAnAddressThatNobodyConfigure
   EXPECT_EQ(three.value("quorumwatch_leader_epoch"), 2);
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
   EXPECT_EQ(three.value("quorumwatch_replication_lag_entries"), 0);
-  for (const auto& claim : three.round().facts.claims) {
+  for (const auto& claim : three.round().facts->claims) {
     if (claim.claim == Claim::not_leader) {
       EXPECT_EQ(claim.follows, three.name(0));
     }
@@ -78,7 +78,7 @@ TEST(Consul, AServerThatComesBackAtANewAddressIsTheSame) {
   three.look_again();
   EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_elections_total"), 0);
-  EXPECT_EQ(three.round().facts.claims[1].follows, three.name(0));
+  EXPECT_EQ(three.round().facts->claims[1].follows, three.name(0));
 }
 
 std::string with(std::string text, std::string_view from, std::string_view to) {
@@ -166,7 +166,7 @@ TEST(Consul, SaysWhyItGetsNoAnswer) {
   EXPECT_FALSE(two.round().success);
   EXPECT_THAT(two.round().reason, HasSubstr("this is a client agent, not a server"));
   EXPECT_THAT(two.round().reason, HasSubstr("Permission denied: token lacks permission 'agent:read'"));
-  EXPECT_TRUE(two.round().facts.claims.empty());
+  EXPECT_TRUE(two.round().facts->claims.empty());
 }
 
 TEST(Consul, WithoutTheListOfServersThoseThatAreConfiguredVote) {
@@ -217,8 +217,8 @@ TEST(Consul, HashesTheValueOfALock) {
   words["GET /v1/kv/leader HTTP/1.1"] =
       http(R"([{"Session":"0f","Value":"cGcw","LockIndex":4,"CreateIndex":9}])");
   const TextCluster one(kConsul, {words}, "locks: leader");
-  ASSERT_EQ(one.round().facts.grants.size(), 1U);
-  EXPECT_EQ(one.round().facts.grants[0].value_hash, std::to_string(stable_hash("pg0")));
+  ASSERT_EQ(one.round().facts->grants.size(), 1U);
+  EXPECT_EQ(one.round().facts->grants[0].value_hash, std::to_string(stable_hash("pg0")));
 }
 
 TEST(Consul, ASemaphoreIsHeldWhileTheSessionOfAHolderLives) {

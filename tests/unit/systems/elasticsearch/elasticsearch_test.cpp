@@ -113,7 +113,7 @@ TEST(Elasticsearch, AHealthyCluster) {
   EXPECT_EQ(cluster.value("quorumwatch_alarm_active"), 0);
   EXPECT_EQ(cluster.value("quorumwatch_shards_leaderless"), 0);
   EXPECT_EQ(cluster.value("quorumwatch_leader_absent_limit_seconds"), 80);
-  EXPECT_EQ(cluster.round().facts.clocks.at(0).remote.time_since_epoch(),
+  EXPECT_EQ(cluster.round().facts->clocks.at(0).remote.time_since_epoch(),
             std::chrono::milliseconds(1798291615300));
   EXPECT_EQ(cluster.warnings(), "");
 }
@@ -252,7 +252,7 @@ TEST(Elasticsearch, ALoadBalancerIsNoNode) {
   change(one, {node({.id = 'a'})});
   EXPECT_THAT(one.warnings(), HasSubstr("load balancer"));
   EXPECT_FALSE(one.value(kClaim));
-  EXPECT_TRUE(one.round().facts.clocks.empty());
+  EXPECT_TRUE(one.round().facts->clocks.empty());
   EXPECT_EQ(one.value(kAbsent), 0);
   EXPECT_EQ(one.value("quorumwatch_quorum_members"), 3);
   EXPECT_FALSE(one.value(kTolerated));  // No voter is probed.
@@ -312,7 +312,7 @@ TEST(Elasticsearch, AReplicaShardIsComparedWithItsPrimary) {
 
   members[1][get(es::kStatePath)] = node({.master = 0}).at(get(es::kStatePath));
   const TextCluster deposed(kElasticsearch, members);
-  EXPECT_TRUE(deposed.round().facts.shard_replicas.empty());
+  EXPECT_TRUE(deposed.round().facts->shard_replicas.empty());
 }
 
 TEST(Elasticsearch, AFailedOptionalRequestIsAGapAndHidesNothingElse) {
@@ -338,8 +338,8 @@ TEST(Elasticsearch, ABadReplyCostsOnlyItsMember) {
     auto members = healthy();
     members[2][get(es::kStatePath)] = reply;
     const TextCluster cluster(kElasticsearch, members);
-    ASSERT_EQ(cluster.round().facts.unanswered.size(), 1U) << message;
-    EXPECT_THAT(cluster.round().facts.unanswered[0].error.message(), HasSubstr(message));
+    ASSERT_EQ(cluster.round().facts->unanswered.size(), 1U) << message;
+    EXPECT_THAT(cluster.round().facts->unanswered[0].error.message(), HasSubstr(message));
     EXPECT_EQ(cluster.value("quorumwatch_leaders"), 1);
     EXPECT_EQ(of_member(cluster, kLink, 1), 1);
   }

@@ -97,18 +97,18 @@ TEST_F(KafkaRound, ThousandsOfGroupsAreListedLessOftenThanThePartitions) {
                     .value(),
                 clock);
   const auto listed = run(target.measure(clock.steady() + 10min));
-  EXPECT_EQ(listed.facts.groups.size(), 2000U);
+  EXPECT_EQ(listed.facts->groups.size(), 2000U);
   // As if the next round came at once.
   clock.ahead = listed.started - clock.steady();
   const auto deferred = run(target.measure(clock.steady() + 10min));
-  EXPECT_TRUE(deferred.facts.traits.listing_deferred);
+  EXPECT_TRUE(deferred.facts->traits.listing_deferred);
   EXPECT_EQ(broker(1).count(Api::list_groups), 1U);
   EXPECT_EQ(value(deferred, "quorumwatch_kafka_partitions"), 12'001);
   EXPECT_GT(value(listed, "quorumwatch_consumer_lag_messages"), 0);
   EXPECT_EQ(value(deferred, "quorumwatch_consumer_lag_messages"),
             value(listed, "quorumwatch_consumer_lag_messages"));
   clock.ahead = 2h;
-  EXPECT_EQ(run(target.measure(clock.steady() + 10min)).facts.groups.size(), 2000U);
+  EXPECT_EQ(run(target.measure(clock.steady() + 10min)).facts->groups.size(), 2000U);
 }
 
 TEST_F(KafkaRound, LeavesOutTopicsThatNoGroupReads) {

@@ -27,7 +27,7 @@ TEST(Kubernetes, ReadsALeaseThroughItsRelease) {
       "leases: jobs/one");
   EXPECT_EQ(api.value("quorumwatch_lock_holder", "holder", "a_12"), 1);
   EXPECT_EQ(api.value("quorumwatch_lock_ttl_seconds", "scope", "jobs/one"), 60);
-  EXPECT_TRUE(api.round().facts.grants.at(0).handing_over);
+  EXPECT_TRUE(api.round().facts->grants.at(0).handing_over);
   api.member(0) = with_lease(R"("holderIdentity":"","renewTime":null,"leaseTransitions":3)");
   api.look_again();
   EXPECT_EQ(api.value("quorumwatch_lock_held"), 0);

@@ -370,13 +370,13 @@ TEST_F(MysqlServers, TheVerdictsInARecordingAreReplaced) {
   add("a", true);
   add("b", true, "a:1-9", "a");
   look();
-  auto recorded = seen_.last().facts;
+  auto recorded = *seen_.last().facts;
   for (auto& claim : recorded.claims) claim.claim = Claim::leader;
   Judged again;
   again.round(recorded);
   EXPECT_EQ(again("leader_claim", "member", "b"), 0);
-  EXPECT_EQ(again.last().facts.claims.size(), 2U);
-  EXPECT_EQ(again.last().facts.readings.size(), recorded.readings.size());
+  EXPECT_EQ(again.last().facts->claims.size(), 2U);
+  EXPECT_EQ(again.last().facts->readings.size(), recorded.readings.size());
 }
 
 TEST(MysqlChannel, TheReasonLeavesTheStatementOut) {

@@ -37,7 +37,7 @@ TEST(Nats, TheTermIsExactWhateverTheSystemAccountIsCalled) {
   auto server = nats_server("a", kLedByA);
   server["GET /raftz HTTP/1.1"] =
       http(R"({"AABC":{"_meta_":{"state":"LEADER","term":1191202101440508490}}})");
-  EXPECT_EQ(TextCluster(kNats, {server}).round().facts.claims.at(0).tenure.epoch, 1191202101440508490U);
+  EXPECT_EQ(TextCluster(kNats, {server}).round().facts->claims.at(0).tenure.epoch, 1191202101440508490U);
 }
 
 TEST(Nats, ALeafDomainHasALeaderOfItsOwn) {
@@ -108,7 +108,7 @@ TEST(Nats, AConsumerWhoseOnlyServerDiesIsDown) {
                                R"({"name":"S","consumer_detail":[{"name":"c","cluster":{"leader":"b"}}]})")});
   two.member(1).clear();
   two.look_again();
-  EXPECT_EQ(two.round().facts.backlogs.at(0).state, QueueState::unmeasured) << "only the daemon misses it";
+  EXPECT_EQ(two.round().facts->backlogs.at(0).state, QueueState::unmeasured) << "only the daemon misses it";
   two.member(0) =
       nats_server("a", R"("leader":"a","replicas":[{"name":"b","offline":true}])", R"({"name":"S"})");
   two.look_again();

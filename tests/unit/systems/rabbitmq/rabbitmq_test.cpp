@@ -119,7 +119,7 @@ TEST(Rabbitmq, CountersAreUnknownIfNoDeliveryWasCounted) {
       {broker(quorum_queue(
           R"("messages":9,"messages_ready":4,"messages_unacknowledged":5,"messages_details":{})"))},
       kUser);
-  EXPECT_EQ(one.round().facts.backlogs.at(0).done, std::nullopt);
+  EXPECT_EQ(one.round().facts->backlogs.at(0).done, std::nullopt);
 }
 
 /// Queues that are each bound to an exchange of the same name.

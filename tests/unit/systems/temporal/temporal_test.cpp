@@ -64,7 +64,7 @@ TEST(Temporal, TasksOfCancelledWorkflowsAreNoBacklog) {
            std::string(R"("stats":{"approximateBacklogCount":"800","approximateBacklogAge":"900.5s"})"))},
       kJobs);
   EXPECT_EQ(two.value("quorumwatch_consumer_lag_messages"), 0);
-  EXPECT_EQ(two.round().facts.unanswered.size(), 1U);
+  EXPECT_EQ(two.round().facts->unanswered.size(), 1U);
 }
 
 /// The only running workflow has this activity on the task queue `jobs`, whose activity count is `stats`.

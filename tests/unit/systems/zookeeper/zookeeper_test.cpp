@@ -118,7 +118,7 @@ TEST(Zookeeper, ObserversDoNotVote) {
   five.member(3) = five.member(4) = {};
   five.look_again();
   EXPECT_EQ(five.value("quorumwatch_quorum_failures_tolerated"), 1);
-  EXPECT_EQ(five.round().facts.unanswered.size(), 2U);
+  EXPECT_EQ(five.round().facts->unanswered.size(), 2U);
 }
 
 TEST(Zookeeper, AnObserverThatIsReplacedTakesNoVoteAway) {

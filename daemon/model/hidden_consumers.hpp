@@ -5,7 +5,7 @@
 #include "daemon/model/labels.hpp"
 #include "daemon/model/round.hpp"
 
-namespace qw::rules {
+namespace qw {
 
 /// The consumer groups and queues that a probe round could not measure although the target answered. Their
 /// alerts keep their state.
@@ -24,4 +24,4 @@ class HiddenConsumers {
   bool hides_others_ = false;            ///< consumers that were not reported may exist too
 };
 
-}  // namespace qw::rules
+}  // namespace qw

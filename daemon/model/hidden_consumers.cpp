@@ -1,11 +1,11 @@
-#include "daemon/rules/hidden_consumers.hpp"
+#include "daemon/model/hidden_consumers.hpp"
 
 #include <algorithm>
 
 #include "daemon/model/consumer_gaps.hpp"
 #include "daemon/model/metric_names.hpp"
 
-namespace qw::rules {
+namespace qw {
 namespace {
 
 std::size_t consumer_hash(std::string_view group, std::string_view topic) {
@@ -17,13 +17,13 @@ std::size_t consumer_hash(std::string_view group, std::string_view topic) {
 
 std::shared_ptr<const HiddenConsumers> HiddenConsumers::of(const Round& round) {
   auto out = std::make_shared<HiddenConsumers>();
-  for (const auto& backlog : round.facts.backlogs) {
+  for (const auto& backlog : round.facts->backlogs) {
     if (backlog.state == QueueState::down || backlog.state == QueueState::unmeasured)
       out->unmeasured_.push_back(consumer_hash(backlog.group, backlog.topic));
   }
   std::ranges::sort(out->unmeasured_);
   ConsumerGaps gaps;
-  gaps.add(round.facts);
+  gaps.add(*round.facts);
   out->hides_others_ = gaps.hide_consumers();
   if (!out->hides_others_) return out->unmeasured_.empty() ? nullptr : out;
 
@@ -43,4 +43,4 @@ bool HiddenConsumers::contains(const Labels& labels) const {
                        : std::ranges::binary_search(unmeasured_, hash);
 }
 
-}  // namespace qw::rules
+}  // namespace qw
