@@ -4,3 +4,5 @@
 #include "daemon/model/facts.hpp"  // BAD
 #include <boost/asio/awaitable.hpp>  // BAD
 #include <yaml-cpp/yaml.h>  // BAD
+#include <boost/json.hpp>
+#include <boost/url/encode.hpp>

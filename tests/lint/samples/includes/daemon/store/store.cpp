@@ -3,3 +3,4 @@
 #include "probes/signals/leadership.hpp"  // BAD
 #include "daemon/app/app.hpp"  // BAD
 #include "store.hpp"  // BAD
+#include "daemon/model/warnings.hpp"  // BAD

@@ -1,0 +1,1 @@
+#include "daemon/model/metric_names.hpp"

@@ -1,0 +1,2 @@
+#include "daemon/model/facts.hpp"
+#include "daemon/model/gaps.hpp"

@@ -1,0 +1,2 @@
+#include "daemon/model/round.hpp"
+#include "daemon/model/facts.hpp"  // BAD

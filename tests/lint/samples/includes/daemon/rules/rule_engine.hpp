@@ -1,0 +1,3 @@
+#include "daemon/model/round.hpp"
+#include "daemon/model/gaps.hpp"  // BAD
+#include <boost/url.hpp>  // BAD
