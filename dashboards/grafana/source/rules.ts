@@ -11,6 +11,9 @@ export interface Rule {
   summary: string;
 }
 
+/** Returns the rule with this name, and throws if there is none. */
+export type Find = (name: string) => Rule;
+
 const SEVERITY_COLOURS: Record<string, string> = { critical: "red", warning: "orange", info: "blue" };
 const GRAVITY = ["blue", "orange", "red"];
 

@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { type Word, bars, lines, stat, states } from "../panels";
 import { happened, of, stateOf, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const STATES = ["proved_in_sync", "cannot_prove", "proved_skewed"];
 const STATE_WORDS: Word[] = [[0, "in sync", "green"], [1, "unverified", "text"], [2, "SKEWED", "red"]];

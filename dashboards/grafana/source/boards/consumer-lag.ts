@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { type Word, bars, lines, stat, states } from "../panels";
 import { happened, happenedInAll, least, of, stateOf, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const HERE = 'consumer_group=~"$consumer_group"';
 const BY = ["consumer_group", "topic"];

@@ -1,7 +1,7 @@
 import type { Board } from "../board";
 import { lines } from "../panels";
 import { least, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 export const databases = (rule: Find): Board => ({
   name: "databases",

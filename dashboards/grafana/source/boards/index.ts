@@ -1,6 +1,6 @@
 // Every dashboard, in the order of the design.
 import type { Board } from "../board";
-import type { Rule } from "../rules";
+import type { Find, Rule } from "../rules";
 import { clockSkew } from "./clock-skew";
 import { consumerLag } from "./consumer-lag";
 import { leaderElections } from "./leader-elections";
@@ -13,9 +13,6 @@ import { replicationLag } from "./replication-lag";
 import { roundTrip } from "./round-trip";
 import { self } from "./self";
 import { splitBrain } from "./split-brain";
-
-/** The rule of this name; a name that no rule has is a mistake. */
-export type Find = (name: string) => Rule;
 
 export function boards(rules: Map<string, Rule>): Board[] {
   const find: Find = (name) => {

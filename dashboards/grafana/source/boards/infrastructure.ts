@@ -1,7 +1,7 @@
 import type { Board } from "../board";
 import { lines } from "../panels";
 import { happened, least, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 export const infrastructure = (rule: Find): Board => ({
   name: "infrastructure",

@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { type Word, bars, lines, stat, states, table } from "../panels";
 import { happened, happenedInAll, least, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const CLAIMS: Word[] = [[0, "no", "text"], [1, "leader", "green"]];
 const TARGET = "{{system}} {{target}} {{scope}}";

@@ -1,7 +1,7 @@
 import type { Board } from "../board";
 import { lines, table } from "../panels";
 import { happened, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const MEMBER = "{{target}} {{scope}} {{member}}";
 

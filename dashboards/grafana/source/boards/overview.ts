@@ -1,7 +1,7 @@
 import type { Board } from "../board";
 import { NO_YES, bars, grid, lines, link, matrix, stat, table, verdict } from "../panels";
 import { ALERT_LABELS, CHOSEN, FIRING, happened, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const MEMBERS_UP = `min by (host, system, target) (${of("quorumwatch_member_up", 'host!=""')})`;
 

@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { type Word, lines, stat, states } from "../panels";
 import { least, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const LINK: Word[] = [[0, "DOWN", "red"], [1, "up", "green"]];
 const HERE = 'member=~"$member"';

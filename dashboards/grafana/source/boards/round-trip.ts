@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { type Word, bars, heatmap, lines, matrix, states } from "../panels";
 import { CHOSEN, happened, least, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const HERE = 'member=~"$member",method=~"$method"';
 const WAY = "{{instance}} to {{member}} {{method}}";

@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { type Word, bars, lines, stat, states, table, verdict } from "../panels";
 import { daemons, happened, least, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const LOADED: Word[] = [[0, "NOT LOADED", "orange"], [1, "loaded", "green"]];
 const ANSWERS: Word[] = [[0, "DOWN", "red"], [1, "up", "green"]];

@@ -1,7 +1,7 @@
 import type { Board } from "../board";
 import { NO_YES, type Word, bars, lines, stat, states, verdict } from "../panels";
 import { happened, happenedInAll, of, worst } from "../query";
-import type { Find } from "./index";
+import type { Find } from "../rules";
 
 const TARGET = "{{system}} {{target}} {{scope}}";
 const SPLIT: Word[] = [[0, "no", "green"], [1, "SPLIT", "red"]];
