@@ -49,7 +49,7 @@ if(no_revision)
 endif()
 set_source_files_properties(daemon/base/version.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "QW_VERSION=\"${PROJECT_VERSION}\";QW_REVISION=\"${revision}\"")
-qw_library(qw_base daemon/base LINK spdlog::spdlog PRIVATE_LINK PkgConfig::RE2 ZLIB::ZLIB)
+qw_library(qw_base daemon/base LINK spdlog::spdlog PRIVATE_LINK PkgConfig::RE2 ZLIB::ZLIB Boost::url)
 qw_library(qw_model daemon/model LINK qw_base)
 qw_library(qw_storage daemon/storage LINK qw_base)
 qw_library(qw_store daemon/store LINK qw_model PRIVATE_LINK PkgConfig::RE2)

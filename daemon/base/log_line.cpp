@@ -1,12 +1,9 @@
 #include "daemon/base/log_line.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <iterator>
 
+#include "daemon/base/escape.hpp"
 #include "daemon/base/rfc3339.hpp"
-#include "daemon/base/utf8.hpp"
 
 namespace qw::log {
 namespace {
@@ -29,50 +26,6 @@ std::string_view level_name(Level level) {
   return "error";
 }
 
-void append_escaped(std::string& line, const CodePoint& at, std::string_view bytes) {
-  switch (at.value) {
-    case '"':
-      line += "\\\"";
-      return;
-    case '\\':
-      line += "\\\\";
-      return;
-    case '\n':
-      line += "\\n";
-      return;
-    case '\r':
-      line += "\\r";
-      return;
-    case '\t':
-      line += "\\t";
-      return;
-    default:
-      break;
-  }
-  // All of is_control fits four digits.
-  if (is_control(at.value)) {
-    fmt::format_to(std::back_inserter(line), "\\u{:04x}", static_cast<std::uint32_t>(at.value));
-    return;
-  }
-  line += at.valid ? bytes.substr(0, at.size) : "\xEF\xBF\xBD";
-}
-
-// The escapes are those of JSON; logfmt readers know the same.
-void append_quoted(std::string& line, std::string_view text) {
-  line += '"';
-  std::string_view rest = text;
-  while (!rest.empty()) {
-    if (text.size() - rest.size() >= kLongestText) {
-      line += "...";
-      break;
-    }
-    const CodePoint at = next_code_point(rest);
-    append_escaped(line, at, rest);
-    rest.remove_prefix(at.size);
-  }
-  line += '"';
-}
-
 void append_logfmt(std::string& line, std::string_view text) {
   const bool bare = !text.empty() && text.size() <= kLongestText && std::ranges::all_of(text, [](char c) {
     return c > ' ' && c < '\x7F' && c != '"' && c != '=' && c != '\\';
@@ -80,16 +33,16 @@ void append_logfmt(std::string& line, std::string_view text) {
   if (bare) {
     line += text;
   } else {
-    append_quoted(line, text);
+    append_json(line, text, kLongestText);  // logfmt has the same escapes
   }
 }
 
 void append_pair(std::string& line, Format format, std::string_view key, std::string_view value) {
   if (format == Format::json) {
     line += line.empty() ? '{' : ',';
-    append_quoted(line, key);
+    append_json(line, key, kLongestText);
     line += ':';
-    append_quoted(line, value);
+    append_json(line, value, kLongestText);
     return;
   }
   if (!line.empty()) line += ' ';

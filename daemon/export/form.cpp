@@ -4,7 +4,7 @@
 #include <charconv>
 #include <cmath>
 
-#include "daemon/base/ascii.hpp"
+#include "daemon/base/percent.hpp"
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/promql/parser.hpp"
@@ -15,25 +15,10 @@ namespace {
 /// More parameters than this are left out.
 constexpr std::size_t kMaxParameters = 1000;
 
-int hex(char c) {
-  if (is_digit(c)) return c - '0';
-  const char lower = static_cast<char>(c | 0x20);
-  return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
-
 std::string decode(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const int high = text[i] == '%' && i + 2 < text.size() ? hex(text[i + 1]) : -1;
-    const int low = high >= 0 ? hex(text[i + 2]) : -1;
-    if (low >= 0) {
-      out += static_cast<char>(high * 16 + low);
-      i += 2;
-    } else {
-      out += text[i] == '+' ? ' ' : text[i];
-    }
-  }
-  return out;
+  std::string spaced(text);
+  std::ranges::replace(spaced, '+', ' ');
+  return percent_decode_leniently(spaced);
 }
 
 std::optional<double> parse_float(std::string_view text) {

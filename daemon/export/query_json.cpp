@@ -8,7 +8,6 @@
 #include <cmath>
 #include <map>
 
-#include "daemon/base/utf8.hpp"
 #include "daemon/base/version.hpp"
 #include "daemon/promql/literals.hpp"
 #include "daemon/promql/parser.hpp"
@@ -178,23 +177,6 @@ Result<std::string> list_json(const All& all, std::size_t limit) {
 }
 
 }  // namespace
-
-void append_json(std::string& out, std::string_view text) {
-  out += '"';
-  while (!text.empty()) {
-    const auto character = next_code_point(text);
-    if (character.value == '"' || character.value == '\\') {
-      out += '\\';
-      out += text[0];
-    } else if (character.value < 0x20) {
-      fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<unsigned>(character.value));
-    } else {
-      out += character.valid ? text.substr(0, character.size) : "\xef\xbf\xbd";
-    }
-    text.remove_prefix(character.size);
-  }
-  out += '"';
-}
 
 void append_json(std::string& out, const Labels& labels) {
   out += '{';

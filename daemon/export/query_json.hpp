@@ -5,14 +5,14 @@
 #include <vector>
 
 #include "daemon/base/error.hpp"
+#include "daemon/base/escape.hpp"
 #include "daemon/promql/evaluator.hpp"
 #include "daemon/store/store.hpp"
 
 /// What the API answers, in the JSON of Prometheus' HTTP API.
 namespace qw::exporting {
 
-/// The text in quotes. What is no UTF-8 becomes U+FFFD.
-void append_json(std::string& out, std::string_view text);
+using qw::append_json;
 void append_json(std::string& out, const Labels& labels);
 
 /// {"status":"success","data":...}; `data` is JSON.

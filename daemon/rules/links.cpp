@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "daemon/rules/template/template_builtins.hpp"
+#include "daemon/base/percent.hpp"
 
 namespace qw::rules {
 namespace {
@@ -12,21 +12,14 @@ bool leads_to_daemon(const NamedTemplate& annotation) {
   return annotation.text.text().starts_with(kAnyDaemon);
 }
 
-std::string path_below(std::string_view folder, std::string_view alert) {
-  std::string out(folder);
-  // In a path a plus is a plus.
-  for (const char c : query_escape(alert)) out += c == '+' ? std::string("%20") : std::string(1, c);
-  return out;
-}
-
 }  // namespace
 
 std::string alert_path(std::string_view alert) {
-  return path_below(kAlertPages, alert);
+  return std::string(kAlertPages) + percent_encode(alert);
 }
 
 std::string replay_path(std::string_view alert) {
-  return path_below(kReplayPages, alert);
+  return std::string(kReplayPages) + percent_encode(alert);
 }
 
 void link_to_daemon(std::vector<RuleGroup>& groups, std::string_view url) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/base/escape.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/utf8.hpp"
 
@@ -28,36 +29,12 @@ bool runs_left(std::string_view text) {
   return false;
 }
 
-void append_escaped(std::string& out, std::string_view clean) {
-  for (const char c : clean) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      case '\'':
-        out += "&#39;";
-        break;
-      default:
-        out += c;
-    }
-  }
-}
-
 /// Cut before it is cleaned: a text of megabytes costs no more than a short one.
 void append_text(std::string& out, std::string_view text, std::size_t max_bytes) {
-  if (text.size() <= max_bytes && std::ranges::all_of(text, is_plain)) return append_escaped(out, text);
+  if (text.size() <= max_bytes && std::ranges::all_of(text, is_plain)) return append_html(out, text);
   // A character of four bytes may be cut in two here, and is cut off as a whole by sanitize().
   const bool cut = text.size() > max_bytes;
-  append_escaped(out, sanitize(text.substr(0, max_bytes + 4), max_bytes));
+  append_html(out, sanitize(text.substr(0, max_bytes + 4), max_bytes));
   if (cut) out += kEllipsis;
 }
 

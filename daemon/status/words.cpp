@@ -4,26 +4,12 @@
 
 #include <cmath>
 
-#include "daemon/base/ascii.hpp"
 #include "daemon/base/duration.hpp"
+#include "daemon/base/percent.hpp"
 #include "daemon/base/rfc3339.hpp"
 
 namespace qw::status {
 namespace {
-
-/// Everything but what RFC 3986 calls unreserved.
-std::string percent_encoded(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const bool plain = is_alphanumeric(c) || c == '-' || c == '.' || c == '_' || c == '~';
-    if (plain) {
-      out += c;
-    } else {
-      fmt::format_to(std::back_inserter(out), "%{:02X}", static_cast<unsigned char>(c));
-    }
-  }
-  return out;
-}
 
 Html::Element begin_brief(Html& html, Literal id) {
   return html.in(
@@ -68,7 +54,7 @@ void write_time(Html& html, WallTime at, WallTime now) {
 }
 
 std::string path_of(const TargetId& target) {
-  return "/target/" + percent_encoded(target.system) + "/" + percent_encoded(target.name);
+  return "/target/" + percent_encode(target.system) + "/" + percent_encode(target.name);
 }
 
 void write_target(Html& html, const TargetId& target) {

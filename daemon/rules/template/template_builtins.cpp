@@ -3,10 +3,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <optional>
 
-#include "daemon/base/ascii.hpp"
+#include "daemon/base/escape.hpp"
+#include "daemon/base/percent.hpp"
 #include "daemon/base/utf8.hpp"
 #include "daemon/promql/literals.hpp"
 #include "daemon/rules/template/go_format.hpp"
@@ -208,30 +210,7 @@ std::string text_of(Arguments arguments) {
 
 TemplateResult html(Arguments arguments, const TemplateCall& /*call*/) {
   std::string out;
-  for (const char c : text_of(arguments)) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&#34;";
-        break;
-      case '\'':
-        out += "&#39;";
-        break;
-      case '\0':
-        out += "\xef\xbf\xbd";
-        break;
-      default:
-        out += c;
-    }
-  }
+  append_html(out, text_of(arguments));
   return out;
 }
 
@@ -277,17 +256,8 @@ std::expected<std::string, TemplateCallError> want_string(const TemplateValue& v
 }
 
 std::string query_escape(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const bool safe = is_alphanumeric(c) || c == '-' || c == '_' || c == '.' || c == '~';
-    if (safe) {
-      out += c;
-    } else if (c == ' ') {
-      out += '+';
-    } else {
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-    }
-  }
+  auto out = percent_encode(text, " ");
+  std::ranges::replace(out, ' ', '+');
   return out;
 }
 

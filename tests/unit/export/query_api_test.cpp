@@ -120,7 +120,7 @@ TEST_F(QueryApiTest, EveryTypeHasItsForm) {
   EXPECT_EQ(json::serialize(scalar.at("data")), R"({"resultType":"scalar","result":[1.25E1,"0.0000001"]})");
   const auto text = read("query", {{"query", "\"a\\\"\\n\""}, {"time", "12"}});
   EXPECT_EQ(*get("query", {{"query", "\"a\\\"\\n\""}, {"time", "12"}}).body,
-            "{\"status\":\"success\",\"data\":{\"resultType\":\"string\",\"result\":[12,\"a\\\"\\u000a\"]}}");
+            "{\"status\":\"success\",\"data\":{\"resultType\":\"string\",\"result\":[12,\"a\\\"\\n\"]}}");
   EXPECT_EQ(text.at("data").at("result").at(1).as_string(), "a\"\n");
   const auto matrix = query("quorumwatch_leaders[35s]");
   EXPECT_EQ(matrix.at("data").at("resultType").as_string(), "matrix");

@@ -18,8 +18,8 @@ TEST(Html, ClosesWhatItOpensAndEscapesTextsAndValues) {
     html.lone("br");
   }
   EXPECT_EQ(html.str(),
-            "<ul class=\"a&quot;b\"><li "
-            "title=\"&lt;&#39;&amp;&gt;\">&lt;b&gt;&amp;&lt;/b&gt;</li>&quot;x&#39;<br></ul>");
+            "<ul class=\"a&#34;b\"><li "
+            "title=\"&lt;&#39;&amp;&gt;\">&lt;b&gt;&amp;&lt;/b&gt;</li>&#34;x&#39;<br></ul>");
   EXPECT_TRUE(read_markup(html.str()).problems.empty());
 }
 

@@ -91,7 +91,7 @@ void Reader::read_attributes(std::string_view inside) {
 
 void Reader::read_text(std::string_view text) {
   static constexpr std::pair<std::string_view, char> kEntities[] = {
-      {"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'}, {"&#39;", '\''}};
+      {"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&#34;", '"'}, {"&#39;", '\''}};
   while (!text.empty()) {
     const auto entity =
         std::ranges::find_if(kEntities, [&](const auto& one) { return text.starts_with(one.first); });
