@@ -8,6 +8,7 @@
 #include <span>
 
 #include "daemon/app/target_plan.hpp"
+#include "daemon/base/name_some.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/causes/finder.hpp"
 #include "daemon/commands/fail_on.hpp"
@@ -66,17 +67,13 @@ Result<std::vector<Round>> measure_all(const std::vector<config::TargetConfig>& 
 /// "probe failed for 2 of 300 targets: etcd a, redis b"; empty: all did.
 std::string silent_ones(const std::vector<Round>& rounds) {
   constexpr std::size_t kMost = 20;
-  std::size_t count = 0;
-  std::string names;
+  std::vector<std::string> names;
   for (const auto& round : rounds) {
-    if (round.success || ++count > kMost) continue;
-    names +=
-        fmt::format("{}{} {}", names.empty() ? "" : ", ", round.target.system, sanitize(round.target.name));
+    if (!round.success) names.push_back(round.target.system + " " + sanitize(round.target.name));
   }
-  if (count == 0) return "";
-  return fmt::format("probe failed for {} of {} target{}: {}{}", count, rounds.size(),
-                     rounds.size() == 1 ? "" : "s", names,
-                     count > kMost ? fmt::format(" and {} more", count - kMost) : "");
+  if (names.empty()) return "";
+  return fmt::format("probe failed for {} of {} target{}: {}", names.size(), rounds.size(),
+                     rounds.size() == 1 ? "" : "s", name_some(names, kMost));
 }
 
 /// Last, so that it is still on the screen.

@@ -183,13 +183,6 @@ class Explanation {
 
 }  // namespace
 
-std::string explain_expression(const Expr& expr, const promql::Source& source, const promql::Options& options,
-                               Millis at) {
-  Tree tree(source, options, at);
-  tree.write(expr, 0);
-  return tree.take();
-}
-
 std::string explain_alert(const EngineSnapshot& of_alert, const promql::Source& source,
                           const promql::Options& options, Millis now, Nanoseconds offset) {
   const Explanation explanation(source, options, now, offset);

@@ -13,8 +13,4 @@ namespace qw::rules {
 std::string explain_alert(const EngineSnapshot& of_alert, const promql::Source& source,
                           const promql::Options& options, Millis now, Nanoseconds offset);
 
-/// One node a line, each with what it comes to below it.
-std::string explain_expression(const promql::Expr& expr, const promql::Source& source,
-                               const promql::Options& options, Millis at);
-
 }  // namespace qw::rules

@@ -51,8 +51,6 @@ class ActiveGroup {
   const promql::Options& options() const { return settings_.promql; }
   static Result<promql::Vector> query(const Rule& rule, const promql::Source& source, Millis at,
                                       const promql::Options& options);
-  /// Whether expanding the rule's templates runs queries of its own.
-  bool queries_in_templates(std::size_t rule) const;
 
   /// What becomes of one rule, with all that has to be done for it. Making it touches nothing that others may
   /// change meanwhile, so that a worker can; `source` is the rule's view, or what was gathered from it.

@@ -178,17 +178,4 @@ Millis longest_threshold(const Expr& expr) {
   return static_cast<Millis>(longest * 1000);
 }
 
-bool reads_any(const Expr& expr, const std::set<std::string, std::less<>>& names) {
-  for (const auto& selector : selectors_of(expr)) {
-    if (!selector.name().empty()) {
-      if (names.contains(selector.name())) return true;
-      continue;
-    }
-    if (std::ranges::any_of(names, [&](const std::string& name) { return selector.can_match_name(name); })) {
-      return true;
-    }
-  }
-  return false;
-}
-
 }  // namespace qw::rules

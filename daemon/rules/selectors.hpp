@@ -54,7 +54,4 @@ bool is_duration(std::string_view metric);
 /// The longest time that such a metric must exceed ("x_seconds > 600"), at most a day; 0: none must.
 promql::Millis longest_threshold(const promql::Expr& expr);
 
-/// Whether the expression reads series that rules write (ALERTS, or the given recorded names).
-bool reads_any(const promql::Expr& expr, const std::set<std::string, std::less<>>& names);
-
 }  // namespace qw::rules

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "daemon/base/name_some.hpp"
 #include "daemon/placement/claims.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
@@ -16,14 +17,6 @@ constexpr std::size_t kMostSilent = 3;
 
 using placement::Standing;
 
-/// "10.0.0.3:10979, 10.0.0.4:10979 and 2 more".
-std::string names_of(const std::vector<std::string>& peers) {
-  std::string out;
-  for (std::size_t i = 0; i < std::min(kMostSilent, peers.size()); ++i) out += (i ? ", " : "") + peers[i];
-  if (peers.size() > kMostSilent) out += fmt::format(" and {} more", peers.size() - kMostSilent);
-  return out;
-}
-
 std::string who_asks(const Standing& standing) {
   if (!standing.decided) return "unknown until the other daemons are polled";
   if (!standing.here) return standing.asker;
@@ -35,7 +28,7 @@ std::string doubt(const Standing& standing) {
   if (standing.here && !standing.asker.empty()) return "handover in progress: both daemons probe briefly";
   if (standing.silent.empty()) return "";
   const auto* verb = standing.silent.size() == 1 ? "is" : "are";
-  const auto silent = fmt::format("{} {} unreachable", names_of(standing.silent), verb);
+  const auto silent = fmt::format("{} {} unreachable", name_some(standing.silent, kMostSilent), verb);
   return standing.here ? silent + " and may also be probing" : silent;
 }
 
