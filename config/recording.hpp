@@ -5,10 +5,9 @@
 
 namespace qw::config {
 
-/// The key `recording` of the file: how much is kept of what members said.
+/// The key `recording`, which limits the storage for probe results.
 struct RecordingOptions {
-  /// With the journal it stays below the 64 MiB that the state of a Pod may take, by whose excess it is
-  /// evicted.
+  /// Including the journal, the state stays below 64 MiB. A Pod that exceeds that limit is evicted.
   std::uint64_t max_bytes = 32U << 20U;
   bool operator==(const RecordingOptions&) const = default;
 };

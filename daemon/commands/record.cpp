@@ -26,16 +26,16 @@
 namespace qw {
 namespace {
 
-/// Until the daemon has written what its last rounds found.
+/// How long the daemon may take to write its latest rounds.
 constexpr Nanoseconds kWritten = std::chrono::seconds(7);
 
-bool is_wanted(const Flags& flags, const TargetId& target) {
-  return flags.targets.empty() || std::ranges::any_of(flags.targets, [&](const std::string& wanted) {
-           return wanted == target.name || wanted == target.system + "/" + target.name;
+bool is_selected(const Flags& flags, const TargetId& target) {
+  return flags.targets.empty() || std::ranges::any_of(flags.targets, [&](const std::string& requested) {
+           return requested == target.name || requested == target.system + "/" + target.name;
          });
 }
 
-/// Takes rounds of the wanted targets and writes them, packed.
+/// Compresses and writes the rounds of the selected targets.
 class Sink {
  public:
   Sink(const Flags& flags, std::ostream& out) : flags_(flags), out_(out) {}
@@ -45,7 +45,7 @@ class Sink {
 
   void take(const recording::Run& run, Round round) {
     names_.insert(round.target.name);
-    if (!is_wanted(flags_, round.target)) return;
+    if (!is_selected(flags_, round.target)) return;
     if (run != run_ || waiting_.size() >= 1000) write();
     run_ = run;
     if (flags_.anonymous) renamer_.rename(round);
@@ -61,11 +61,11 @@ class Sink {
     out_ << gzip(text);
   }
 
-  /// Names that were asked for and that no round had.
+  /// The requested names that no round had.
   std::vector<std::string> missing() const {
     std::vector<std::string> out;
-    for (const auto& wanted : flags_.targets) {
-      if (!names_.contains(wanted.substr(wanted.find('/') + 1))) out.push_back(wanted);
+    for (const auto& requested : flags_.targets) {
+      if (!names_.contains(requested.substr(requested.find('/') + 1))) out.push_back(requested);
     }
     return out;
   }
@@ -88,8 +88,8 @@ class Sink {
   std::uint64_t rounds_ = 0;
 };
 
-/// What the daemon has kept, and what it keeps from now on.
-Result<void> take_kept(const Flags& flags, const std::string& folder, Sink& into) {
+/// Reads the daemon's recording. With --for, first waits until that period is recorded.
+Result<void> take_recorded(const Flags& flags, const std::string& directory, Sink& into) {
   const SystemClock clock;
   const auto now = clock.wall();
   const auto from = now - flags.since.value_or(flags.record_for ? Nanoseconds(0) : std::chrono::hours(1));
@@ -100,20 +100,20 @@ Result<void> take_kept(const Flags& flags, const std::string& folder, Sink& into
   }
   recording::Reader reader({.find_family = replay::find_family, .take = [&](recording::Recorded one) {
                               if (one.round.at < from || one.round.at > until) return;
-                              // Its times are on the line already.
+                              // The reader has already added `line` to the times.
                               auto run = *one.run;
                               run.line = {};
                               into.take(run, std::move(one.round));
                             }});
-  return recording::read_folder(folder, from, reader);
+  return recording::read_directory(directory, from, reader);
 }
 
-/// Asks the targets itself, each on its interval.
-class Asking final : public schedule::Observer {
+/// Probes the targets without a daemon, each at its interval.
+class DirectProbing final : public schedule::Observer {
  public:
-  explicit Asking(Sink& into) : into_(into) {}
+  explicit DirectProbing(Sink& into) : into_(into) {}
 
-  Result<void> ask(const config::Config& config, Nanoseconds time) {
+  Result<void> probe_for(const config::Config& config, Nanoseconds time) {
     asio::io_context io(1);
     const SystemClock clock;
     run_ = {.began = clock.wall(),
@@ -158,23 +158,24 @@ int record_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     err << "names, addresses and server messages are replaced with placeholders such as member-3; "
            "timestamps, numbers, states and system types are kept\n";
   }
-  const auto folder = recording::recording_folder(state_folder(flags.storage_path));
+  const auto directory = recording::recording_directory(state_folder(flags.storage_path));
   Sink sink(flags, out);
   Result<void> taken;
-  if (!folder.empty()) {
-    taken = take_kept(flags, folder, sink);
+  if (!directory.empty()) {
+    taken = take_recorded(flags, directory, sink);
   } else {
     Inputs inputs;
     if (!read_inputs(flags, inputs)) return kBadUsage;
     inputs.config.targets = find_members(inputs.config, flags.targets, err).targets;
     // The sink knows targets only by their own names.
-    std::erase_if(inputs.config.targets,
-                  [&flags](const config::TargetConfig& target) { return !is_wanted(flags, id_of(target)); });
+    std::erase_if(inputs.config.targets, [&flags](const config::TargetConfig& target) {
+      return !is_selected(flags, id_of(target));
+    });
     const auto time = flags.record_for.value_or(std::chrono::minutes(1));
     err << fmt::format("probing {} target{} for {}\n", inputs.config.targets.size(),
                        inputs.config.targets.size() == 1 ? "" : "s", format_duration(time));
-    Asking asking(sink);
-    taken = asking.ask(inputs.config, time);
+    DirectProbing probing(sink);
+    taken = probing.probe_for(inputs.config, time);
   }
   sink.write();
   out.flush();
@@ -185,7 +186,7 @@ int record_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   for (const auto& name : sink.missing())
     err << fmt::format("quorumwatch: nothing was recorded for target '{}'\n", sanitize(name));
   if (sink.rounds() == 0) {
-    err << fmt::format("quorumwatch: nothing was recorded{}\n", folder.empty() ? "" : " in " + folder);
+    err << fmt::format("quorumwatch: nothing was recorded{}\n", directory.empty() ? "" : " in " + directory);
     return 1;
   }
   if (!out) return 1;

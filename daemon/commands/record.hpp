@@ -5,8 +5,8 @@
 
 namespace qw {
 
-/// `quorumwatch record`: what members say, out of the daemon's storage folder or, without one, by asking
-/// them. The process' exit code.
+/// `quorumwatch record`: writes probe results from the daemon's storage directory or, without one, from its
+/// own probes. Returns the exit code.
 int record_command(const Flags& flags, std::ostream& out, std::ostream& err);
 
 }  // namespace qw

@@ -69,8 +69,8 @@ class File {
 
 }  // namespace
 
-std::string recording_folder(const std::string& state_folder) {
-  return state_folder.empty() ? "" : state_folder + "/recording";
+std::string recording_directory(const std::string& state_directory) {
+  return state_directory.empty() ? "" : state_directory + "/recording";
 }
 
 Result<void> read_file(const std::string& path, Reader& into) {
@@ -87,8 +87,8 @@ Result<void> read_file(const std::string& path, Reader& into) {
   return {};
 }
 
-Result<void> read_folder(const std::string& folder, WallTime since, Reader& into) {
-  const auto files = storage::list_files(folder, kSuffix);
+Result<void> read_directory(const std::string& directory, WallTime since, Reader& into) {
+  const auto files = storage::list_files(directory, kSuffix);
   if (!files) return std::unexpected(files.error());
   for (const auto& one : *files) {
     if (one.changed < since) continue;
@@ -100,8 +100,8 @@ Result<void> read_folder(const std::string& folder, WallTime since, Reader& into
   return {};
 }
 
-void forget(const std::string& folder) {
-  const auto files = storage::list_files(folder, kSuffix);
+void forget(const std::string& directory) {
+  const auto files = storage::list_files(directory, kSuffix);
   if (!files) return;
   for (const auto& file : *files) ::unlink(file.path.c_str());
 }

@@ -5,20 +5,19 @@
 #include "daemon/base/error.hpp"
 #include "daemon/recording/reader.hpp"
 
-/// Recordings on disk: packed by gzip, in a file that somebody sent or in the daemon's own folder. All calls
-/// block.
+/// Recordings on disk, compressed with gzip: a user's file, or the daemon's own directory. All calls block.
 namespace qw::recording {
 
 inline constexpr std::string_view kSuffix = ".rec.gz";
 
-/// Where the recording is, below the folder of all state; empty for none.
-std::string recording_folder(const std::string& state_folder);
+/// The recording's location in the state directory. Empty if there is no state directory.
+std::string recording_directory(const std::string& state_directory);
 
 /// A file, packed or not; "-" is standard input.
 Result<void> read_file(const std::string& path, Reader& into);
-/// What the daemon has kept since then, the oldest first; may begin earlier.
-Result<void> read_folder(const std::string& folder, WallTime since, Reader& into);
-/// Deletes all that the daemon has kept.
-void forget(const std::string& folder);
+/// Reads the daemon's recording from `since` on, oldest first. It may begin earlier.
+Result<void> read_directory(const std::string& directory, WallTime since, Reader& into);
+/// Deletes the daemon's recording.
+void forget(const std::string& directory);
 
 }  // namespace qw::recording

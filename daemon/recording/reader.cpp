@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/base/percent.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/recording/fact_fields.hpp"
 #include "daemon/recording/separators.hpp"
@@ -19,7 +20,7 @@ namespace {
 /// A group or topic of 100,000 partitions takes 4 MB.
 constexpr std::size_t kLongestLine = 32U << 20U;
 
-/// The part before the separator, which is taken off `text` with it.
+/// Returns the part before the separator, and removes both from `text`.
 std::string_view take_until(std::string_view& text, char separator) {
   const auto end = text.find(separator);
   const auto part = text.substr(0, end);
@@ -43,7 +44,7 @@ class Fields {
     if (const auto written = next(name)) check(name, get(*written, value));
   }
   void text(std::string_view name, auto& value, Text /*what*/) {
-    if (const auto written = next(name)) value = unescaped(*written);
+    if (const auto written = next(name)) value = percent_decode_leniently(*written);
   }
   void family(std::string_view name, const MetricFamily*& value) {
     if (const auto written = next(name)) value = (*base_.find_family)(*written);
@@ -53,7 +54,7 @@ class Fields {
     while (written && !written->empty()) {
       auto pair = take_until(*written, kBetweenElements[0]);
       const auto label = take_until(pair, kBetweenFields[0]);
-      value.emplace_back(unescaped(label), unescaped(pair));
+      value.emplace_back(percent_decode_leniently(label), percent_decode_leniently(pair));
     }
   }
   void error(Error& value) {
@@ -65,10 +66,10 @@ class Fields {
     auto step = ErrorStep::unknown;
     (*this)("step", step);
     const auto code = next("code");
-    value = Error(kind, reason ? unescaped(*reason) : "", code.value_or("")).at(step);
+    value = Error(kind, reason ? percent_decode_leniently(*reason) : "", code.value_or("")).at(step);
   }
 
-  /// What is wrong with the line; empty: nothing.
+  /// The problem with the line; empty if there is none.
   std::string problem() const {
     if (!bad_.empty()) return fmt::format("invalid value for '{}'", bad_);
     if (depth_ > 0 || trim(rest_).empty()) return "";
@@ -90,23 +91,6 @@ class Fields {
     if (!good && bad_.empty()) bad_ = name;
   }
 
-  static std::string unescaped(std::string_view text) {
-    std::string out;
-    out.reserve(text.size());
-    for (std::size_t i = 0; i < text.size(); ++i) {
-      unsigned byte = 0;
-      const auto* digits = text.data() + i + 1;
-      if (text[i] == '%' && text.size() - i > 2 &&
-          std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
-        out += static_cast<char>(byte);
-        i += 2;
-      } else {
-        out += text[i];
-      }
-    }
-    return out;
-  }
-
   template <class T>
     requires std::is_arithmetic_v<T>
   static bool get(std::string_view text, T& value) {
@@ -123,7 +107,7 @@ class Fields {
     value = Nanoseconds(count);
     return true;
   }
-  /// Numbers that no clock gives would overflow where they are added.
+  /// Rejects implausible values, which would overflow in additions.
   template <class Time>
   static bool get_time(std::string_view text, Time base, Time& value) {
     constexpr Nanoseconds kMost = std::chrono::days(365 * 100);
@@ -197,12 +181,12 @@ void infer_responded(Round& round) {
                          !facts.name_answers.empty() || !facts.backends.empty() || !facts.views.empty();
   if (!responded) return;
   facts.responded.emplace_back();
-  for (auto& look : round.looks) look.until[fact_list_index(&Facts::responded)] = 1;
+  for (auto& poll : round.looks) poll.until[fact_list_index(&Facts::responded)] = 1;
 }
 
 }  // namespace
 
-Facts take_look(Round& round, std::size_t look) {
+Facts take_poll(Round& round, std::size_t poll) {
   Facts out;
   out.traits = round.facts->traits;
   std::size_t number = 0;
@@ -210,11 +194,11 @@ Facts take_look(Round& round, std::size_t look) {
     const auto at = [&](std::size_t index) {
       return std::make_move_iterator(from.begin() + static_cast<std::ptrdiff_t>(index));
     };
-    if (look == 0 && round.looks[0].until[number] == round.looks.back().until[number]) {
-      // Later looks have nothing in this list.
+    if (poll == 0 && round.looks[0].until[number] == round.looks.back().until[number]) {
+      // Later polls have nothing in this list.
       to = std::exchange(from, {});
     } else if (!from.empty()) {
-      to.assign(at(look == 0 ? 0 : round.looks[look - 1].until[number]), at(round.looks[look].until[number]));
+      to.assign(at(poll == 0 ? 0 : round.looks[poll - 1].until[number]), at(round.looks[poll].until[number]));
     }
     ++number;
   };
@@ -251,7 +235,7 @@ struct Reader::Impl {
     if (!now) return "the line is outside a probe round";
     if (word == "traits") return read_fields(rest, now->round.facts->traits);
     if (word == "look") {
-      end_look();
+      end_poll();
       return read_fields(rest, now->round.looks.emplace_back());
     }
     if (++facts > kMostFacts) return "too many facts in one probe round";
@@ -316,12 +300,12 @@ struct Reader::Impl {
     return "";
   }
 
-  void end_look() {
+  void end_poll() {
     if (!now->round.looks.empty()) now->round.looks.back().until = now->round.facts->counts();
   }
   void end_round() {
     if (!now) return;
-    end_look();
+    end_poll();
     if (!failed && now->round.facts->responded.empty()) infer_responded(now->round);
     now->round.success = !now->round.facts->responded.empty();
     ++outcome.rounds;

@@ -13,16 +13,16 @@
 /// Reads what writer.hpp writes, of this version and of all before it.
 namespace qw::recording {
 
-/// One round as it was recorded: with its facts and looks, without samples. Its steady times are on a time
-/// line that goes on over restarts, and so are those of its facts.
+/// One recorded round, with its facts and polls but without samples. All its steady times are on a timeline
+/// that continues across restarts.
 struct Recorded {
   Round round;
   std::shared_ptr<const Run> run;
   std::size_t bytes = 0;  ///< about the memory that its facts take, or would if they had all been read
 };
 
-/// Moves out what one look of a round found.
-Facts take_look(Round& round, std::size_t look);
+/// Moves the facts of one poll out of the round.
+Facts take_poll(Round& round, std::size_t poll);
 
 class Reader {
  public:
@@ -43,9 +43,9 @@ class Reader {
 
   /// Text in pieces of any size.
   void add(std::string_view text);
-  /// There is no more for now: gives on the last round.
+  /// Ends the input and passes on the last round.
   void end();
-  /// The same where the text has no end: the last round is not whole, and left out.
+  /// Ends truncated input and discards the incomplete last round.
   void cut();
 
   struct Outcome {

@@ -12,7 +12,7 @@ namespace {
 constexpr std::array<std::string_view, 8> kWords{"",      "target", "member", "cluster",
                                                  "group", "topic",  "text",   "scope"};
 
-/// Labels whose values the program has itself; rules ask for them.
+/// Labels whose values quorumwatch defines. Rules select by them, so they are kept.
 constexpr std::array<std::string_view, 17> kOwnLabels{
     "alarm",     "bound",  "cause", "claim_source", "direction", "kind",     "method",     "part",  "reason",
     "partition", "source", "state", "status",       "window",    "severity", "port_class", "expect"};
@@ -26,7 +26,7 @@ Text text_of_label(std::string_view label) {
 
 }  // namespace
 
-/// Goes through the fields of a fact and changes the texts alone.
+/// Visits the fields of a fact and changes only the strings.
 class RenamedFields {
  public:
   explicit RenamedFields(Renamer& by) : by_(by) {}
@@ -83,7 +83,7 @@ void Renamer::rename(Round& round) {
   rename(round.reason, Text::said);
   RenamedFields io(*this);
   fields(io, round.facts->traits);
-  for (auto& look : round.looks) fields(io, look);
+  for (auto& poll : round.looks) fields(io, poll);
   const auto rename_list = [&io](auto& list) {
     for (auto& fact : list) fields(io, fact);
   };

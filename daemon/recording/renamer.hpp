@@ -9,8 +9,8 @@
 
 namespace qw::recording {
 
-/// Puts words in the place of names, addresses and whatever servers wrote; the same name always gets the same
-/// word. Times, numbers and states stay.
+/// Replaces names, addresses and server messages with placeholders. The same name always gets the same
+/// placeholder. Times, numbers and states are kept.
 class Renamer {
  public:
   void rename(Round& round);

@@ -5,11 +5,10 @@
 
 namespace qw::recording {
 
-/// A time in which one process asked by the same clocks.
+/// A period in which one process probed with the same clocks.
 struct Run {
-  WallTime began;  ///< tells it from others
-  Nanoseconds
-      line{};  ///< makes a time line that goes on over restarts of steady time: wall minus steady time
+  WallTime began;      ///< identifies the run
+  Nanoseconds line{};  ///< wall time minus steady time; gives a timeline that continues across reboots
   std::string version;
   bool operator==(const Run&) const = default;
 };

@@ -9,14 +9,15 @@
 #include <utility>
 
 #include "daemon/base/gzip.hpp"
+#include "daemon/base/percent.hpp"
 #include "daemon/recording/fact_fields.hpp"
 #include "daemon/recording/separators.hpp"
 
 namespace qw::recording {
 namespace {
 
-/// Writes one line: `name=value` for each field that has not its default. In lists the fields of an element
-/// stand without names.
+/// Writes one line, with `name=value` for each field that differs from its default. Fields of list elements
+/// have no names.
 class Line {
  public:
   explicit Line(std::string& out, SteadyTime steady = {}, WallTime wall = {})
@@ -55,7 +56,7 @@ class Line {
   /// Whether the value is to follow.
   bool begin(std::string_view name, bool left_out) {
     if (depth_ > 0) {
-      // An element always has its first field, so that it is told from none.
+      // The first field is always written, so that an element differs from an empty list.
       if (std::exchange(first_, false)) return true;
       out_ += kBetweenFields[depth_ - 1];
     } else if (!left_out) {
@@ -106,15 +107,12 @@ class Line {
   }
   void put(const std::string& value) { put(value, depth_ == 0 ? kEscaped : kEscapedInLists); }
   void put(const std::string& value, std::string_view escaped) {
-    constexpr std::string_view kDigits = "0123456789ABCDEF";
     for (const char c : value) {
       const auto byte = static_cast<unsigned char>(c);
       if (byte >= 0x20 && byte != 0x7F && std::ranges::find(escaped, c) == escaped.end()) {
         out_ += c;
       } else {
-        out_ += '%';
-        out_ += kDigits[byte >> 4U];
-        out_ += kDigits[byte & 15U];
+        out_ += percent_encode(std::string_view(&c, 1));
       }
     }
   }
@@ -173,7 +171,7 @@ void write_round(std::string& out, const Round& round, GzipWriter* packer) {
             .took = round.finished - round.started,
             .new_members = round.new_members,
             .reason = round.looks.empty() ? round.reason : "",
-            .failed = !round.success};
+            .failed = !round.looks.empty() && round.facts->responded.empty()};
   out += "round";
   Line io(out);
   fields(io, head);
@@ -181,12 +179,12 @@ void write_round(std::string& out, const Round& round, GzipWriter* packer) {
   if (round.looks.empty()) return;
   line("traits", round.facts->traits);
   FactCounts from{};
-  for (const auto& look : round.looks) {
-    line("look", look);
+  for (const auto& poll : round.looks) {
+    line("look", poll);
     std::size_t at = 0;
     const auto write_list = [&](const auto& list) {
-      // Warnings that were told twice are gone by now.
-      const auto until = std::min(look.until[at], list.size());
+      // Duplicate warnings have been removed, so the list may be shorter.
+      const auto until = std::min(poll.until[at], list.size());
       for (; from[at] < until; ++from[at]) line(kFactWords[at], list[from[at]]);
       ++at;
     };

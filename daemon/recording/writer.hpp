@@ -11,7 +11,7 @@ namespace qw::recording {
 /// The version of what write() writes.
 inline constexpr unsigned kVersion = 1;
 
-/// Appends the rounds, which are of one run and in order of time. What it appends can be read by itself.
+/// Appends rounds of one run, in order of time. The appended text is a complete recording.
 void write(std::string& out, const Run& run, std::span<const RoundPtr> rounds);
 /// The same, packed by gzip. The text is never in memory whole.
 std::string write_packed(const Run& run, std::span<const RoundPtr> rounds);

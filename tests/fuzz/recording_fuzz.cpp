@@ -1,4 +1,4 @@
-// A recording that somebody sent: whatever is read is written and read again as the same.
+// An untrusted recording: what was read must survive writing and reading unchanged.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-// What is written is what is read again, whatever is in it and wherever it ends.
+// A recording is read as it was written, whatever it contains and wherever it is truncated.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -76,21 +76,90 @@ TEST(Recording, AFactOfDefaultsAloneIsShort) {
 
 // tests/unit/recording/old has one file a version of the format, with every field that it knew.
 TEST(Recording, WhatAnyVersionWroteIsReadWhole) {
-  const std::filesystem::path folder = qw::test::source_dir() + "/tests/unit/recording/old";
-  const auto newest = folder / (std::to_string(kVersion) + ".rec");
+  const std::filesystem::path directory = qw::test::source_dir() + "/tests/unit/recording/old";
+  const auto newest = directory / (std::to_string(kVersion) + ".rec");
   if (std::getenv("QW_UPDATE_GOLDEN") != nullptr && !std::filesystem::exists(newest))
     std::ofstream(newest) << write_one(filled_round());
   int files = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(folder)) {
+  for (const auto& entry : std::filesystem::directory_iterator(directory)) {
     std::stringstream text;
     text << std::ifstream(entry.path()).rdbuf();
     const auto again = read_text(text.str());
     ASSERT_EQ(again.all.size(), 1U) << entry.path();
     EXPECT_EQ(again.outcome.problem, "") << entry.path();
-    EXPECT_EQ(write_one(again.all[0].round), text.str()) << entry.path();
+    auto rewritten = write_one(again.all[0].round);
+    // The reader adds an unnamed response to the rounds of releases up to 0.2.0.
+    constexpr std::string_view kInferred = "\nresponded\n";
+    if (const auto at = rewritten.find(kInferred); at != std::string::npos)
+      rewritten.replace(at, kInferred.size(), "\n");
+    EXPECT_EQ(rewritten, text.str()) << entry.path();
     ++files;
   }
   EXPECT_EQ(files, kVersion);
+}
+
+Round round_of_one_poll(Facts facts) {
+  Round round;
+  round.success = !facts.responded.empty();
+  round.looks.emplace_back().until = facts.counts();
+  round.facts = std::move(facts);
+  return round;
+}
+
+TEST(Recording, AnErrorKeepsItsStepAndCodeEvenIfAnonymised) {
+  const auto error = Error(ErrorKind::rejected, "wrong password for bob", "28P01").at(ErrorStep::login);
+  Facts facts;
+  facts.unanswered.push_back({.member = "db:5432", .asked = {}, .error = error});
+  auto round = round_of_one_poll(std::move(facts));
+  EXPECT_THAT(write_one(round), HasSubstr(" step=login code=28P01\n"));
+  EXPECT_EQ(read_text(write_one(round)).all.at(0).round.facts->unanswered.at(0).error, error);
+  Renamer().rename(round);
+  EXPECT_EQ(read_text(write_one(round)).all.at(0).round.facts->unanswered.at(0).error,
+            error.reworded("text-1"));
+}
+
+TEST(Recording, TheMembersThatRespondedAreKeptAndAnonymised) {
+  Facts facts;
+  facts.responded.emplace_back().member = "db:5432";
+  auto round = round_of_one_poll(std::move(facts));
+  Renamer().rename(round);
+  const auto again = read_text(write_one(round)).all.at(0).round;
+  EXPECT_TRUE(again.success);
+  ASSERT_EQ(again.facts->responded.size(), 1U);
+  EXPECT_EQ(again.facts->responded[0].member, "member-1");
+}
+
+TEST(Recording, TheResponseIsInferredInRoundsOfEarlierReleases) {
+  auto all = read_text(
+                 "quorumwatch-recording 1\nrun began=1\n"
+                 "round system=redis target=cache number=1\nlook\nclaim member=a\nlook\nclaim member=a\n"
+                 "round system=redis target=cache number=2\nlook\nunanswered member=a error=refused\nend\n")
+                 .all;
+  ASSERT_EQ(all.size(), 2U);
+  EXPECT_TRUE(all[0].round.success);
+  EXPECT_TRUE(read_text(write_one(all[0].round)).all.at(0).round.success);
+  EXPECT_EQ(take_poll(all[0].round, 0).responded.size(), 1U);
+  EXPECT_TRUE(take_poll(all[0].round, 1).responded.empty());
+  EXPECT_FALSE(all[1].round.success);
+  EXPECT_EQ(all[1].round.facts->unanswered.at(0).error, Error(ErrorKind::refused, ""));
+}
+
+TEST(Recording, AFailedRoundWithReadingsStaysFailed) {
+  Facts facts;
+  facts.readings.emplace_back().family = &kFamily;
+  const auto text = write_one(round_of_one_poll(std::move(facts)));
+  const auto again = read_text(text).all.at(0).round;
+  EXPECT_EQ(again.facts->readings.size(), 1U);
+  EXPECT_TRUE(again.facts->responded.empty());
+  EXPECT_FALSE(again.success);
+  EXPECT_EQ(write_one(again), text);
+}
+
+// The writer omits facts that belong to no poll, so such a round must not change when it is written again.
+TEST(Recording, ARoundWithoutPollsIsRewrittenUnchanged) {
+  const auto first = read_text("quorumwatch-recording 1\nrun began=1\nround number=1\nclaim member=a\nend\n");
+  const auto text = write_one(first.all.at(0).round);
+  EXPECT_EQ(write_one(read_text(text).all.at(0).round), text);
 }
 
 TEST(Recording, TimesGoOnOverARestartOfTheMachine) {
@@ -109,13 +178,13 @@ TEST(Recording, TimesGoOnOverARestartOfTheMachine) {
 
 TEST(Recording, WhereverTheFileWasCutOnlyWholeRoundsAreRead) {
   const journal::Scratch scratch;
-  const auto folder = scratch.path("recording");
-  std::filesystem::create_directory(folder);
+  const auto directory = scratch.path("recording");
+  std::filesystem::create_directory(directory);
   const auto one = gzip(write_one(filled_round()));
   const auto whole = one + one;
   for (std::size_t size = 0; size <= whole.size(); size += size < one.size() - 9 ? 97 : 1) {
-    std::ofstream(folder + "/00000001.rec.gz", std::ios::trunc) << whole.substr(0, size);
-    const auto found = read([&](Reader& into) { EXPECT_TRUE(read_folder(folder, WallTime(), into)); });
+    std::ofstream(directory + "/00000001.rec.gz", std::ios::trunc) << whole.substr(0, size);
+    const auto found = read([&](Reader& into) { EXPECT_TRUE(read_directory(directory, WallTime(), into)); });
     // After its last word a packed text goes on for some bytes: its end, a checksum and its length.
     ASSERT_GE(found.all.size(), size / one.size()) << size;
     ASSERT_LE(found.all.size(), (size + 16) / one.size()) << size;
@@ -147,7 +216,7 @@ TEST(Recording, DamageIsReportedAndReadingResumesAtTheNextMember) {
   EXPECT_EQ(read_bytes(rest.substr(0, rest.size() - one.size() / 2)).outcome.cuts, 1U);
 }
 
-TEST(Recording, SaysWhatCannotBeRead) {
+TEST(Recording, ReportsWhatCannotBeRead) {
   const auto good = write_one(filled_round());
   EXPECT_THAT(read_text("time=now level=info\n").outcome.problem, HasSubstr("not a quorumwatch recording"));
   EXPECT_THAT(read_text("quorumwatch-recording 99\n" + good.substr(good.find('\n') + 1)).outcome.problem,
