@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "config/files.hpp"
+#include "daemon/base/error_codes.hpp"
 #include "daemon/commands/netrc.hpp"
 #include "daemon/net/http_client.hpp"
 #include "daemon/notify/http_endpoint.hpp"
@@ -24,7 +25,7 @@ std::string from_environment(const char* name) {
   return value ? value : "";
 }
 
-/// The one of --web.listen-address, of $QUORUMWATCH_URL, or this machine's.
+/// From --web.listen-address or $QUORUMWATCH_URL; by default, the local daemon.
 std::string address_of(net::HostPort listen) {
   auto url = from_environment("QUORUMWATCH_URL");
   if (!url.empty() && listen.print() == kThisMachine) return url;
@@ -32,7 +33,7 @@ std::string address_of(net::HostPort listen) {
   return "http://" + listen.print();
 }
 
-/// `curl -n` finds the same login, and the same authorities by $CURL_CA_BUNDLE.
+/// Uses the same credentials as `curl -n`, and the same CAs from $CURL_CA_BUNDLE.
 Result<notify::HttpEndpoint> find_daemon(const std::string& address) {
   auto url = net::Url::parse(address);
   if (!url) return std::unexpected(url.error().within(address));
@@ -58,8 +59,8 @@ Result<notify::HttpEndpoint> find_daemon(const std::string& address) {
   return daemon;
 }
 
-Task<void> ask(net::Net& net, const Clock& clock, const notify::HttpEndpoint& daemon, std::string alert,
-               Result<net::HttpReply>& into) {
+Task<void> fetch_explanation(net::Net& net, const Clock& clock, const notify::HttpEndpoint& daemon,
+                             std::string alert, Result<net::HttpReply>& into) {
   net::HttpClient client(net, clock, daemon.url.to, daemon.tls, net::HttpClient::Options());
   net::HttpRequest request("GET", daemon.url.path + "/api/v1/explain?alert=" + rules::query_escape(alert));
   request.headers = daemon.headers();
@@ -68,16 +69,16 @@ Task<void> ask(net::Net& net, const Clock& clock, const notify::HttpEndpoint& da
 }
 
 /// Why there is no explanation, and what to do about it.
-std::string trouble(const notify::HttpEndpoint& daemon, const Result<net::HttpReply>& reply) {
+std::string describe_failed_request(const notify::HttpEndpoint& daemon, const Result<net::HttpReply>& reply) {
   const auto& host = daemon.url.to.host;
   const auto try_tls =
       fmt::format(". If the daemon uses TLS, run: export QUORUMWATCH_URL=https://{}", daemon.url.to.print());
   if (!reply) {
-    const auto why = reply.error().message();
-    const bool answers = why.contains(net::kClosedByPeer) || reply.error().kind() == ErrorKind::protocol;
-    return daemon.url.tls() || !answers ? why : why + try_tls;
+    const auto& error = reply.error();
+    const bool may_use_tls = error.code() == codes::kEndOfStream || error.kind() == ErrorKind::protocol;
+    return daemon.url.tls() || !may_use_tls ? error.message() : error.message() + try_tls;
   }
-  // What a port with TLS says to a client without.
+  // A TLS port responds with this status to a plain HTTP request.
   if (reply->status == 400 && !daemon.url.tls()) return "the daemon returned HTTP 400" + try_tls;
   if (reply->status == 401 && !daemon.username.empty())
     return "the daemon rejected the credentials in ~/.netrc";
@@ -103,14 +104,14 @@ int explain_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   std::string bug;
   async::TaskGroup tasks(io.get_executor(),
                          [&bug](std::string_view /*task*/, const std::string& what) { bug = what; });
-  tasks.spawn("explain", ask(net, clock, *daemon, flags.target, reply));
+  tasks.spawn("explain", fetch_explanation(net, clock, *daemon, flags.target, reply));
   while (tasks.size() > 0) io.run_one();
   if (bug.empty() && reply && reply->status == 200) {
     out << reply->body;
     return 0;
   }
-  const auto why = bug.empty() ? trouble(*daemon, reply) : bug;
-  err << fmt::format("quorumwatch: {}: {}{}", daemon->url.print(), why, why.ends_with('\n') ? "" : "\n");
+  const auto text = bug.empty() ? describe_failed_request(*daemon, reply) : bug;
+  err << fmt::format("quorumwatch: {}: {}{}", daemon->url.print(), text, text.ends_with('\n') ? "" : "\n");
   return 1;
 }
 

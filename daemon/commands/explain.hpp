@@ -5,9 +5,8 @@
 
 namespace qw {
 
-/// Asks a running daemon why an alert fires or not: the one of --web.listen-address, of
-/// $QUORUMWATCH_URL, or this machine's.
-/// Prints to `out` what it says and to `err` why it says nothing, and returns the exit code.
+/// Queries a running daemon for why an alert is or is not firing. The address comes from --web.listen-address
+/// or $QUORUMWATCH_URL, and defaults to the local daemon. Returns the exit code.
 int explain_command(const Flags& flags, std::ostream& out, std::ostream& err);
 
 }  // namespace qw

@@ -31,11 +31,11 @@ SignalPlayer::~SignalPlayer() = default;
 
 RoundPtr SignalPlayer::play(recording::Recorded recorded) {
   auto& was = recorded.round;
-  // Another process remembered nothing of it.
+  // A new process has no state from the previous one.
   if (run_ != recorded.run->began) targets_.clear();
   run_ = recorded.run->began;
   auto& played = targets_[was.target];
-  // Its configuration changed: it began anew.
+  // Round numbers restart when the target's configuration changes.
   if (!played || was.number <= played->last) {
     played = std::make_unique<Played>(was.target, [this](const TargetId& id) {
       const auto before = answered_.find(id);
@@ -53,9 +53,6 @@ RoundPtr SignalPlayer::play(recording::Recorded recorded) {
     played->target.exchange_probe(std::move(next));
   }
   played->clock.set(was.started, was.at);
-  // What a failed round says begins with the target's name, and would have it twice.
-  const auto name = was.target.system + " " + was.target.name + ": ";
-  if (was.reason.starts_with(name)) was.reason.erase(0, name.size());
   played->probe->set(was);
   auto now = std::make_shared<Round>();
   async::TaskGroup tasks(io_.get_executor(),
@@ -64,6 +61,8 @@ RoundPtr SignalPlayer::play(recording::Recorded recorded) {
   io_.restart();
   while (tasks.size() > 0) io_.run_one();
   now->number = was.number;
+  // The recorded reason already has the target's name, which Target adds again.
+  if (was.looks.empty()) now->reason = was.reason;
   if (now->success) answered_[was.target] = {.at = now->finished, .absences = probes::absences_in(*now)};
   return now;
 }

@@ -11,7 +11,7 @@
 
 namespace qw::replay {
 
-/// Takes recorded rounds through the signals of today, as if the members said it now.
+/// Passes recorded rounds through the current signals.
 class SignalPlayer {
  public:
   /// Rounds get no series of the `omitted` families.
@@ -20,7 +20,7 @@ class SignalPlayer {
   SignalPlayer(const SignalPlayer&) = delete;
   SignalPlayer& operator=(const SignalPlayer&) = delete;
 
-  /// In the order in which they were recorded. The round that comes back has the samples that it gives now.
+  /// Rounds must be in recorded order. The result has the samples that the current signals give.
   RoundPtr play(recording::Recorded recorded);
 
  private:
