@@ -28,7 +28,7 @@ std::string_view kind_of(const Node& node) {
 
 std::string expected(std::string_view what, const Node& got) {
   if (got.kind != Node::Kind::scalar) return fmt::format("expected {}, got {}", what, kind_of(got));
-  // An address with a password is typed where a list of them belongs.
+  // The user may have written an address with a password where a list belongs.
   const auto text = got.text.contains('@') ? quote_typed(got.text) : quote(got.text);
   const auto colon = got.text.find(':');
   const bool glued = what == "a mapping" && colon != std::string::npos && colon + 1 < got.text.size() &&
@@ -61,7 +61,7 @@ const Entry* MappingKeys::find(std::string_view key) const {
   return found == node_->entries.end() ? nullptr : &*found;
 }
 
-const Entry* MappingKeys::ask(std::string_view key) {
+const Entry* MappingKeys::declare(std::string_view key) {
   known_.emplace_back(key);
   return find(key);
 }
@@ -88,11 +88,12 @@ void MappingKeys::finish(Problems& problems, std::string_view path) const {
                    fmt::format("a space is missing after {}", quote(entry->key.substr(0, colon + 1))));
       continue;
     }
-    problems.add(entry->place, path, fmt::format("unknown key {}; {}", quote(entry->key), cure(entry->key)));
+    problems.add(entry->place, path,
+                 fmt::format("unknown key {}; {}", quote(entry->key), suggest_fix(entry->key)));
   }
 }
 
-std::string MappingKeys::cure(std::string_view key) const {
+std::string MappingKeys::suggest_fix(std::string_view key) const {
   const auto of_file = std::string(key) + "_file";
   if (std::ranges::find(known_, of_file) != known_.end())
     return fmt::format("'{}' takes the path of a file that contains the value", of_file);

@@ -12,8 +12,8 @@ std::string_view kind_of(const Node& node);
 /// "expected a list, got 'x'"
 std::string expected(std::string_view what, const Node& got);
 
-/// The keys of one mapping: a key that is asked for is known. One that is written twice and a node that is no
-/// mapping are problems at once, and what nobody asked for is one in finish().
+/// The keys of one mapping. The constructor reports duplicate keys and a node that is not a mapping. finish()
+/// reports the keys that were not declared.
 class MappingKeys {
  public:
   /// `node`: what should be a mapping; null where nothing is written.
@@ -23,13 +23,13 @@ class MappingKeys {
   const Node* node() const { return node_; }
   /// Null where the key is not there.
   const Entry* find(std::string_view key) const;
-  const Entry* ask(std::string_view key);
-  /// Those that nobody has asked for.
+  const Entry* declare(std::string_view key);
+  /// The keys that were not declared.
   std::vector<const Entry*> unknown() const;
   void finish(Problems& problems, std::string_view path) const;
 
  private:
-  std::string cure(std::string_view key) const;
+  std::string suggest_fix(std::string_view key) const;
 
   const Node* node_;
   std::vector<std::string> known_;

@@ -142,7 +142,7 @@ void Reader::check(std::string_view key, bool holds, std::string_view message) {
 }
 
 const Node* Reader::value(std::string_view key) {
-  const Entry* entry = keys_.ask(key);
+  const Entry* entry = keys_.declare(key);
   return entry != nullptr ? entry->value : nullptr;
 }
 
@@ -156,7 +156,7 @@ void Reader::missing(std::string_view key) {
   }
   const auto typed = nearest(key, others);
   if (!typed) return reading_.problems.add(place(), path_, fmt::format("missing key '{}'", key));
-  reading_.problems.add(keys_.ask(*typed)->place, path_,
+  reading_.problems.add(keys_.declare(*typed)->place, path_,
                         fmt::format("unknown key {}; did you mean '{}'?", quote(*typed), key));
 }
 

@@ -57,11 +57,10 @@ std::function<FoundPlan(const Found&)> reader_of(std::shared_ptr<const TargetDef
 
 }  // namespace
 
-// A timeout that the user did not set for this interval gives way to it, as in Prometheus' scrape
-// configuration; one that is set is checked.
+// As in Prometheus, an inherited timeout is capped at the interval. An explicit timeout is validated.
 Period read_period(Fields& fields, const CommonFields& common, Period inherited) {
   Period period{.interval = common.interval.value_or(inherited.interval)};
-  // An invalid interval says nothing about the timeout.
+  // The timeout cannot be checked against an invalid interval.
   const bool comparable = period.interval >= kShortestInterval;
   fields.check("interval", comparable,
                fmt::format("must be at least {}", format_duration(kShortestInterval)));

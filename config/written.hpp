@@ -7,16 +7,16 @@
 
 namespace qw::config {
 
-/// A target as its lines stand in the file: what a person needs who asks the same by hand. No secrets: the
-/// file has none.
+/// A target as it is written in the file, for users who want to repeat a probe by hand. The file contains no
+/// secrets.
 struct WrittenTarget {
   std::string system;
   std::string name;
-  /// Texts and lists of texts by their keys; of a mapping there is the key alone.
+  /// Strings and lists of strings by key. A mapping has only its key.
   std::map<std::string, std::vector<std::string>, std::less<>> keys;
 };
 
-/// The targets of a file that was found to be good.
+/// The targets of a valid file.
 std::vector<WrittenTarget> written_targets(std::string_view text);
 
 struct TargetDefinition;

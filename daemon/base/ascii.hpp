@@ -1,7 +1,6 @@
 #pragma once
 
-/// Characters of the ASCII alphabet alone, whatever the language: addresses, names and numbers are made of
-/// them.
+/// ASCII character classes, independent of the locale.
 namespace qw {
 
 constexpr bool is_digit(char c) {

@@ -9,7 +9,7 @@ namespace qw {
 
 std::string gzip(std::string_view text);
 
-/// Takes a text in pieces, and packs it on the way once it is large, so that it is never in memory whole.
+/// Compresses a text incrementally once it is large, so that the whole text is never in memory.
 class GzipWriter {
  public:
   GzipWriter();
@@ -20,7 +20,7 @@ class GzipWriter {
   void add(std::string_view text);
   /// The whole text, packed. Call one of the two, once.
   std::string finish();
-  /// The same, but a small text stays as it is. unpacked_size() tells the two apart.
+  /// Like finish(), but a small text stays uncompressed. unpacked_size() distinguishes the two.
   std::string finish_if_large();
 
  private:
@@ -32,7 +32,7 @@ class GzipWriter {
 /// The size of the text in a result of gzip() or GzipWriter, below 4 GiB; 0 if `packed` is not gzip.
 std::size_t unpacked_size(std::string_view packed);
 
-/// Unpacks a file that comes in pieces. Several packed texts, one after the other, are one.
+/// Decompresses a file incrementally. Concatenated gzip members form one text.
 class Gunzip {
  public:
   Gunzip();
@@ -40,9 +40,9 @@ class Gunzip {
   Gunzip(const Gunzip&) = delete;
   Gunzip& operator=(const Gunzip&) = delete;
 
-  /// Gives on what can be read, in blocks; false: the rest is not packed like this, or is damaged.
+  /// Passes on the decompressed data in blocks. Returns false if the rest is damaged or not gzip.
   bool add(std::string_view packed, const std::function<void(std::string_view)>& take);
-  /// Whether what was added ends where a packed text ends.
+  /// Whether the input so far ends at the end of a gzip member.
   bool is_whole() const;
 
  private:

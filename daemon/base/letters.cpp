@@ -11,8 +11,8 @@
 namespace qw {
 namespace {
 
-/// Characters that follow each other and become the other case by the same step; where both steps are 0,
-/// capital and small letters take turns.
+/// A range of characters with the same offset to the other case. If both offsets are 0, upper and lower case
+/// alternate.
 struct Run {
   std::uint32_t first, last;
   std::int32_t to_upper, to_lower;
@@ -113,8 +113,8 @@ constexpr Run kRuns[] = {
 
 enum class Case : std::uint8_t { upper, lower };
 
-char32_t in_case(char32_t value, Case wanted) {
-  const bool upper = wanted == Case::upper;
+char32_t in_case(char32_t value, Case requested) {
+  const bool upper = requested == Case::upper;
   if (value < 0x80) {
     const char32_t first = upper ? U'a' : U'A';
     return value >= first && value < first + 26 ? value ^ 0x20U : value;
@@ -129,7 +129,7 @@ char32_t in_case(char32_t value, Case wanted) {
   return static_cast<char32_t>(static_cast<std::int32_t>(value) + (upper ? run->to_upper : run->to_lower));
 }
 
-/// A capital letter but for the few that have a third form, and for Georgian, which begins no word with one.
+/// Upper case, except for the few letters with a separate title case, and for Georgian, which has none.
 char32_t to_title(char32_t value) {
   if (value >= 0x1C4 && value <= 0x1CC) return 0x1C5 + (value - 0x1C4) / 3 * 3;
   if (value >= 0x1F1 && value <= 0x1F3) return 0x1F2;

@@ -2,8 +2,7 @@
 #include <string>
 #include <string_view>
 
-/// Letters in every script, as Go and so Prometheus knows them: by one character at a time, whatever the
-/// language.
+/// Unicode case mapping as in Go and Prometheus: one character at a time, independent of the locale.
 namespace qw {
 
 bool is_letter_or_digit(char32_t value);

@@ -8,7 +8,7 @@
 namespace qw {
 
 std::uint64_t random_number() {
-  // A random_device first asks the processor what it can do, which a virtual machine makes slow.
+  // Constructing a random_device executes CPUID, which is slow in a virtual machine.
   if (std::uint64_t bits = 0; ::getrandom(&bits, sizeof bits, GRND_NONBLOCK) == sizeof bits) return bits;
   std::random_device device;
   const std::uint64_t high = device();

@@ -4,9 +4,9 @@
 
 namespace qw {
 
-/// 64 bits that nobody can guess, from the system.
+/// 64 unpredictable bits from the system.
 std::uint64_t random_number();
-/// The same as 16 hexadecimal digits: a name that nobody else has.
+/// 64 random bits as 16 hexadecimal digits, for unique names.
 std::string random_name();
 
 }  // namespace qw

@@ -22,7 +22,7 @@ bool may_hold_password(std::string_view text) {
   if (const auto scheme = text.find("://"); scheme != std::string_view::npos) text.remove_prefix(scheme + 3);
   text = text.substr(0, text.find('/'));
   const auto colon = text.find(':');
-  // After the only colon of an address stands a port; more of them has IPv6, up to the name of an interface.
+  // A single colon precedes a port. An IPv6 address has several, and may end in an interface name.
   if (colon == std::string_view::npos || std::ranges::all_of(text.substr(colon + 1), is_digit)) return false;
   return !std::ranges::all_of(text.substr(0, text.find('%')), is_of_ip6);
 }

@@ -29,7 +29,7 @@ struct Affected {
   std::vector<std::string> members;  ///< the members at fault, sorted
   /// Healthy members that suffer from it, such as the replicas of an unreachable primary. Sorted.
   std::vector<std::string> dependents = {};
-  /// The cause also explains symptoms of the target as a whole, because no other member is in trouble.
+  /// The cause also explains symptoms of the whole target, because no other member has a problem.
   bool whole = false;
   bool operator==(const Affected&) const = default;
 };

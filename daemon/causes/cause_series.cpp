@@ -36,7 +36,7 @@ constexpr MetricFamily kExplainFamily{.name = "quorumwatch_causes_explain",
 constexpr const MetricFamily* kCauseFamilies[] = {&kCauseFamily, &kInfoFamily, &kExplainedFamily,
                                                   &kExplainFamily};
 
-/// Clusters need time to recover after a repair, and QuorumwatchMemberUnanswered looks back this far.
+/// Clusters need time to recover after a repair, and this is the range of QuorumwatchMemberUnanswered.
 constexpr Nanoseconds kLinger = std::chrono::minutes(2);
 /// A cause that keeps returning may never last long enough for its own alert, so it must not hide symptoms.
 constexpr unsigned kMostEpisodes = 2;

@@ -5,7 +5,7 @@
 /// One function for each kind of cause. Each appends what it finds, and may read the causes that precede it.
 namespace qw::causes {
 
-// silence.cpp
+// unreachable.cpp
 void find_isolated_monitor(const Hosts& hosts, Causes& out);
 void find_unreachable_hosts(const Hosts& hosts, Causes& out);
 void find_unresponsive_processes(const Hosts& hosts, Causes& out);

@@ -13,10 +13,10 @@ namespace {
 
 using std::chrono::microseconds;
 
-/// A search looks at every member, so the pause between two searches grows with their number. This bounds the
+/// A search visits every member, so the pause between two searches grows with their number. This bounds the
 /// CPU time at any size.
-constexpr Nanoseconds kPauseAfterNews = microseconds(500);
-constexpr Nanoseconds kPauseInTrouble = microseconds(5000);
+constexpr Nanoseconds kPauseAfterChange = microseconds(500);
+constexpr Nanoseconds kPauseWhenUnhealthy = microseconds(5000);
 constexpr Nanoseconds kLongestPause = std::chrono::seconds(5);
 /// Renews the series well within the lookback of a query.
 constexpr Nanoseconds kPauseWhenHealthy = std::chrono::minutes(1);
@@ -29,7 +29,7 @@ constexpr std::size_t kLongestSentence = 400;
 
 using States = std::map<TargetId, TargetState>;
 
-/// A symptom of a whole target is explained only if every member in trouble is.
+/// A symptom of a whole target is explained only if the problems of all its members are.
 void mark_whole_targets(const States& targets, Causes& causes) {
   std::map<TargetId, std::set<std::string_view>> explained;
   for (const auto& cause : causes) {
@@ -45,7 +45,7 @@ void mark_whole_targets(const States& targets, Causes& causes) {
       const auto& names = explained[affected.target];
       affected.whole = (affected.whole || cause.kind != Kind::bad_path) &&
                        std::ranges::all_of(targets.at(affected.target).members, [&](const MemberState& one) {
-                         return !one.in_trouble() || names.contains(one.name);
+                         return !one.has_problem() || names.contains(one.name);
                        });
     }
   }
@@ -78,38 +78,38 @@ Causes diagnose(const States& targets, const Causes& before, SteadyTime now, boo
 }  // namespace
 
 void Finder::set_explain(bool explain) {
-  news_ = news_ || explain != explain_;
+  state_changed_ = state_changed_ || explain != explain_;
   explain_ = explain;
 }
 
 Finder::Update Finder::on_round(const Round& round) {
   now_ = std::max(now_, round.finished);
   auto& target = targets_[round.target];
-  news_ = target.update(round) || news_;
+  state_changed_ = target.update(round) || state_changed_;
   const auto members = static_cast<std::int64_t>(members_);
-  const auto pause = news_      ? std::min(kPauseAfterNews * members, kLongestPause)
-                     : trouble_ ? std::min(kPauseInTrouble * members, kLongestPause)
-                                : kPauseWhenHealthy;
+  const auto pause = state_changed_ ? std::min(kPauseAfterChange * members, kLongestPause)
+                     : has_problem_ ? std::min(kPauseWhenUnhealthy * members, kLongestPause)
+                                    : kPauseWhenHealthy;
   return now_ - searched_ >= pause ? search() : Update();
 }
 
 Finder::Update Finder::forget(const TargetId& target) {
-  return targets_.erase(target) > 0 && trouble_ ? search() : Update();
+  return targets_.erase(target) > 0 && has_problem_ ? search() : Update();
 }
 
 Finder::Update Finder::search() {
   searched_ = now_;
-  news_ = trouble_ = false;
+  state_changed_ = has_problem_ = false;
   members_ = 0;
   for (const auto& [id, target] : targets_) {
     members_ += target.members.size();
-    trouble_ = trouble_ || target.in_trouble();
+    has_problem_ = has_problem_ || target.has_problem();
   }
-  auto found = trouble_ ? diagnose(targets_, causes_, now_, /*single_round=*/false) : Causes();
+  auto found = has_problem_ ? diagnose(targets_, causes_, now_, /*single_round=*/false) : Causes();
   const bool changed = found != causes_;
   causes_ = std::move(found);
   Update out{.changed = changed, .series = series_.update(causes_, targets_, explain_, now_)};
-  trouble_ = trouble_ || series_.lingers();
+  has_problem_ = has_problem_ || series_.lingers();
   return out;
 }
 

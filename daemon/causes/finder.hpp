@@ -33,9 +33,9 @@ class Finder {
   CauseSeries series_;
   bool explain_ = false;
   SteadyTime now_, searched_;
-  std::size_t members_ = 0;  ///< at the last search
-  bool news_ = false;        ///< since the last search
-  bool trouble_ = false;     ///< at the last search
+  std::size_t members_ = 0;     ///< at the last search
+  bool state_changed_ = false;  ///< since the last search
+  bool has_problem_ = false;    ///< at the last search
 };
 
 /// The causes that a single round of each target supports, for `quorumwatch once`.

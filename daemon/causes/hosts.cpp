@@ -17,7 +17,7 @@ Hosts::Hosts(std::vector<const TargetState*> all, const Causes& found_before, St
 
 bool Hosts::witnesses(const Endpoint& witness, const Endpoint& failing) const {
   if (!witness.member->up) return false;
-  // A witness in the same target was probed together with the failing member.
+  // A witness in the same target was probed in the same round as the failing member.
   if (single_round || witness.target == failing.target) return confirms(witness.member->up);
   return witness.member->probed >= failing.member->down.since &&
          witness.member->up.since <= failing.target->previous_started;

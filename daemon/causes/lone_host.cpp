@@ -30,13 +30,13 @@ bool all_agree(std::span<const MemberState> members) {
   for (const auto& member : members) {
     if (!is_witness(member)) continue;
     if (side.empty()) side = side_of(member);
-    if (!member.standing.trouble.empty() || (!side_of(member).empty() && side_of(member) != side))
+    if (!member.standing.problem.empty() || (!side_of(member).empty() && side_of(member) != side))
       return false;
   }
   return true;
 }
 
-std::string leads_nobody(const Witnesses& inside, const Witnesses& outside) {
+std::string leads_no_replica(const Witnesses& inside, const Witnesses& outside) {
   const auto leader = std::ranges::find_if(inside, [](const auto* one) { return one->standing.leads; });
   if (leader == inside.end()) return "";
   Witnesses replicas;
@@ -53,14 +53,14 @@ std::string is_left_out(const Witnesses& inside, const Witnesses& outside) {
   std::string_view side;
   for (const auto* member : outside) {
     if (side.empty()) side = side_of(*member);
-    if (!member->standing.trouble.empty() || (!side_of(*member).empty() && side_of(*member) != side))
+    if (!member->standing.problem.empty() || (!side_of(*member).empty() && side_of(*member) != side))
       return "";
   }
   for (const auto* member : inside) {
     if (!side.empty() && member->standing.leads && member->name != side)
       return fmt::format("{} still leads, but the other hosts follow {}", member->name, side);
-    if (!member->standing.trouble.empty())
-      return fmt::format("{} {}", member->name, member->standing.trouble);
+    if (!member->standing.problem.empty())
+      return fmt::format("{} {}", member->name, member->standing.problem);
     if (!side.empty() && !side_of(*member).empty() && side_of(*member) != side)
       return fmt::format("{} follows {}, but the other hosts follow {}", member->name, side_of(*member),
                          side);
@@ -83,7 +83,7 @@ LoneHost find_lone_host(std::span<const MemberState> members) {
       if (is_witness(member)) (member.host == host ? inside : outside).push_back(&member);
     }
     if (!spans_two_hosts(outside)) return {};
-    auto evidence = leads_nobody(inside, outside);
+    auto evidence = leads_no_replica(inside, outside);
     if (evidence.empty()) evidence = is_left_out(inside, outside);
     if (evidence.empty()) continue;
     if (!found.host.empty()) return {};

@@ -48,19 +48,19 @@ void add_near_end(const TargetState& target, std::string_view own, Affected& aff
 Cause bad_path(const Hosts& hosts, const Endpoints& endpoints, const MemberState& peer,
                std::string_view clean) {
   const auto& path = peer.path;
-  const std::string_view trouble = !path.slow   ? "loses packets"
+  const std::string_view problem = !path.slow   ? "loses packets"
                                    : path.lossy ? "is slow and loses packets"
                                                 : "is slow";
   Cause cause{.kind = Kind::bad_path, .host = peer.host, .since = peer.bad_path.began};
   cause.summary = fmt::format("The network path between {} and {} {}.",
-                              hosts.own.empty() ? "quorumwatch" : hosts.own, peer.host, trouble);
+                              hosts.own.empty() ? "quorumwatch" : hosts.own, peer.host, problem);
   if (path.lossy)
     cause.evidence.push_back(fmt::format("{:.0f}% of the packets are lost", path.loss_ratio * 100));
   if (path.slow) cause.evidence.push_back("the round-trip time is " + spoken_duration(path.rtt_seconds));
   cause.evidence.push_back(fmt::format("the path to {} is healthy", clean));
   const bool severe = path.loss_ratio >= kSevereLoss || path.rtt_seconds >= kSevereRttSeconds;
   const auto suffers = [&](const MemberState& one) {
-    return one.host == peer.host && (!one.failure || (severe && one.silent));
+    return one.host == peer.host && (!one.failure || (severe && one.unreachable));
   };
   for (const auto& [target, member] : endpoints) {
     if (!suffers(*member) || (!cause.affected.empty() && cause.affected.back().target == target->id))

@@ -17,7 +17,7 @@ constexpr double kHarmfulRttSeconds = 0.1;
 /// The loss ratio covers a minute, so it outlasts a repair. Loss counts only while packets are still lost.
 constexpr Nanoseconds kLossIsCurrent = std::chrono::seconds(15);
 
-/// Calls visit(labels, value). The layout saves looking at the thousands of other series of a large target.
+/// Calls visit(labels, value). The layout avoids a scan of the thousands of other series of a large target.
 template <class Visit>
 void for_each_sample(const Round& round, std::string_view family, Visit visit) {
   if (!round.layout) {
@@ -84,8 +84,8 @@ void read_claim(const LeadershipClaim& claim, MemberState& member) {
   standing.leads = standing.leads || claim.claim == Claim::leader;
   if (claim.follows && claim.claim != Claim::leader) standing.follows = *claim.follows;
   standing.hears_leader = claim.hears_leader;
-  if (claim.campaigning) standing.trouble = "is campaigning for leadership";
-  if (claim.refuses_clients) standing.trouble = "is not serving clients";
+  if (claim.campaigning) standing.problem = "is campaigning for leadership";
+  if (claim.refuses_clients) standing.problem = "is not serving clients";
 }
 
 void read_view(const ClusterView& view, Standing& standing) {
@@ -96,8 +96,8 @@ void read_view(const ClusterView& view, Standing& standing) {
   // Peers that everyone sees alive may be omitted, so the list alone cannot show that all are lost.
   const auto lost = static_cast<unsigned>(std::ranges::count_if(view.peers, is_lost));
   const auto nodes = view.nodes.value_or(0);
-  if (nodes > 2 && (view.alive == 1U || lost + 1 >= nodes)) standing.trouble = "sees none of its peers";
-  if (view.serving == false) standing.trouble = "is not serving clients";
+  if (nodes > 2 && (view.alive == 1U || lost + 1 >= nodes)) standing.problem = "sees none of its peers";
+  if (view.serving == false) standing.problem = "is not serving clients";
 }
 
 void read_standings(TargetState& target, const Round& round) {
@@ -112,11 +112,11 @@ void read_standings(TargetState& target, const Round& round) {
     standing.clustered = standing.replica = true;
     if (position.link != Link::unknown)
       standing.link_up = standing.link_up.value_or(true) && position.link == Link::up;
-    if (standing.link_up == false) standing.trouble = "has lost its replication link";
+    if (standing.link_up == false) standing.problem = "has lost its replication link";
   });
   with(round.facts->memberships, [](const Membership& membership, MemberState& member) {
     if (membership.voters > 2 && membership.heard_from == 1U)
-      member.standing.trouble = "hears from no other voter";
+      member.standing.problem = "hears from no other voter";
   });
   with(round.facts->claims, [](const LeadershipClaim& claim, MemberState& member) {
     // With scopes, a member leads some and follows in others.
@@ -182,12 +182,12 @@ void read_paths(TargetState& target, const Round& round) {
 }
 
 void extend_streaks(MemberState& member, const Round& round, bool own_clock_wrong) {
-  const bool silent = member.failure == ErrorKind::timeout || member.failure == ErrorKind::unreachable;
+  const bool unreachable = member.failure == ErrorKind::timeout || member.failure == ErrorKind::unreachable;
   member.up.note(!member.failure, round);
-  member.silent.note(silent, round);
-  member.down.note(silent || member.failure == ErrorKind::refused, round);
+  member.unreachable.note(unreachable, round);
+  member.down.note(unreachable || member.failure == ErrorKind::refused, round);
   if (member.down) member.last_down = round.finished;
-  member.joining = member.joining && member.in_trouble();
+  member.joining = member.joining && member.has_problem();
   if (!member.failure) member.led = member.standing.leads;
   member.wrong_clock.note(member.clock.skewed && member.clock.outlier && !own_clock_wrong, round);
   // A starved peer drops packets itself. It does not make the wire slow: its delay is measured separately.
@@ -208,9 +208,9 @@ std::size_t fingerprint_of(const TargetState& target) {
   mix(target.lone.rounds);
   mix(target.own_clock_wrong.rounds);
   for (const auto& member : target.members) {
-    for (const auto* streak : {&member.down, &member.silent, &member.wrong_clock, &member.bad_path})
+    for (const auto* streak : {&member.down, &member.unreachable, &member.wrong_clock, &member.bad_path})
       mix(streak->rounds);
-    mix(member.in_trouble() ? 1 : 0);
+    mix(member.has_problem() ? 1 : 0);
     mix(member.clock.rejects_certificate ? 1 : 0);
   }
   return hash;
@@ -261,7 +261,7 @@ bool TargetState::update(const Round& round) {
   return fingerprint_of(*this) != before;
 }
 
-bool TargetState::in_trouble() const {
+bool TargetState::has_problem() const {
   return lone || own_clock_wrong || std::ranges::any_of(members, [](const MemberState& member) {
            return member.down || member.wrong_clock || member.bad_path;
          });

@@ -26,7 +26,7 @@ struct Standing {
   std::string follows;
   bool hears_leader = false;
   std::optional<bool> link_up;
-  std::string_view trouble;  ///< how it shows that it has lost its peers; empty if it does not
+  std::string_view problem;  ///< how it shows that it has lost its peers; empty if it does not
 };
 
 struct MemberClock {
@@ -54,8 +54,8 @@ struct MemberState {
   SteadyTime probed;  ///< before the round if that repeats an earlier reading, as for NTP servers
   std::optional<ErrorKind> failure;
   Streak up;
-  Streak down;    ///< silent, or its port is closed
-  Streak silent;  ///< timeout or no route
+  Streak down;         ///< unreachable, or its port is closed
+  Streak unreachable;  ///< timeout or no route
   std::optional<SteadyTime> last_down;
 
   Standing standing;
@@ -67,7 +67,7 @@ struct MemberState {
 
   /// Whether its machine is known to be running: even a refusal or a garbled reply proves that.
   bool proves_host_alive() const;
-  bool in_trouble() const { return failure || !standing.trouble.empty(); }
+  bool has_problem() const { return failure || !standing.problem.empty(); }
 };
 
 /// What the recent rounds of one target contribute to finding causes.
@@ -87,7 +87,7 @@ struct TargetState {
 
   /// Returns whether a streak ended, began or was confirmed by this round.
   bool update(const Round& round);
-  bool in_trouble() const;
+  bool has_problem() const;
   MemberState* find(std::string_view member);
   const MemberState* find(std::string_view member) const;
 };

@@ -19,7 +19,8 @@
 namespace qw {
 namespace {
 
-/// What shows only when the targets are made: certificates and keys that cannot be read or do not fit.
+/// Finds the problems that appear only when targets are created, such as unreadable or mismatched
+/// certificates and keys.
 bool make_all(const Inputs& inputs) {
   asio::io_context io(1);
   const SystemClock clock;
@@ -57,8 +58,9 @@ bool make_all(const Inputs& inputs) {
   return good;
 }
 
-/// Whoever names his first Alertmanager learns of it here, and not from his pager.
-void tell_watchdog(const config::AlertingOptions& alerting) {
+/// Users who configure their first Alertmanager should learn of the watchdog alert here, not from their
+/// pager.
+void print_watchdog_note(const config::AlertingOptions& alerting) {
   if (alerting.alertmanagers.empty() || !alerting.watchdog) return;
   std::cout << "note: " << notify::kWatchdog
             << " always fires. Route it to a dead man's switch, or set alerting.watchdog: false.\n";
@@ -74,7 +76,7 @@ void suggest_explain(const config::Config& config) {
          "symptom.\n";
 }
 
-/// The files that members are found in. One that is not there yet may come; one that is wrong is a problem.
+/// Checks the discovery files. A missing file may appear later, but an invalid one is a problem.
 bool check_members(const config::Config& config) {
   const auto checked = members::check_files(config);
   for (const auto& problem : checked.problems) std::cerr << problem << '\n';
@@ -117,7 +119,7 @@ int check_command(const Flags& flags) {
   }
   Inputs inputs;
   if (!read_inputs(flags, inputs)) return kBadUsage;
-  // The web configuration alone says nothing of targets.
+  // The web configuration contains no targets.
   if (flags.config_file.empty()) inputs.config = {};
   if (!make_all(inputs) || !check_members(inputs.config)) return kBadUsage;
   if (const auto text = idle_text(inputs.idle_rules); !text.empty()) {
@@ -136,7 +138,7 @@ int check_command(const Flags& flags) {
     std::cerr << warning.print() << '\n';
   }
   note_unchecked(inputs.config);
-  tell_watchdog(inputs.config.alerting);
+  print_watchdog_note(inputs.config.alerting);
   suggest_explain(inputs.config);
   std::cout << fmt::format(
       "{}: good, {}{}\n", flags.config_file.empty() ? flags.web_config_file : flags.config_file,

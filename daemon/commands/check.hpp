@@ -3,8 +3,8 @@
 
 namespace qw {
 
-/// `quorumwatch check`: reads the files and makes everything that they describe, without asking anybody.
-/// Returns the exit code.
+/// `quorumwatch check`: reads the files and creates everything that they describe, without contacting any
+/// server. Returns the exit code.
 int check_command(const Flags& flags);
 
 }  // namespace qw

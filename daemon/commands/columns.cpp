@@ -14,7 +14,7 @@ struct Range {
   char32_t first, last;
 };
 
-// As Unicode's East Asian Width has them, without single signs among narrow ones.
+// From Unicode's East Asian Width, without isolated wide characters among narrow ones.
 constexpr std::array<Range, 13> kWide{{{0x1100, 0x115F},
                                        {0x2E80, 0x303E},
                                        {0x3041, 0xA4CF},

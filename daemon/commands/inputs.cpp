@@ -10,7 +10,7 @@
 namespace qw {
 namespace {
 
-/// systemd gives the service its credentials; who checks its configuration beside it has them as root.
+/// systemd passes credentials to the service. Root can read the same files when checking the configuration.
 void find_credentials() {
   constexpr const char* kOfService = "/run/credentials/quorumwatch.service";
   std::error_code error;
@@ -32,13 +32,14 @@ bool read_inputs(const Flags& flags, Inputs& into) {
   return into.problems.empty();
 }
 
-std::string unknown_target(const config::Config& config, const std::string& wanted) {
+std::string unknown_target(const config::Config& config, const std::string& requested) {
   std::vector<std::string_view> names;
   for (const auto* list : {&config.targets, &config.templates}) {
     for (const auto& target : *list) names.push_back(target.common.name);
   }
-  const auto near = nearest(wanted, names);
-  return fmt::format("unknown target '{}'{}", wanted, near ? fmt::format("; did you mean '{}'?", *near) : "");
+  const auto near = nearest(requested, names);
+  return fmt::format("unknown target '{}'{}", requested,
+                     near ? fmt::format("; did you mean '{}'?", *near) : "");
 }
 
 }  // namespace qw

@@ -6,11 +6,11 @@ namespace qw {
 
 constexpr int kBadUsage = 2;  ///< the exit code for a bad command line or configuration
 
-/// What the files say that the flags name. Blocks. When it is false, every problem of all files is on
-/// standard error.
+/// Reads the files that the flags name. Blocks. On failure, prints all their problems to standard error and
+/// returns false.
 bool read_inputs(const Flags& flags, Inputs& into);
 
 /// The error message for a name that selects no target.
-std::string unknown_target(const config::Config& config, const std::string& wanted);
+std::string unknown_target(const config::Config& config, const std::string& requested);
 
 }  // namespace qw

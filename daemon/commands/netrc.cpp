@@ -7,8 +7,8 @@ namespace {
 
 constexpr std::string_view kBlanks = " \t\r\n";
 
-/// Words between blanks, or in double quotes with backslashes. What begins with # is nothing to the end of
-/// the line, and a macro nothing to the next empty line.
+/// Tokens are separated by whitespace, or double-quoted with backslash escapes. A comment extends to the end
+/// of the line, and a macro to the next empty line.
 class Words {
  public:
   explicit Words(std::string_view text) : rest_(text) {}

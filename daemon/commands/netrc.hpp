@@ -12,8 +12,8 @@ struct Login {
   Secret password;
 };
 
-/// What a .netrc says of a host, as curl reads it: `machine HOST login USER password PASSWORD`, or the entry
-/// `default`. The first that fits counts.
+/// The credentials for a host in a .netrc file, as curl reads it: the first matching `machine HOST login USER
+/// password PASSWORD` or `default` entry.
 std::optional<Login> find_login(std::string_view netrc, std::string_view host);
 
 }  // namespace qw

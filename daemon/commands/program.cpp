@@ -28,7 +28,7 @@
 namespace qw {
 namespace {
 
-/// Colours only where a person looks, and not where that person said no (no-color.org).
+/// Colours are used only on a terminal, and only without NO_COLOR (no-color.org).
 bool wants_color() {
   const char* no_color = std::getenv("NO_COLOR");
   const char* term = std::getenv("TERM");

@@ -92,7 +92,7 @@ void print_sums(const std::vector<Fired>& now, const Span& span, std::ostream& o
   if (table.size() > 0) out << '\n' << table.print(false);
 }
 
-/// What only one of both raises, or one for longer than the other.
+/// The alerts that fire in only one of the two, or for longer in one.
 void print_differences(const std::vector<Fired>& first, const std::vector<Fired>& second, const Span& span,
                        std::ostream& out) {
   TextTable table({"ALERT", "TARGET", "FROM", "TO", "DURATION", "FIRES"});
@@ -157,7 +157,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   const std::chrono::hours by_default(flags.suggest ? 7 * 24 : 1);
   const auto since = flags.target.empty() ? clock.wall() - flags.since.value_or(by_default) : WallTime();
   const auto read = [&](recording::Reader& into) {
-    return flags.target.empty() ? read_folder(recording::recording_folder(state), since, into)
+    return flags.target.empty() ? read_directory(recording::recording_directory(state), since, into)
                                 : recording::read_file(flags.target, into);
   };
   const auto play = [&](const replay::Tunings& tunings, const replay::OnRound& on_round) {

@@ -16,6 +16,7 @@
 #include "daemon/journal/details.hpp"
 #include "daemon/journal/watch.hpp"
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/facts.hpp"
 #include "daemon/model/leaders.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/wires.hpp"

@@ -13,8 +13,8 @@
 namespace qw {
 namespace {
 
-/// A thread that a dead broker holds would find static objects gone: then nothing is destroyed, which harms
-/// nobody.
+/// A thread that is blocked on a dead broker could use static objects after their destruction, so in that
+/// case nothing is destroyed.
 void leave_if_threads_hang(int code) {
   constexpr auto kPatience = std::chrono::seconds(3);
   for (const auto* kind : probes::probe_kinds()) {

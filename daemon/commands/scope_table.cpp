@@ -24,7 +24,7 @@ std::string print_scopes(std::span<const Sample> samples, bool color) {
   auto rows = leaderships_of(samples);
   std::erase_if(rows, [](const LeadershipRow& row) { return row.scope.empty(); });
   if (rows.empty()) return "";
-  // One round cannot see for how long nobody has led.
+  // One round cannot show how long the leader has been missing.
   for (auto& row : rows) row.absent_seconds.reset();
   sort_stably(rows, [](const LeadershipRow& row) { return describe(row).empty(); });
   TextTable table(

@@ -6,7 +6,8 @@
 
 namespace qw {
 
-/// Who leads each shard, partition and lock of one round, those in trouble first; empty where it has none.
+/// The leader of each shard, partition and lock in one round, the unhealthy ones first. Empty if there are
+/// none.
 std::string print_scopes(std::span<const Sample> samples, bool color);
 
 }  // namespace qw

@@ -56,20 +56,20 @@ std::vector<Receivers> send_to_all(const std::vector<notify::HttpEndpoint>& aler
 }
 
 /// The name of an entry with `group_by` tests the route of its discovery alert.
-Result<config::TargetCommon> only_target(const config::Config& config, const std::string& wanted,
+Result<config::TargetCommon> only_target(const config::Config& config, const std::string& requested,
                                          std::ostream& err) {
   std::vector<config::TargetConfig> chosen;
   for (const auto* list : {&config.targets, &config.templates}) {
     for (const auto& target : *list) {
-      if (wanted.empty() || is_named(target, wanted)) chosen.push_back(target);
+      if (requested.empty() || is_named(target, requested)) chosen.push_back(target);
     }
   }
   if (chosen.empty() && !config.templates.empty())
-    chosen = find_members(config, std::span(&wanted, 1), err).targets;
-  if (chosen.empty()) return fail(ErrorKind::config, unknown_target(config, wanted));
+    chosen = find_members(config, std::span(&requested, 1), err).targets;
+  if (chosen.empty()) return fail(ErrorKind::config, unknown_target(config, requested));
   if (chosen.size() == 1) return chosen.front().common;
   return fail(ErrorKind::config, fmt::format("several targets are named '{0}'; add the system, as in {1}/{0}",
-                                             wanted, chosen.front().common.system));
+                                             requested, chosen.front().common.system));
 }
 
 }  // namespace

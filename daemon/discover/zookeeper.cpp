@@ -1,4 +1,4 @@
-// ZooKeeper: the file that the command line names. Members are put together by the list of servers in it.
+// ZooKeeper: reads the file that the command line names, and groups members by its list of servers.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -72,7 +72,7 @@ Server read_server(const Process& process, const std::string& path, HostFiles& f
   return out;
 }
 
-/// Those that are not on this host. How clients reach them only newer files tell.
+/// The servers on other hosts. Only newer files contain their client addresses.
 void add_others(const std::vector<const Server*>& servers, Entry& members, Finding& to) {
   for (const auto* server : servers) {
     for (const auto& peer : server->peers) {

@@ -8,7 +8,7 @@
 namespace qw::replay {
 namespace {
 
-/// "A member=x" and "A job=j member=x": one has labels more, which rules get from the scrape.
+/// "A member=x" and "A job=j member=x" are the same alert: one has the additional labels of the scrape.
 bool is_about_the_same(const Fired& a, const Fired& b) {
   if (a.alert != b.alert || a.target != b.target) return false;
   if (a.subject == b.subject) return true;
@@ -20,7 +20,7 @@ bool is_about_the_same(const Fired& a, const Fired& b) {
 
 }  // namespace
 
-void FiredBook::hear(const journal::Event& event) {
+void FiredBook::observe(const journal::Event& event) {
   if (event.kind != journal::Kind::alert || event.what != "firing" || journal::is_update(event)) return;
   if (event.change == journal::Change::began) {
     all_.push_back({.alert = event.subject.substr(0, event.subject.find(' ')),

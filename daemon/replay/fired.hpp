@@ -7,28 +7,28 @@
 
 namespace qw::replay {
 
-/// One time in which an alert fired.
+/// One period in which an alert fired.
 struct Fired {
   std::string alert;  ///< the rule's name
   TargetId target;
-  std::string subject;  ///< with the labels that tell it from others of its name and target
+  std::string subject;  ///< with the labels that distinguish it from others of its name and target
   WallTime from;
   std::optional<WallTime> to;  ///< nothing: it had not ended
 
   Nanoseconds lasted(WallTime until) const { return to.value_or(until) - from; }
 };
 
-/// Puts the events of alerts together, whoever told them: the journal or a replay. In order of time.
+/// Combines alert events from the journal or a replay into periods. Events must be in order of time.
 class FiredBook {
  public:
-  void hear(const journal::Event& event);
+  void observe(const journal::Event& event);
   const std::vector<Fired>& all() const { return all_; }
 
  private:
   std::vector<Fired> all_;
 };
 
-/// The one that is meant by `fired` in another book: the same alert, at about the same time; null: none.
+/// The same alert as `fired` at about the same time, or null. `fired` is from another book.
 const Fired* find_same(const Fired& fired, const std::vector<Fired>& in, Nanoseconds slack);
 
 }  // namespace qw::replay

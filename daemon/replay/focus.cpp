@@ -84,7 +84,7 @@ bool Focus::needs_consumers() const {
 }
 
 std::vector<const MetricFamily*> Focus::omitted() const {
-  // The journal needs these together, to tell a change of leader.
+  // The journal needs all of these to detect a change of leader.
   const auto of_leaders = signals::Leadership::families();
   std::vector<const MetricFamily*> out;
   if (std::ranges::none_of(of_leaders, [this](const MetricFamily* family) { return reads(*family); }))

@@ -12,7 +12,7 @@ Task<Result<Facts>> RecordedProbe::ask(probes::Question question, SteadyTime /*d
     if (looks[i].about != question.about() || looks[i].member != member) continue;
     next_ = i + 1;
     clock_.advance(next_ == looks.size() ? round_->finished : looks[i].ended);
-    co_return recording::take_look(*round_, i);
+    co_return recording::take_poll(*round_, i);
   }
   co_return fail(ErrorKind::internal, "the recording does not contain this probe");
 }

@@ -23,13 +23,12 @@ class PastClock final : public Clock {
   WallTime wall_;
 };
 
-/// Gives the answers of a recorded round again, each when it came. What is asked now and was not asked then
-/// has no answer.
+/// Returns the responses of a recorded round at their original times. A request that was not recorded fails.
 class RecordedProbe final : public probes::Probe {
  public:
   explicit RecordedProbe(PastClock& clock) : clock_(clock) {}
 
-  /// Of the next round.
+  /// Sets the next round.
   void set(Round& round) {
     round_ = &round;
     next_ = 0;
@@ -39,7 +38,7 @@ class RecordedProbe final : public probes::Probe {
  private:
   PastClock& clock_;
   Round* round_ = nullptr;
-  std::size_t next_ = 0;  ///< of its looks
+  std::size_t next_ = 0;  ///< index of the next poll
 };
 
 }  // namespace qw::replay

@@ -16,7 +16,7 @@
 namespace qw::replay {
 namespace {
 
-/// Leaves the reader, which goes on to the end otherwise.
+/// Thrown to stop the reader before the end of its input.
 struct Stopped {
   Error why;
 };
@@ -67,7 +67,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
   const auto find_causes = [&](const Round& round) {
     const auto update = finder.on_round(round);
     if (!update.series) return;
-    for (auto& set : tried) set.hear(update.series);
+    for (auto& set : tried) set.observe(update.series);
     if (!update.changed || focus != nullptr) return;
     for (auto& event : cause_watch.on_causes(finder.causes(), round.at + (round.finished - round.started)))
       out.causes.push_back(std::move(event));
@@ -78,7 +78,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
     if (stop.stop_requested()) throw Stopped{{ErrorKind::canceled, "the replay was stopped"}};
     if (recorded.round.at < since) return;
     if (std::exchange(run_began, recorded.run->began) != recorded.run->began) {
-      for (auto& set : tried) set.hear_restart();
+      for (auto& set : tried) set.observe_restart();
     }
     const auto of_rules = tried.empty() ? 0 : tried.front().bytes();
     budget.note_facts(recorded.round.target, recorded.bytes);
@@ -92,7 +92,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
     span.targets.insert(round->target);
     if (on_round) on_round(*round);
     find_causes(*round);
-    for (auto& set : tried) set.hear(round);
+    for (auto& set : tried) set.observe(round);
   };
   recording::Reader reader({.find_family = find_family,
                             .take = take,
@@ -129,12 +129,12 @@ Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view al
   return out;
 }
 
-Result<std::vector<Fired>> raised_then(const std::string& journal_folder, const Span& span,
+Result<std::vector<Fired>> raised_then(const std::string& journal_directory, const Span& span,
                                        std::string_view alert) {
   FiredBook book;
-  const auto read = journal::read_journal(journal_folder, [&](const journal::Event& event) {
+  const auto read = journal::read_journal(journal_directory, [&](const journal::Event& event) {
     if (alert.empty() || std::string_view(event.subject).substr(0, event.subject.find(' ')) == alert)
-      book.hear(event);
+      book.observe(event);
   });
   if (!read) return std::unexpected(read.error());
   auto out = book.all();

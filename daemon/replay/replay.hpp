@@ -37,9 +37,9 @@ using Read = std::function<Result<void>(recording::Reader&)>;
 /// Receives each round with its samples, in order of time.
 using OnRound = std::function<void(const Round&)>;
 
-/// Takes a recording through the signals of today, and what comes of it through each set of rules. Blocks,
-/// 0.1 ms a round; more than one thread works on it. Rounds before `since` are left out. Errors: those of
-/// `read`; canceled, once `stop` is asked for.
+/// Passes a recording through the current signals, and the result through each set of rules. Blocks for about
+/// 0.1 ms per round, and uses several threads. Rounds before `since` are skipped. Errors: those of `read`;
+/// canceled if `stop` is requested.
 Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<rules::RuleGroup>> rules,
                      const rules::GroupSettings& settings, const std::stop_token& stop = {},
                      const Tunings& tunings = {}, const OnRound& on_round = {});
@@ -52,9 +52,9 @@ Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view al
 
 /// The daemon evaluated at other instants than a replay: an alert may begin or end so much earlier or later.
 inline constexpr Nanoseconds kSlack = std::chrono::minutes(1);
-/// What the daemon raised in that time, by its journal; empty where it kept none. Blocks.
-/// `alert`: the only one that is wanted; empty for all.
-Result<std::vector<Fired>> raised_then(const std::string& journal_folder, const Span& span,
+/// The alerts that the daemon's journal has for that period; empty without a journal. Blocks. A non-empty
+/// `alert` selects that alert only.
+Result<std::vector<Fired>> raised_then(const std::string& journal_directory, const Span& span,
                                        std::string_view alert = {});
 
 }  // namespace qw::replay

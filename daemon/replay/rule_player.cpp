@@ -30,11 +30,11 @@ RulePlayer::RulePlayer(std::vector<rules::RuleGroup> groups, rules::GroupSetting
   store_.release_thread();  // a RuleThread plays on another thread
 }
 
-/// As the daemon begins: with the alerts that it knew, and the time in which it was down counts for nothing.
+/// Starts as the daemon does: with the saved alerts, and without counting the downtime.
 void RulePlayer::restart(Millis now) {
-  auto known = engine_.save(heard_);
+  auto known = engine_.save(latest_);
   known.boot_id = "the same";
-  known.boot_time = heard_;
+  known.boot_time = latest_;
   rules::resume_state(known, now, known.boot_id, now);
   engine_ = rules::RuleEngine();
   engine_.replace(groups_, settings_, now);
@@ -53,25 +53,25 @@ void RulePlayer::restart(Millis now) {
     due_.push_back({.at = now + std::min<Millis>(engine_.group(i).interval(), 1000), .last = 0});
 }
 
-void RulePlayer::hear(const RoundPtr& round) {
+void RulePlayer::observe(const RoundPtr& round) {
   const auto now = millis(round->finished);
-  if (std::exchange(restarts_, false) || now - heard_ > kGap) {
+  if (std::exchange(restarts_, false) || now - latest_ > kGap) {
     // The evaluation that the last probe round triggered may still be due.
-    heard_ = std::max(heard_, std::min(heard_ + rules::kLeastGapMillis, now - 1));
-    evaluate_due(heard_);
+    latest_ = std::max(latest_, std::min(latest_ + rules::kLeastGapMillis, now - 1));
+    evaluate_due(latest_);
     restart(now);
   }
-  heard_ = std::max(heard_, now);
-  evaluate_due(heard_ - 1);
-  if (round->derived) return hear_causes(round);
+  latest_ = std::max(latest_, now);
+  evaluate_due(latest_ - 1);
+  if (round->derived) return observe_causes(round);
   auto& target = targets_.try_emplace(round->target, round->target).first->second;
   store_.publish(part_in_focus(round));
   store_.publish(target.counters.count(*round));
-  const auto heard = target.seen.hear(*round, now);
-  if (heard.changed) health_ = nullptr;
-  if (heard.names) target.groups = engine_.groups_of(round->target, *heard.names);
-  if (has_changes(*round) || heard.news) hurry(target.groups);
-  evaluate_due(heard_);
+  const auto update = target.seen.observe(*round, now);
+  if (update.changed) health_ = nullptr;
+  if (update.names) target.groups = engine_.groups_of(round->target, *update.names);
+  if (has_changes(*round) || update.reachability_changed) hurry(target.groups);
+  evaluate_due(latest_);
 }
 
 RoundPtr RulePlayer::part_in_focus(const RoundPtr& round) {
@@ -96,7 +96,7 @@ std::size_t RulePlayer::bytes() const {
          (alerts.pending + alerts.firing) * kOfAlert;
 }
 
-void RulePlayer::hear_causes(const RoundPtr& series) {
+void RulePlayer::observe_causes(const RoundPtr& series) {
   store_.publish(series);
   const auto count = static_cast<std::size_t>(std::ranges::count_if(
       series->samples, [](const Sample& sample) { return sample.series->family->name == metric::kCause; }));
@@ -107,7 +107,7 @@ void RulePlayer::hear_causes(const RoundPtr& series) {
 void RulePlayer::hurry(const std::vector<std::size_t>& groups) {
   for (const auto group : groups) {
     auto& due = due_[group];
-    due.at = std::min(due.at, std::max(heard_, due.last + rules::kLeastGapMillis));
+    due.at = std::min(due.at, std::max(latest_, due.last + rules::kLeastGapMillis));
   }
 }
 

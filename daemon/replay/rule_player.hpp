@@ -25,11 +25,11 @@ class RulePlayer {
 
   /// In order of time. What is due before the round ends is evaluated without it. A derived round holds the
   /// series of the causes, and precedes the probe round that led to it.
-  void hear(const RoundPtr& round);
-  /// What became of alerts since the last call.
+  void observe(const RoundPtr& round);
+  /// The alert events since the last call.
   std::vector<journal::Event> take_events() { return std::exchange(events_, {}); }
   /// The next round is the first of a new process, which has the alerts of the last one but not its history.
-  void hear_restart() { restarts_ = true; }
+  void observe_restart() { restarts_ = true; }
   /// An estimate of the memory that its series and alerts take. Walks over all series.
   std::size_t bytes() const;
 
@@ -48,7 +48,7 @@ class RulePlayer {
 
   void restart(rules::Millis now);
   RoundPtr part_in_focus(const RoundPtr& round);
-  void hear_causes(const RoundPtr& series);
+  void observe_causes(const RoundPtr& series);
   void hurry(const std::vector<std::size_t>& groups);
   void evaluate_due(rules::Millis now);
   bool has_changes(const Round& round);
@@ -68,7 +68,7 @@ class RulePlayer {
   journal::Watch changes_;
   std::size_t causes_ = 0;                           ///< series of quorumwatch_cause
   std::shared_ptr<const rules::DataHealth> health_;  ///< null: it changed
-  rules::Millis since_ = 0, heard_ = 0;
+  rules::Millis since_ = 0, latest_ = 0;
   std::uint64_t rounds_ = 0;  ///< that rules have written
   bool restarts_ = false;
   journal::AlertWatch watch_;

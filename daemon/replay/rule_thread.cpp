@@ -7,9 +7,9 @@
 namespace qw::replay {
 namespace {
 
-/// Rounds that are handed over at once: so many that the threads seldom wait for each other.
+/// The rounds per batch: enough that the threads seldom wait for each other.
 constexpr std::size_t kAtOnce = 500;
-/// And so much. Three batches are alive at a time.
+/// The bytes per batch. Three batches are alive at a time.
 constexpr std::size_t kBytesAtOnce = 512U << 10U;
 constexpr std::size_t kBytesOfFired = 600;
 
@@ -29,7 +29,7 @@ RuleThread::~RuleThread() {
   if (thread_.joinable()) thread_.join();
 }
 
-void RuleThread::hear(RoundPtr round) {
+void RuleThread::observe(RoundPtr round) {
   const auto bytes = round ? fact_bytes(*round->facts) + std::span(round->samples).size_bytes() : 0;
   next_bytes_ += bytes;
   next_.push_back(std::move(round));
@@ -80,12 +80,12 @@ void RuleThread::run() {
     try {
       for (auto& round : playing) {
         if (!round) {
-          player_.hear_restart();
+          player_.observe_restart();
           continue;
         }
-        player_.hear(round);
+        player_.observe(round);
         round.reset();
-        for (const auto& event : player_.take_events()) book_.hear(event);
+        for (const auto& event : player_.take_events()) book_.observe(event);
       }
       bytes_ = player_.bytes() + book_.all().size() * kBytesOfFired;
     } catch (...) {

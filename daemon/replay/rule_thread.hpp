@@ -21,8 +21,8 @@ class RuleThread {
   RuleThread& operator=(const RuleThread&) = delete;
 
   /// In order of time. Waits while the rules are too far behind.
-  void hear(RoundPtr round);
-  void hear_restart() { hear(nullptr); }
+  void observe(RoundPtr round);
+  void observe_restart() { observe(nullptr); }
   /// What fired, once all has been played.
   std::vector<Fired> finish();
   /// An estimate of the memory that the rules have needed so far.

@@ -11,7 +11,7 @@ Nanoseconds keep_history(store::Store& store, const RuleEngine& engine) {
   Nanoseconds all{};
   std::map<std::string, Nanoseconds> longer;
   for (const auto& [name, back] : engine.reaches()) {
-    // A round may end a little later than the rules look.
+    // A round may end slightly after the evaluation time.
     const Nanoseconds kept = std::chrono::milliseconds(back + 1000);
     (name.empty() ? all : longer[name]) = kept;
   }

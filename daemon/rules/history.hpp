@@ -5,8 +5,8 @@
 
 namespace qw::rules {
 
-/// Lets the store keep each metric for as long as the rules look back at it. Returns how far back they look
-/// at whatever metric: what the store must keep of all.
+/// Sets each metric's retention to the longest range over which rules read it. Returns the longest range of
+/// the selectors that match any metric, which the store must keep for all.
 Nanoseconds keep_history(store::Store& store, const RuleEngine& engine);
 
 }  // namespace qw::rules

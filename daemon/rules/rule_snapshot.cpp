@@ -18,7 +18,7 @@ RuleSnapshot snapshot_rule(const ActiveGroup& group, std::size_t number, const S
 }
 
 EngineSnapshot snapshot_groups(const RuleEngine& engine, const SuppressionOf& suppression,
-                               const std::function<bool(const Rule&)>& wanted) {
+                               const std::function<bool(const Rule&)>& is_selected) {
   EngineSnapshot out;
   for (std::size_t i = 0; i < engine.size(); ++i) {
     const auto& group = engine.group(i);
@@ -28,7 +28,7 @@ EngineSnapshot snapshot_groups(const RuleEngine& engine, const SuppressionOf& su
                    .limit = group.group().limit,
                    .rules = {}});
     for (std::size_t rule = 0; rule < group.size(); ++rule) {
-      if (wanted(*group.group().rules[rule]))
+      if (is_selected(*group.group().rules[rule]))
         out.back().rules.push_back(snapshot_rule(group, rule, suppression));
     }
   }

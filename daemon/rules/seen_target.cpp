@@ -10,7 +10,7 @@ namespace {
 std::shared_ptr<SeenTarget::Names> names_of(const Round& round) {
   auto names = std::make_shared<SeenTarget::Names>();
   if (round.layout) {
-    // Of a histogram the samples' names are longer than the family's.
+    // A histogram's sample names have suffixes.
     for (const auto& run : round.layout->runs()) {
       names->emplace(run.family->name);
       if (run.family->type != MetricType::histogram) continue;
@@ -27,25 +27,26 @@ std::shared_ptr<SeenTarget::Names> names_of(const Round& round) {
 
 }  // namespace
 
-SeenTarget::Heard SeenTarget::hear(const Round& round, Millis now) {
-  Heard out;
+SeenTarget::Update SeenTarget::observe(const Round& round, Millis now) {
+  Update out;
   if (!watched_since || round.number == 1) {
     watched_since = now;
-    out.news = true;
+    out.reachability_changed = true;
   }
-  auto silent_now = round.facts.unreachable_members();
-  out.news = out.news || answered != round.success || silent != silent_now;
+  auto unreachable_now = round.facts.unreachable_members();
+  out.reachability_changed =
+      out.reachability_changed || answered != round.success || unreachable != unreachable_now;
   auto hidden = HiddenConsumers::of(round);
-  out.changed = out.news || hidden != hidden_consumers;
+  out.changed = out.reachability_changed || hidden != hidden_consumers;
   hidden_consumers = std::move(hidden);
   answered = round.success;
-  silent = std::move(silent_now);
+  unreachable = std::move(unreachable_now);
   if (layout && layout == round.layout.get()) return out;
   auto now_there = names_of(round);
   if (round.success) {
     names = now_there;
   } else if (names) {
-    // What a failed round no longer has is of interest to those who look at it.
+    // Rules that read the metrics missing from a failed round must still be evaluated.
     now_there->insert(names->begin(), names->end());
   }
   layout = round.layout.get();
@@ -60,7 +61,7 @@ TargetHealth SeenTarget::health(const TargetId& id) const {
           .target = id.name,
           .answered = answered,
           .names = names,
-          .silent = silent,
+          .silent = unreachable,
           .watched_since = watched_since,
           .hidden_consumers = hidden_consumers};
 }

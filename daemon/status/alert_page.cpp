@@ -6,7 +6,7 @@
 namespace qw::status {
 namespace {
 
-/// Of an explanation; the rest is there as plain text.
+/// The limit for an explanation. The rest is available as plain text.
 constexpr std::size_t kMostExplained = 100'000;
 
 }  // namespace

@@ -5,9 +5,9 @@
 #include <tuple>
 
 #include "daemon/status/host_states.hpp"
+#include "daemon/status/problems.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
-#include "daemon/status/troubles.hpp"
 #include "daemon/status/words.hpp"
 
 namespace qw::status {
@@ -43,15 +43,15 @@ Grid unhealthy_part(const std::vector<HostState>& hosts) {
     return std::tuple(-static_cast<int>(host->state.health), -static_cast<int>(host->worst), host->name);
   });
   // The hosts take turns, so that one host with many targets leaves columns for the others.
-  std::vector<std::tuple<std::size_t, std::size_t, const TargetId*>> wanted;
+  std::vector<std::tuple<std::size_t, std::size_t, const TargetId*>> candidates;
   for (std::size_t row = 0; row < std::min(out.rows.size(), kHostRows.rows); ++row) {
     std::size_t turn = 0;
     for (const auto& [target, cell] : out.rows[row]->cells) {
-      if (cell.state.health != Health::good) wanted.emplace_back(turn++, row, &target);
+      if (cell.state.health != Health::good) candidates.emplace_back(turn++, row, &target);
     }
   }
-  std::ranges::sort(wanted);
-  for (const auto& [turn, row, target] : wanted) {
+  std::ranges::sort(candidates);
+  for (const auto& [turn, row, target] : candidates) {
     if (out.columns.size() < kMostColumns) out.columns.insert(*target);
   }
   for (const auto& host : hosts) {
@@ -115,14 +115,14 @@ void write_host(Html& html, const HostState& host, const Grid& grid) {
 
 /// A problem of a whole target, such as a missing leader, belongs to no cell.
 void write_columns(Html& html, const Grid& grid, const View& view) {
-  const auto troubles = find_troubles(view).unexplained;
+  const auto problems = find_problems(view).unexplained;
   const auto head = html.in("thead");
   const auto line = html.in("tr");
   html.leaf("td", "");
   for (const auto& target : grid.columns) {
     const auto cell = html.in("th", {{"scope", "col"}});
-    const auto trouble = std::ranges::find(troubles, target, &Trouble::target);
-    if (trouble != troubles.end()) write_severity(html, trouble->severity);
+    const auto problem = std::ranges::find(problems, target, &Problem::target);
+    if (problem != problems.end()) write_severity(html, problem->severity);
     write_target(html, target);
   }
 }

@@ -103,12 +103,13 @@ void add_cause(const causes::Cause& cause, HostMap& hosts) {
 /// An isolated daemon cannot know whether a host that it does not reach is down.
 void conclude(HostState& host, bool isolated) {
   constexpr HealthState kUnknown{.health = Health::unknown, .word = "unknown"};
-  const bool silent =
+  const bool unreachable =
       std::ranges::all_of(host.cells, [](const auto& one) { return one.second.down == one.second.members; });
-  if (silent) host.state = isolated ? kUnknown : HealthState{.health = Health::failed, .word = "unreachable"};
+  if (unreachable)
+    host.state = isolated ? kUnknown : HealthState{.health = Health::failed, .word = "unreachable"};
   host.worst = host.state.health;
   for (auto& [target, cell] : host.cells) {
-    if (silent && isolated) cell.state = kUnknown;
+    if (unreachable && isolated) cell.state = kUnknown;
     host.worst = std::max(host.worst, cell.state.health);
   }
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/status/words.hpp"

@@ -5,6 +5,7 @@
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/journal/details.hpp"
 #include "daemon/model/consumers.hpp"
+#include "daemon/model/facts.hpp"
 #include "daemon/model/replicas.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/row_list.hpp"

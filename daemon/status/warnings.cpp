@@ -1,8 +1,9 @@
 #include <fmt/format.h>
 
+#include "daemon/model/facts.hpp"
+#include "daemon/status/problems.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
-#include "daemon/status/troubles.hpp"
 #include "daemon/status/words.hpp"
 
 namespace qw::status {
@@ -14,7 +15,7 @@ struct Advice {
   std::string_view subject, text;
 };
 
-/// What probes warn of, and settings that signals find a risk.
+/// The warnings of probes, and the settings that signals consider risky.
 std::vector<Advice> find_advice(const View& view, const TargetId* target) {
   std::vector<Advice> out;
   for (const auto& round : view.snapshot->rounds) {

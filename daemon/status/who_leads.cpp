@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/model/leaders.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"

@@ -4,11 +4,13 @@
 #include <map>
 #include <utility>
 
+#include "daemon/base/name_some.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/model/facts.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/status/problems.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
-#include "daemon/status/troubles.hpp"
 #include "daemon/status/words.hpp"
 
 namespace qw::status {
@@ -79,12 +81,12 @@ std::vector<SameAlerts> by_name(const std::vector<const AlertView*>& alerts) {
 }
 
 /// No condition of the target is as severe: the alert must say in words what it is about.
-bool says_more(const AlertView& alert, const Trouble& trouble) {
+bool says_more(const AlertView& alert, const Problem& trouble) {
   return std::ranges::none_of(
       trouble.conditions, [&](const Condition* condition) { return condition->severity >= alert.severity; });
 }
 
-void write_card(Html& html, const Trouble& trouble, WallTime now) {
+void write_card(Html& html, const Problem& trouble, WallTime now) {
   const auto item = html.in("li", {{"class", fmt::format("card {}", class_of(trouble.severity))}});
   {
     const auto heading = html.in("h3");
@@ -113,7 +115,7 @@ void write_card(Html& html, const Trouble& trouble, WallTime now) {
   if (lines > kMostLines) html.leaf("p", {{"class", "more"}}, fmt::format("and {} more", lines - kMostLines));
 }
 
-void write_cards(Html& html, const std::vector<Trouble>& troubles, WallTime now) {
+void write_cards(Html& html, const std::vector<Problem>& troubles, WallTime now) {
   RowList cards(html, kCards);
   {
     const auto list = html.in("ul", {{"class", "cards"}});
@@ -126,7 +128,7 @@ void write_cards(Html& html, const std::vector<Trouble>& troubles, WallTime now)
 }
 
 /// A missing or second leader is damage even while it is only a warning.
-bool is_minor(const Trouble& trouble) {
+bool is_minor(const Problem& trouble) {
   return trouble.severity < Severity::critical && std::ranges::none_of(
                                                       trouble.conditions,
                                                       [](const Condition* condition) {
@@ -136,19 +138,16 @@ bool is_minor(const Trouble& trouble) {
 }
 
 /// Below a cause, other warnings take one line, so that the grid stays near the top.
-void write_cards_below_cause(Html& html, const std::vector<Trouble>& troubles, WallTime now) {
-  std::vector<Trouble> damage, minor;
+void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, WallTime now) {
+  std::vector<Problem> damage, minor;
   for (const auto& trouble : troubles) (is_minor(trouble) ? minor : damage).push_back(trouble);
   if (!damage.empty()) write_cards(html, damage, now);
   if (minor.empty()) return;
-  std::string line;
-  const auto named = std::min(minor.size(), kMostTargetsNamed);
-  for (std::size_t i = 0; i < named; ++i) {
-    const auto& target = minor[i].target;
-    line += i == 0 ? "Other warnings: " : ", ";
-    line += target.name.empty() ? "quorumwatch" : target.system + " " + target.name;
-  }
-  if (named < minor.size()) line += fmt::format(" and {} more", minor.size() - named);
+  std::vector<std::string> names;
+  names.reserve(minor.size());
+  for (const auto& one : minor)
+    names.push_back(one.target.name.empty() ? "quorumwatch" : one.target.system + " " + one.target.name);
+  const auto line = "Other warnings: " + name_some(names, kMostTargetsNamed);
   const auto details = html.in("details", {{"id", "other-warnings"}});
   html.leaf("summary", {{"class", "behind part"}}, line);
   write_cards(html, minor, now);
@@ -233,7 +232,7 @@ std::string all_clear(const View& view, const TargetId* target) {
   return target == nullptr ? "All targets are healthy." : "This target is healthy.";
 }
 
-std::string headline(const Troubles& troubles, const View& view) {
+std::string headline(const Problems& troubles, const View& view) {
   std::map<TargetId, Severity> unhealthy;
   for (const auto& trouble : troubles.unexplained) unhealthy[trouble.target] = trouble.severity;
   for (const auto& cause : view.causes) {
@@ -241,7 +240,7 @@ std::string headline(const Troubles& troubles, const View& view) {
   }
   if (unhealthy.empty())
     return view.snapshot->rounds.empty() ? "No target has been probed yet." : all_clear(view, nullptr);
-  const auto critical = std::ranges::count(troubles.unexplained, Severity::critical, &Trouble::severity);
+  const auto critical = std::ranges::count(troubles.unexplained, Severity::critical, &Problem::severity);
   return fmt::format("{} {} unhealthy{}.", count(unhealthy.size(), "target"),
                      unhealthy.size() == 1 ? "is" : "are",
                      critical > 0 ? fmt::format(" ({} critical)", critical) : "");
@@ -270,7 +269,7 @@ std::string what_else(const View& view) {
 }  // namespace
 
 void write_wrong_now(const View& view, Html& html) {
-  const auto troubles = find_troubles(view);
+  const auto troubles = find_problems(view);
   const auto& [faults, unexplained] = troubles;
   const auto of_faults = faults.empty() ? Severity::info : faults.front().severity;
   const auto worst = std::max(of_faults, unexplained.empty() ? Severity::info : unexplained.front().severity);
@@ -305,8 +304,8 @@ void write_wrong_now(const View& view, Html& html) {
 }
 
 void write_conditions_of(const View& view, const TargetId& target, Html& html) {
-  const auto troubles = troubles_by_target(view);
-  const auto found = std::ranges::find(troubles, target, &Trouble::target);
+  const auto troubles = problems_by_target(view);
+  const auto found = std::ranges::find(troubles, target, &Problem::target);
   const auto worst = found == troubles.end() ? "good" : class_of(found->severity);
   const auto section =
       html.in("section", {{"id", "wrong"}, {"class", worst}, {"aria-labelledby", "wrong-title"}});

@@ -17,11 +17,11 @@ namespace qw::storage {
 namespace {
 
 constexpr std::size_t kDigits = 8;
-/// A file is a sixteenth of all, so that deleting the oldest one loses little.
+/// Each file takes a sixteenth of the limit, so that deleting the oldest one loses little.
 constexpr std::size_t kFiles = 16;
 constexpr std::size_t kLeastFile = 64U << 10U;
-/// Files that are too old go one at a time and not more often: a clock that is wrong for a while must not
-/// empty the folder.
+/// At most one expired file is deleted in this time, so that a temporarily wrong clock cannot empty the
+/// directory.
 constexpr Nanoseconds kDropEvery = std::chrono::hours(1);
 
 std::unexpected<Error> failed(std::string_view what, const std::string& path, int error) {
@@ -33,7 +33,7 @@ WallTime time_of(const timespec& time) {
   return WallTime(std::chrono::seconds(time.tv_sec) + Nanoseconds(time.tv_nsec));
 }
 
-/// How many bytes it wrote, and why not all.
+/// Returns the number of bytes written, and the error if that was not all.
 std::pair<std::size_t, int> write_all(int file, std::string_view bytes) {
   std::size_t done = 0;
   while (done < bytes.size()) {
@@ -47,14 +47,14 @@ std::pair<std::size_t, int> write_all(int file, std::string_view bytes) {
 
 }  // namespace
 
-Result<std::vector<SeriesFile>> list_files(const std::string& folder, std::string_view suffix) {
+Result<std::vector<SeriesFile>> list_files(const std::string& directory, std::string_view suffix) {
   std::vector<SeriesFile> out;
   std::error_code error;
-  std::filesystem::directory_iterator at(folder, error);
+  std::filesystem::directory_iterator at(directory, error);
   if (error == std::errc::no_such_file_or_directory) return out;
-  if (error) return failed("read", folder, error.value());
+  if (error) return failed("read", directory, error.value());
   for (const auto end = std::filesystem::directory_iterator(); at != end; at.increment(error)) {
-    if (error) return failed("read", folder, error.value());
+    if (error) return failed("read", directory, error.value());
     const auto name = at->path().filename().string();
     if (name.size() != kDigits + suffix.size() || !name.ends_with(suffix)) continue;
     const auto number = parse_uint64(std::string_view(name).substr(0, kDigits));
@@ -71,7 +71,7 @@ Result<std::vector<SeriesFile>> list_files(const std::string& folder, std::strin
 
 Result<void> read_file(const std::string& path, const std::function<void(std::string_view)>& take) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-  // It may have been deleted since the folder was read.
+  // The file may have been deleted since the directory was listed.
   if (file < 0 && errno == ENOENT) return {};
   if (file < 0) return failed("open", path, errno);
   std::vector<char> block(64U << 10U);
@@ -98,7 +98,7 @@ void FileSeries::close() {
 }
 
 std::string FileSeries::path_of(std::uint64_t number) const {
-  return fmt::format("{}/{:08}{}", folder_, number, suffix_);
+  return fmt::format("{}/{:08}{}", directory_, number, suffix_);
 }
 
 std::size_t FileSeries::bytes() const {
@@ -107,15 +107,15 @@ std::size_t FileSeries::bytes() const {
   return sum;
 }
 
-/// Somebody has deleted the file that is open: what is written to it is lost.
+/// Whether the open file was deleted, so that further writes would be lost.
 bool FileSeries::is_gone() const {
   struct stat status{};
   return ::fstat(descriptor_, &status) != 0 || status.st_nlink == 0;
 }
 
 Result<void> FileSeries::open_newest() {
-  if (::mkdir(folder_.c_str(), 0700) != 0 && errno != EEXIST) return failed("mkdir", folder_, errno);
-  const auto found = list_files(folder_, suffix_);
+  if (::mkdir(directory_.c_str(), 0700) != 0 && errno != EEXIST) return failed("mkdir", directory_, errno);
+  const auto found = list_files(directory_, suffix_);
   if (!found) return std::unexpected(found.error());
   sizes_.clear();
   for (const auto& file : *found) sizes_[file.number] = file.size;
@@ -144,12 +144,12 @@ Result<void> FileSeries::open_next() {
   descriptor_ = file;
   sizes_[number_] = 0;
   torn_ = false;
-  const int folder = ::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (folder < 0) return failed("open", folder_, errno);
-  const int synced = ::fsync(folder);
+  const int directory = ::open(directory_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (directory < 0) return failed("open", directory_, errno);
+  const int synced = ::fsync(directory);
   const int error = errno;
-  ::close(folder);
-  if (synced != 0) return failed("fsync", folder_, error);
+  ::close(directory);
+  if (synced != 0) return failed("fsync", directory_, error);
   return {};
 }
 
@@ -159,8 +159,8 @@ void FileSeries::remove_oldest() {
   sizes_.erase(oldest);
 }
 
-void FileSeries::make_room(std::size_t wanted, const Limits& limits) {
-  while (sizes_.size() > 1 && bytes() + wanted > limits.max_bytes) remove_oldest();
+void FileSeries::make_room(std::size_t needed, const Limits& limits) {
+  while (sizes_.size() > 1 && bytes() + needed > limits.max_bytes) remove_oldest();
 }
 
 void FileSeries::drop_old(const Limits& limits) {
@@ -193,14 +193,14 @@ Result<void> FileSeries::append(std::string_view added, const Limits& limits) {
   const std::string whole = (torn_ ? "\n" : "") + std::string(added);
   const auto [written, error] = write_all(descriptor_, whole);
   if (error != 0) {
-    // A part of a line would be one that is lost.
+    // A partial line could not be read.
     torn_ = written > 0 && ::ftruncate(descriptor_, static_cast<off_t>(before)) != 0;
     sizes_[number_] = torn_ ? before + written : before;
     return failed("write", path_of(number_), error);
   }
   torn_ = false;
   sizes_[number_] = before + whole.size();
-  // What fails here was written all the same: to write it again would be to have it twice.
+  // The data is written even if this fails, so a retry would duplicate it.
   if (content_ == Content::lines) ::fdatasync(descriptor_);
   return {};
 }

@@ -10,8 +10,8 @@
 #include "daemon/base/error.hpp"
 #include "daemon/base/time.hpp"
 
-/// Files of one folder that go on from each other, 00000001.jsonl and so on: the newest is written to, the
-/// oldest go first. All calls block: they run on a worker, or in a command.
+/// Numbered files in one directory (00000001.jsonl and so on). Data is appended to the newest, and the oldest
+/// are deleted first. All calls block, so they run on a worker or in a command.
 namespace qw::storage {
 
 struct SeriesFile {
@@ -20,12 +20,12 @@ struct SeriesFile {
   std::size_t size = 0;
   WallTime changed;
 };
-/// The oldest first; none where there is no folder. Errors: internal, when it cannot be listed.
-Result<std::vector<SeriesFile>> list_files(const std::string& folder, std::string_view suffix);
-/// Gives on what is in a file, in blocks; one that is gone is empty.
+/// Oldest first; empty if the directory is missing. Errors: internal, if it cannot be listed.
+Result<std::vector<SeriesFile>> list_files(const std::string& directory, std::string_view suffix);
+/// Passes the file's content to `take` in blocks. A missing file is treated as empty.
 Result<void> read_file(const std::string& path, const std::function<void(std::string_view)>& take);
 
-/// Appends, and keeps all files together within bounds.
+/// Appends to the files, and limits their total size and their age.
 class FileSeries {
  public:
   struct Limits {
@@ -34,19 +34,19 @@ class FileSeries {
     Nanoseconds max_age = std::chrono::days(14);
   };
   enum class Content : std::uint8_t {
-    lines,   ///< a later run goes on in the newest file, and begins a new line after one that was cut
-    blocks,  ///< nothing can follow what was cut: each run begins a file
+    lines,   ///< a later run continues the newest file, and starts a new line after a truncated one
+    blocks,  ///< nothing can follow a truncated block, so each run starts a new file
   };
-  FileSeries(std::string folder, std::string_view suffix, Content content)
-      : folder_(std::move(folder)), suffix_(suffix), content_(content) {}
+  FileSeries(std::string directory, std::string_view suffix, Content content)
+      : directory_(std::move(directory)), suffix_(suffix), content_(content) {}
   ~FileSeries();
   FileSeries(const FileSeries&) = delete;
   FileSeries& operator=(const FileSeries&) = delete;
 
-  /// All of it or nothing. Lines are on disk when it returns; blocks, which come all the time, when the
-  /// kernel writes them. The folder is made where it is missing.
+  /// Appends all of the data or none. Lines are synced to disk; blocks are frequent, so they are left to the
+  /// kernel. Creates the directory if it is missing.
   Result<void> append(std::string_view added, const Limits& limits);
-  /// Shows in the file's time that we live, and deletes what is too old.
+  /// Updates the file's modification time to show that the daemon is running, and deletes expired files.
   void touch(const Limits& limits);
   /// Of all files, after the last append() or touch().
   std::size_t bytes() const;
@@ -55,13 +55,13 @@ class FileSeries {
   Result<void> open_newest();
   Result<void> open_next();
   void close();
-  void make_room(std::size_t wanted, const Limits& limits);
+  void make_room(std::size_t needed, const Limits& limits);
   void drop_old(const Limits& limits);
   void remove_oldest();
   bool is_gone() const;
   std::string path_of(std::uint64_t number) const;
 
-  std::string folder_;
+  std::string directory_;
   std::string_view suffix_;
   Content content_;
   int descriptor_ = -1;

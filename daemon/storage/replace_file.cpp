@@ -44,10 +44,10 @@ Result<void> write_synced(const std::string& path, std::string_view bytes) {
   return {};
 }
 
-Result<void> sync_folder(const std::string& path) {
-  const File folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.get() < 0) return failed("open", path, errno);
-  if (::fsync(folder.get()) != 0) return failed("fsync", path, errno);
+Result<void> sync_directory(const std::string& path) {
+  const File directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (directory.get() < 0) return failed("open", path, errno);
+  if (::fsync(directory.get()) != 0) return failed("fsync", path, errno);
   return {};
 }
 
@@ -62,7 +62,7 @@ Result<void> replace_file(const std::string& path, std::string_view bytes) {
   }
   if (::rename(temporary.c_str(), path.c_str()) != 0) return failed("rename", temporary, errno);
   const auto slash = path.rfind('/');
-  return sync_folder(slash == std::string::npos ? "." : path.substr(0, std::max<std::size_t>(slash, 1)));
+  return sync_directory(slash == std::string::npos ? "." : path.substr(0, std::max<std::size_t>(slash, 1)));
 }
 
 }  // namespace qw::storage

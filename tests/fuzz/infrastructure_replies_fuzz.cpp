@@ -1,5 +1,5 @@
-// Any bytes as what Pacemaker, HAProxy, multipathd, a name server, a STARTTLS server or an identity provider
-// says, or as a certificate or an AWS credentials file: no crash.
+// Any bytes as a reply of Pacemaker, HAProxy, multipathd, a name server, a STARTTLS server or an identity
+// provider, or as a certificate or an AWS credentials file: no crash.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-// Any text as what etcd or Kubernetes says of a lock: no crash, and no time that is negative.
+// Any text as a lock reply of etcd or Kubernetes: no crash, and no negative time.
 #include <cstdint>
 #include <cstdlib>
 

@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   qw::probes::RedisSlots::Nodes by_id;
   for (const auto& node : *nodes) by_id[node.id] = node;
   qw::probes::RedisSlots slots;
-  for (int look = 0; look < 2; ++look) slots.learn(by_id, {});
+  for (int poll = 0; poll < 2; ++poll) slots.learn(by_id, {});
   for (const auto& node : *nodes) slots.shard_of(node.id);
   const auto master = slots.master_of(qw::wire::slot_of(text));
   if (!master.empty() && slots.shard_of(master).empty()) std::abort();

@@ -7,7 +7,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(NextTick, IsTheSameForAllWhoAskWithinOneBeat) {
+TEST(NextTick, IsTheSameForAllCallersWithinOneBeat) {
   EXPECT_EQ(next_tick(SteadyTime(10s + 1ns), 5s), SteadyTime(15s));
   EXPECT_EQ(next_tick(SteadyTime(15s - 1ns), 5s), SteadyTime(15s));
   EXPECT_EQ(next_tick(SteadyTime(14'300ms), 1s), SteadyTime(15s));

@@ -110,7 +110,7 @@ class Estate : public testing::Test {
   RoundPtr series_;
 };
 
-TEST_F(Estate, ASilentHostIsACauseFromTheSecondRound) {
+TEST_F(Estate, AnUnreachableHostIsACauseFromTheSecondRound) {
   run(2);
   fail_host("c");
   run(1);
@@ -130,7 +130,7 @@ TEST_F(Estate, TheReplicasOfAnUnreachableLeaderAreExplained) {
   EXPECT_THAT(finder_.causes()[0].affected[0].dependents, ElementsAre("b:1", "c:1"));
 }
 
-TEST_F(Estate, PeersThatStillHearTheHostAreBelievedOnlyAfterTheirOwnTimeout) {
+TEST_F(Estate, PeersThatStillReachTheHostAreBelievedOnlyAfterTheirOwnTimeout) {
   run(2);
   fail_host("a");
   run(5);
@@ -217,7 +217,7 @@ TEST_F(Estate, AnIsolatedMonitorBlamesNoHostBeforeOrAfter) {
   EXPECT_THAT(ever, ElementsAre("monitor_isolated a"));
 }
 
-TEST_F(Estate, ASingleSilentClusterDoesNotIsolateTheMonitor) {
+TEST_F(Estate, ASingleUnreachableClusterDoesNotIsolateTheMonitor) {
   clusters_.erase("two");
   for (const auto* host : {"a", "b", "c"}) fail_host(host);
   run(4);

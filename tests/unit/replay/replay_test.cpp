@@ -41,7 +41,7 @@ Result<Outcome> play_text(const std::string& text, std::string_view rule_file) {
   return play(read, WallTime(), {read_rules(rule_file)}, every_second(), {});
 }
 
-TEST(Replay, EachSetOfRulesSaysWhatItRaises) {
+TEST(Replay, EachSetOfRulesReportsItsOwnAlerts) {
   const auto played = play_trace("etcd_learner.rec.gz", WallTime());
   ASSERT_TRUE(played) << played.error().message();
   EXPECT_GE(played->span.rounds, 10U);
@@ -165,7 +165,7 @@ TEST(Replay, ARestartKeepsNoHistoryAndItsDowntimeDoesNotCount) {
   EXPECT_EQ(played->fired[0][0].alert, "Led");
 }
 
-TEST(Replay, EndsWhenItIsTold) {
+TEST(Replay, StopsOnRequest) {
   std::stop_source stop;
   stop.request_stop();
   const auto played = play_trace("etcd_learner.rec.gz", WallTime(), stop.get_token());

@@ -1,5 +1,6 @@
 // Which alerts past rounds would have raised, and since when.
 #include "daemon/replay/rule_player.hpp"
+#include "daemon/model/facts.hpp"
 
 #include <gtest/gtest.h>
 
@@ -26,7 +27,7 @@ class Played {
  public:
   Played() : player_(rules::read_rule_file(kRules, "r.yml").groups, settings()) {}
 
-  /// Rounds each 5 s, in which nobody has led for so long.
+  /// Rounds every 5 s, in which the leader has been missing for the given time.
   void rounds(int count, double absent, Nanoseconds interval = 5s, bool member_fails = false) {
     for (int i = 0; i < count; ++i) {
       now_ += interval;
@@ -41,9 +42,9 @@ class Played {
         round->facts->unanswered.push_back(
             {.member = "m", .asked = {}, .error = Error(ErrorKind::timeout, "timed out")});
       }
-      player_.hear(round);
+      player_.observe(round);
     }
-    for (const auto& event : player_.take_events()) book_.hear(event);
+    for (const auto& event : player_.take_events()) book_.observe(event);
   }
   void rest(Nanoseconds time) { now_ += time; }
   const std::vector<Fired>& fired() const { return book_.all(); }

@@ -1,4 +1,4 @@
-// Today's signals against what members of real clusters said while they were broken (tests/replay/traces).
+// Runs the current signals on recordings of real clusters during faults (tests/replay/traces).
 #include "tests/support/cpp/trace.hpp"
 
 #include <gmock/gmock.h>
@@ -82,7 +82,7 @@ TEST_P(RecordedTrace, ComesOutAsItHappened) {
   }
 }
 
-// What a replay gives is a round like any other: recorded and played once more it says the same.
+// A replayed round can be recorded and replayed again with the same result.
 TEST_P(RecordedTrace, RecordedAgainItComesOutTheSame) {
   SignalPlayer first, second;
   std::vector<RoundPtr> rounds;

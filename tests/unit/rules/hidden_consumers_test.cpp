@@ -29,7 +29,7 @@ AlertState after_round(const std::vector<Warning>& warnings, std::string_view me
   if (!down.empty()) round.facts->backlogs.push_back({.topic = down, .state = QueueState::down});
   round.samples = samples.take();
   SeenTarget seen;
-  seen.hear(round, 0);
+  seen.observe(round, 0);
   const DataHealth health{.targets = {seen.health(id)}, .since = 0};
 
   const auto file =

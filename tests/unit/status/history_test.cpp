@@ -20,14 +20,14 @@ constexpr auto kAbsent = gauge_named("quorumwatch_leader_absent_seconds");
 
 struct Moment {
   std::string leader = "a:1";
-  std::string silent = {};
+  std::string unreachable = {};
   double lag = 0;
 };
 
 RoundPtr round_of(const Moment& moment) {
   RoundBuilder out("redis", "sessions");
   for (const std::string_view member : {"a:1", "b:1", "c:1"}) {
-    const bool up = member != moment.silent;
+    const bool up = member != moment.unreachable;
     out.add(kUp, up ? 1 : 0, {{"member", member}}).add(kLossRatio, up ? 0 : 1, {{"member", member}});
     if (up) out.add(kRoundTrip, 0.002, {{"member", member}});
   }
@@ -66,7 +66,7 @@ TEST_F(StatusHistory, HealthyHostsShareOnePlotOfEachKind) {
 
 TEST_F(StatusHistory, AnOutageIsPlottedWhereItHappenedAndIsNotPacketLoss) {
   pass(20min, {round_of({})});
-  pass(2min, {round_of({.leader = "", .silent = "a:1", .lag = 40})});
+  pass(2min, {round_of({.leader = "", .unreachable = "a:1", .lag = 40})});
   pass(8min, {round_of({.leader = "b:1"})});
   EXPECT_THAT(text(), AllOf(HasSubstr("aunreachable for about 2 min2 other hostsalways reachable"),
                             HasSubstr("no leader for about 2 min, 1 changea:1b:1"),
@@ -78,7 +78,7 @@ TEST_F(StatusHistory, AnOutageIsPlottedWhereItHappenedAndIsNotPacketLoss) {
 }
 
 TEST_F(StatusHistory, ASlotKeepsItsWorstSample) {
-  pass(5s, {round_of({.leader = "", .silent = "a:1"})});
+  pass(5s, {round_of({.leader = "", .unreachable = "a:1"})});
   pass(10s, {round_of({})});
   EXPECT_THAT(text(),
               AllOf(HasSubstr("unreachable for under 1 min"), HasSubstr("no leader for under 1 min")));

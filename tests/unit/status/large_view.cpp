@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/status/history.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/sections.hpp"

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/model/tuning.hpp"
 #include "tests/unit/status/small_view.hpp"
 
@@ -17,14 +18,14 @@ using testing::StartsWith;
 const TargetId kEtcd{"etcd", "control"}, kPostgres{"postgres", "orders"};
 
 /// Members on the hosts a, b and c, of which b leads.
-RoundPtr cluster(const TargetId& id, std::string_view silent_hosts = "") {
+RoundPtr cluster(const TargetId& id, std::string_view unreachable_hosts = "") {
   RoundBuilder out(id.system, id.name);
   out.add(kLeaderCount, 1);
   for (const std::string host : {"a", "b", "c"}) {
     const auto member = host + ":1";
-    const bool silent = silent_hosts.contains(host);
-    out.add(kUp, silent ? 0 : 1, {{"member", member}});
-    if (silent) {
+    const bool unreachable = unreachable_hosts.contains(host);
+    out.add(kUp, unreachable ? 0 : 1, {{"member", member}});
+    if (unreachable) {
       out.round.facts->unanswered.push_back(
           {.member = member, .asked = {}, .error = Error(ErrorKind::timeout, "timeout")});
     } else {
@@ -195,7 +196,7 @@ TEST(HostGrid, ALargeInstallationShowsOnlyUnhealthyHostsAndTheirPeers) {
                     HasSubstr("Showing 3 of 303 hosts and 1 of 301 targets. Unhealthy hosts: 1.")));
 }
 
-TEST(FoldedSections, OneLeaderIsNotClaimedWhileAMemberIsSilent) {
+TEST(FoldedSections, OneLeaderIsNotClaimedWhileAMemberIsUnreachable) {
   EXPECT_EQ(visible_in(view_with({cluster(kPostgres)}), "part-leaders"), "Leaders ✓ Healthy in 1 target.");
   EXPECT_THAT(visible_in(view_with({cluster(kPostgres, "a")}), "part-leaders"),
               AllOf(HasSubstr("a:1 did not respond and may be acting as leader"),

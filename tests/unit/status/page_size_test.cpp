@@ -5,7 +5,7 @@
 namespace qw::status {
 namespace {
 
-TEST(PageSize, TwoHundredTargetsInTroubleMakeASmallPage) {
+TEST(PageSize, TwoHundredUnhealthyTargetsMakeASmallPage) {
   const auto page = whole_page(large_view());
   EXPECT_TRUE(page.contains("production-cluster-"));
   EXPECT_LT(page.size(), 100'000U);

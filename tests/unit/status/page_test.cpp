@@ -1,4 +1,5 @@
 #include "daemon/status/page.hpp"
+#include "daemon/model/facts.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

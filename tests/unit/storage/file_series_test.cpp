@@ -7,9 +7,9 @@
 namespace qw::storage {
 namespace {
 
-std::string text_of(const std::string& folder) {
+std::string text_of(const std::string& directory) {
   std::string out;
-  const auto files = list_files(folder, ".x");
+  const auto files = list_files(directory, ".x");
   EXPECT_TRUE(files);
   for (const auto& file : *files) {
     out += out.empty() ? "" : "|";
@@ -21,13 +21,13 @@ std::string text_of(const std::string& folder) {
 TEST(FileSeries, LinesGoOnInTheNewestFileAndBlocksBeginAnother) {
   for (const auto content : {FileSeries::Content::lines, FileSeries::Content::blocks}) {
     const journal::Scratch scratch;
-    const auto folder = scratch.path("kept");
+    const auto directory = scratch.path("kept");
     for (const auto* run : {"a\n", "b\n"}) {
-      FileSeries files(folder, ".x", content);
+      FileSeries files(directory, ".x", content);
       ASSERT_TRUE(files.append(run, {}));
       ASSERT_TRUE(files.append(run, {}));
     }
-    EXPECT_EQ(text_of(folder), content == FileSeries::Content::lines ? "a\na\nb\nb\n" : "a\na\n|b\nb\n");
+    EXPECT_EQ(text_of(directory), content == FileSeries::Content::lines ? "a\na\nb\nb\n" : "a\na\n|b\nb\n");
   }
 }
 

@@ -1,4 +1,4 @@
-#include "daemon/status/troubles.hpp"
+#include "daemon/status/problems.hpp"
 
 #include <algorithm>
 #include <map>
@@ -71,13 +71,13 @@ const causes::Cause* cause_reported_by(const causes::Causes& all, const AlertVie
 }
 
 /// Within a severity, unreachable members come first and CPU load comes last. Otherwise the newest is first,
-/// so that an old condition does not hide a new one. Conditions that began together are ordered by kind.
+/// so that an old condition does not hide a new one. Simultaneous conditions are ordered by kind.
 auto most_important_first(const Condition* condition) {
-  constexpr auto kTogether = std::chrono::seconds(10);
+  constexpr auto kSimultaneous = std::chrono::seconds(10);
   const auto& what = condition->what;
   const int rank = what == "member_silent" ? 0 : what == "slow_peer" ? 2 : 1;
   const auto since = condition->since.time_since_epoch();
-  return std::tuple(-static_cast<int>(condition->severity), rank, -(since / kTogether), condition->kind,
+  return std::tuple(-static_cast<int>(condition->severity), rank, -(since / kSimultaneous), condition->kind,
                     -since);
 }
 
@@ -91,37 +91,37 @@ class Grouping {
     take(alert.target, host, alert.severity, alert.since).alerts.push_back(&alert);
   }
 
-  std::vector<Trouble> sorted() && {
-    std::vector<Trouble> out;
-    for (auto& [key, trouble] : troubles_) {
-      std::ranges::sort(trouble.conditions, {}, most_important_first);
+  std::vector<Problem> sorted() && {
+    std::vector<Problem> out;
+    for (auto& [key, problem] : problems_) {
+      std::ranges::sort(problem.conditions, {}, most_important_first);
       // The link and the lag of a replica are two conditions with the same text.
       std::set<std::pair<std::string_view, std::string_view>> seen;
-      std::erase_if(trouble.conditions,
+      std::erase_if(problem.conditions,
                     [&seen](const Condition* one) { return !seen.emplace(one->subject, one->text).second; });
-      out.push_back(std::move(trouble));
+      out.push_back(std::move(problem));
     }
-    std::ranges::sort(out, {}, [](const Trouble& trouble) {
+    std::ranges::sort(out, {}, [](const Problem& problem) {
       return std::tuple<int, Nanoseconds, const TargetId&>(
-          -static_cast<int>(trouble.severity), -trouble.newest.time_since_epoch(), trouble.target);
+          -static_cast<int>(problem.severity), -problem.newest.time_since_epoch(), problem.target);
     });
     return out;
   }
 
  private:
-  Trouble& take(const TargetId& target, std::string_view host, Severity severity, WallTime since) {
-    auto& trouble = troubles_[{target, host}];
-    trouble.target = target;
-    trouble.host = host;
-    trouble.severity = std::max(trouble.severity, severity);
-    trouble.newest = std::max(trouble.newest, since);
-    return trouble;
+  Problem& take(const TargetId& target, std::string_view host, Severity severity, WallTime since) {
+    auto& problem = problems_[{target, host}];
+    problem.target = target;
+    problem.host = host;
+    problem.severity = std::max(problem.severity, severity);
+    problem.newest = std::max(problem.newest, since);
+    return problem;
   }
 
-  std::map<std::pair<TargetId, std::string_view>, Trouble> troubles_;
+  std::map<std::pair<TargetId, std::string_view>, Problem> problems_;
 };
 
-Troubles group(const View& view, const causes::Causes& all) {
+Problems group(const View& view, const causes::Causes& all) {
   // The key is null for what no cause explains.
   std::map<const causes::Cause*, Grouping> groups;
   std::map<const causes::Cause*, std::vector<const AlertView*>> own_alerts;
@@ -138,16 +138,16 @@ Troubles group(const View& view, const causes::Causes& all) {
       groups[cause_of_symptom(all, alert)].add(alert);
     }
   }
-  Troubles out{.faults = {}, .unexplained = std::move(groups[nullptr]).sorted()};
+  Problems out{.faults = {}, .unexplained = std::move(groups[nullptr]).sorted()};
   for (const auto& cause : all) {
     Fault fault{.cause = &cause,
                 .severity = causes::is_critical(cause.kind) ? Severity::critical : Severity::warning,
                 .alerts = std::move(own_alerts[&cause]),
                 .symptoms = std::move(groups[&cause]).sorted()};
     for (const auto* alert : fault.alerts) fault.severity = std::max(fault.severity, alert->severity);
-    for (const auto& trouble : fault.symptoms) fault.severity = std::max(fault.severity, trouble.severity);
-    for (const auto& trouble : out.unexplained) {
-      if (cause.find(trouble.target) != nullptr) fault.severity = std::max(fault.severity, trouble.severity);
+    for (const auto& problem : fault.symptoms) fault.severity = std::max(fault.severity, problem.severity);
+    for (const auto& problem : out.unexplained) {
+      if (cause.find(problem.target) != nullptr) fault.severity = std::max(fault.severity, problem.severity);
     }
     out.faults.push_back(std::move(fault));
   }
@@ -163,11 +163,11 @@ bool is_own_load(const Condition& condition) {
   return condition.what == "slow_self";
 }
 
-Troubles find_troubles(const View& view) {
+Problems find_problems(const View& view) {
   return group(view, view.causes);
 }
 
-std::vector<Trouble> troubles_by_target(const View& view) {
+std::vector<Problem> problems_by_target(const View& view) {
   return group(view, {}).unexplained;
 }
 

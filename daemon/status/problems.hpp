@@ -8,7 +8,7 @@
 namespace qw::status {
 
 /// What is wrong with one target.
-struct Trouble {
+struct Problem {
   TargetId target;
   std::string host;  ///< only of alerts that name a host and no target
   journal::Severity severity = journal::Severity::info;
@@ -23,20 +23,20 @@ struct Fault {
   /// The worst of the cause, its symptoms and the unexplained problems of the targets that it affects.
   journal::Severity severity = journal::Severity::warning;
   std::vector<const AlertView*> alerts = {};  ///< the alerts of the cause itself
-  std::vector<Trouble> symptoms = {};
+  std::vector<Problem> symptoms = {};
 };
 
 /// Both lists have the most severe first.
-struct Troubles {
+struct Problems {
   std::vector<Fault> faults;
-  std::vector<Trouble> unexplained;  ///< includes all damage
+  std::vector<Problem> unexplained;  ///< includes all damage
 };
-Troubles find_troubles(const View& view);
+Problems find_problems(const View& view);
 
 /// The daemon's own CPU load makes measurements less precise, but is no fault of the target.
 bool is_own_load(const journal::Condition& condition);
 
 /// Everything, whether a cause explains it or not.
-std::vector<Trouble> troubles_by_target(const View& view);
+std::vector<Problem> problems_by_target(const View& view);
 
 }  // namespace qw::status

@@ -19,28 +19,29 @@ constexpr Nanoseconds kHostReturns = std::chrono::seconds(30);
 /// Replicas notice a dead peer only after their own timeout, which is 60 s in PostgreSQL and Redis.
 constexpr Nanoseconds kPeersNotice = std::chrono::seconds(90);
 
-/// The distinct endpoints that are confirmed silent, longest first. Empty if the host shows any sign of life.
-Endpoints silence_of(const Hosts& hosts, const Endpoints& endpoints) {
-  Endpoints silent;
+/// The distinct endpoints that are confirmed unreachable, longest first. Empty if the host shows any sign of
+/// life.
+Endpoints unreachable_endpoints(const Hosts& hosts, const Endpoints& endpoints) {
+  Endpoints unreachable;
   for (const auto& one : endpoints) {
-    if (hosts.confirms(one.member->silent)) silent.push_back(one);
+    if (hosts.confirms(one.member->unreachable)) unreachable.push_back(one);
   }
-  if (silent.empty()) return {};
-  std::ranges::sort(silent, {}, [](const Endpoint& one) {
-    return std::pair(one.member->silent.since, std::string_view(one.member->name));
+  if (unreachable.empty()) return {};
+  std::ranges::sort(unreachable, {}, [](const Endpoint& one) {
+    return std::pair(one.member->unreachable.since, std::string_view(one.member->name));
   });
-  const auto since = silent.front().member->silent.since;
+  const auto since = unreachable.front().member->unreachable.since;
   for (const auto& [target, member] : endpoints) {
     const bool outdated = member->probed < since && hosts.now - member->probed > kReplyIsRecent;
     if (member->proves_host_alive() && !outdated) return {};
   }
   std::set<std::string_view> seen;
-  std::erase_if(silent, [&seen](const Endpoint& one) { return !seen.insert(one.member->name).second; });
-  return silent;
+  std::erase_if(unreachable, [&seen](const Endpoint& one) { return !seen.insert(one.member->name).second; });
+  return unreachable;
 }
 
-bool is_silent(const MemberState& member) {
-  return static_cast<bool>(member.silent);
+bool is_unreachable(const MemberState& member) {
+  return static_cast<bool>(member.unreachable);
 }
 
 /// The daemon's own host proves nothing about its network, unless there is no third host.
@@ -53,35 +54,35 @@ std::string_view find_witness(const Hosts& hosts, const Endpoint& failing) {
   return {};
 }
 
-/// What the other members of the clusters report about a silent host. Each is empty or one observation.
+/// What the other cluster members report about an unreachable host. Each is empty or one observation.
 struct PeerReports {
-  std::string lost, heard;
+  std::string lost, connected;
 };
 
-void add_peer_reports(const Endpoint& silent, PeerReports& out) {
-  const auto& gone = *silent.member;
-  const auto cluster = describe(silent.target->id);
+void add_peer_reports(const Endpoint& unreachable, PeerReports& out) {
+  const auto& gone = *unreachable.member;
+  const auto cluster = describe(unreachable.target->id);
   if (gone.standing.link_up) {
     const bool up = *gone.standing.link_up;
-    (up ? out.heard : out.lost) = fmt::format("{}: the leader {} {}", cluster,
-                                              up ? "still replicates to" : "has lost its link to", gone.name);
+    (up ? out.connected : out.lost) = fmt::format(
+        "{}: the leader {} {}", cluster, up ? "still replicates to" : "has lost its link to", gone.name);
   }
-  for (const auto& peer : silent.target->members) {
+  for (const auto& peer : unreachable.target->members) {
     if (peer.failure || peer.host == gone.host) continue;
     if (gone.led && peer.standing.leads) {
       out.lost = fmt::format("{}: {} has replaced {} as the leader", cluster, peer.name, gone.name);
     } else if (gone.led && peer.standing.link_up == false) {
       out.lost = fmt::format("{}: {} has lost its link to {}", cluster, peer.name, gone.name);
     } else if (peer.standing.follows == gone.name && peer.standing.hears_leader) {
-      out.heard = fmt::format("{}: {} still hears from {}", cluster, peer.name, gone.name);
+      out.connected = fmt::format("{}: {} still hears from {}", cluster, peer.name, gone.name);
     }
   }
 }
 
-void describe_unreachable(const Hosts& hosts, const Endpoints& silent, Cause& cause) {
+void describe_unreachable(const Hosts& hosts, const Endpoints& unreachable, Cause& cause) {
   PeerReports peers;
   std::vector<std::string_view> names;
-  for (const auto& one : silent) {
+  for (const auto& one : unreachable) {
     add_peer_reports(one, peers);
     names.push_back(one.member->name);
   }
@@ -91,17 +92,18 @@ void describe_unreachable(const Hosts& hosts, const Endpoints& silent, Cause& ca
   if (!peers.lost.empty()) {
     cause.summary = fmt::format("Host {} is down or cut off.", cause.host);
     cause.evidence.push_back(std::move(peers.lost));
-  } else if (!peers.heard.empty() && hosts.now - silent.front().member->silent.since > kPeersNotice) {
+  } else if (!peers.connected.empty() &&
+             hosts.now - unreachable.front().member->unreachable.since > kPeersNotice) {
     cause.summary =
         fmt::format("Host {} is unreachable from quorumwatch, but its peers still reach it.", cause.host);
-    cause.evidence.push_back(std::move(peers.heard));
+    cause.evidence.push_back(std::move(peers.connected));
   } else {
     cause.summary = fmt::format("Host {} is unreachable.", cause.host);
   }
 }
 
 bool is_blamed_on_path(const Causes& found, const Endpoint& failing) {
-  return failing.member->silent && std::ranges::any_of(found, [&](const Cause& cause) {
+  return failing.member->unreachable && std::ranges::any_of(found, [&](const Cause& cause) {
            const auto* affected = cause.kind == Kind::bad_path ? cause.find(failing.target->id) : nullptr;
            return affected != nullptr && std::ranges::binary_search(affected->members, failing.member->name);
          });
@@ -123,17 +125,18 @@ std::optional<Cause> unresponsive(const Hosts& hosts, const Endpoints& neighbour
            (known || hosts.single_round || fails_alone(failing, one));
   });
   if (witness == neighbours.end()) return std::nullopt;
-  return Cause{.kind = Kind::process_unresponsive,
-               .host = member.host,
-               .member = member.name,
-               .since = member.down.began,
-               .summary = fmt::format(
-                   "The {} process at {} {}, but its host {} responds.", failing.target->id.system,
-                   member.name, member.silent ? "hangs or is firewalled" : "is not running", member.host),
-               .evidence = {fmt::format("probes of {} fail: {}", member.name, name(*member.failure)),
-                            fmt::format("{} on the same host responds", witness->member->name)},
-               .affected = affected_on(
-                   neighbours, [&](const MemberState& one) { return one.name == member.name && one.down; })};
+  return Cause{
+      .kind = Kind::process_unresponsive,
+      .host = member.host,
+      .member = member.name,
+      .since = member.down.began,
+      .summary = fmt::format("The {} process at {} {}, but its host {} responds.", failing.target->id.system,
+                             member.name, member.unreachable ? "hangs or is firewalled" : "is not running",
+                             member.host),
+      .evidence = {fmt::format("probes of {} fail: {}", member.name, name(*member.failure)),
+                   fmt::format("{} on the same host responds", witness->member->name)},
+      .affected = affected_on(neighbours,
+                              [&](const MemberState& one) { return one.name == member.name && one.down; })};
 }
 
 /// Members on the isolated host are cut off too. A member without a quorum may report no role, so it is not
@@ -143,7 +146,7 @@ void add_cut_off_neighbours(const Hosts& hosts, const TargetState& target, Affec
   for (const auto& member : target.members) {
     const auto& standing = member.standing;
     if (hosts.own.empty() || member.host != hosts.own || member.failure) continue;
-    if (!standing.replica && !standing.leads && !standing.trouble.empty()) dependents.push_back(member.name);
+    if (!standing.replica && !standing.leads && !standing.problem.empty()) dependents.push_back(member.name);
   }
   std::ranges::sort(dependents);
 }
@@ -152,31 +155,31 @@ void add_cut_off_neighbours(const Hosts& hosts, const TargetState& target, Affec
 
 void find_isolated_monitor(const Hosts& hosts, Causes& out) {
   Cause cause{.kind = Kind::monitor_isolated, .host = std::string(hosts.own)};
-  std::vector<std::string_view> silent_hosts;
-  SteadyTime all_silent_since;
+  std::vector<std::string_view> unreachable_hosts;
+  SteadyTime all_unreachable_since;
   for (const auto& [name, endpoints] : hosts.by_name) {
     if (name == hosts.own) continue;
-    const auto silent = silence_of(hosts, endpoints);
-    if (!silent.empty()) {
-      silent_hosts.push_back(name);
-      cause.since = std::max(cause.since, silent.front().member->silent.began);
-      all_silent_since = std::max(all_silent_since, silent.front().member->silent.since);
+    const auto unreachable = unreachable_endpoints(hosts, endpoints);
+    if (!unreachable.empty()) {
+      unreachable_hosts.push_back(name);
+      cause.since = std::max(cause.since, unreachable.front().member->unreachable.began);
+      all_unreachable_since = std::max(all_unreachable_since, unreachable.front().member->unreachable.since);
     } else if (std::ranges::any_of(endpoints, [&](const Endpoint& one) {
                  return one.member->proves_host_alive() && hosts.now - one.member->probed <= kReplyIsRecent;
                })) {
       return;
     }
   }
-  if (silent_hosts.size() < 2) return;
-  // With a long interval or timeout no reply is recent, but one from after the silence began still counts.
+  if (unreachable_hosts.size() < 2) return;
+  // With a long interval or timeout no reply is recent, but a reply from after the outage began still counts.
   for (const auto& [name, endpoints] : hosts.by_name) {
     if (name != hosts.own && std::ranges::any_of(endpoints, [&](const Endpoint& one) {
-          return one.member->proves_host_alive() && one.member->probed >= all_silent_since;
+          return one.member->proves_host_alive() && one.member->probed >= all_unreachable_since;
         }))
       return;
   }
   const auto is_out_of_reach = [&](const MemberState& member) {
-    return member.silent && (hosts.own.empty() || member.host != hosts.own);
+    return member.unreachable && (hosts.own.empty() || member.host != hosts.own);
   };
   for (const auto* target : hosts.targets) {
     auto affected = affected_in(*target, is_out_of_reach);
@@ -192,22 +195,23 @@ void find_isolated_monitor(const Hosts& hosts, Causes& out) {
   cause.summary = fmt::format(
       "quorumwatch{} cannot reach any other host: either its own network is down, or all those hosts are.",
       hosts.own.empty() ? "" : " on " + cause.host);
-  cause.evidence = {fmt::format("no endpoint responds on {}", name_some(silent_hosts))};
+  cause.evidence = {fmt::format("no endpoint responds on {}", name_some(unreachable_hosts))};
   out.push_back(std::move(cause));
 }
 
 void find_unreachable_hosts(const Hosts& hosts, Causes& out) {
   for (const auto& [name, endpoints] : hosts.by_name) {
-    const auto silent = silence_of(hosts, endpoints);
-    if (silent.size() < 2 || name == hosts.own) continue;
-    const auto witness = find_witness(hosts, silent[1]);
+    const auto unreachable = unreachable_endpoints(hosts, endpoints);
+    if (unreachable.size() < 2 || name == hosts.own) continue;
+    const auto witness = find_witness(hosts, unreachable[1]);
     if (witness.empty() && hosts.found_before(Kind::host_unreachable, name) == nullptr) continue;
-    Cause cause{
-        .kind = Kind::host_unreachable, .host = std::string(name), .since = silent[1].member->silent.began};
-    describe_unreachable(hosts, silent, cause);
+    Cause cause{.kind = Kind::host_unreachable,
+                .host = std::string(name),
+                .since = unreachable[1].member->unreachable.began};
+    describe_unreachable(hosts, unreachable, cause);
     if (!witness.empty()) cause.evidence.push_back(fmt::format("host {} responds", witness));
     cause.affected = affected_on(
-        endpoints, [&](const MemberState& one) { return one.host == cause.host && is_silent(one); });
+        endpoints, [&](const MemberState& one) { return one.host == cause.host && is_unreachable(one); });
     // The endpoints of one target may be a single process that hangs, such as a Kafka broker and controller.
     if (cause.affected.size() < 2) continue;
     out.push_back(std::move(cause));
