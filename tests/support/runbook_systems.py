@@ -1,96 +1,34 @@
-"""Which systems can raise which alert, and the rules that follow for runbooks: a section for each of these systems, and no command
-of one system in front of somebody who was paged for another."""
-import os
+"""Which systems can raise which alert, and the rules that follow for runbooks: each of these systems has a section, and a system's
+commands appear only in its own section."""
 import re
 
-from support import runbook_pages
+from support import system_files
 
-# Directory in probes/systems: the heading of the system's sections, and a pattern for the system's own tools.
-SYSTEMS = {
-    "application": ("Application", None),
-    "cassandra": ("Cassandra", r"\b(nodetool|cqlsh) "),
-    "certificates": ("Certificates", None),
-    "cockroachdb": ("CockroachDB", r"\bcockroach "),
-    "consul": ("Consul", r"\bconsul "),
-    "dns": ("DNS", None),
-    "elasticsearch": ("Elasticsearch", r"\bES_NODES\b"),
-    "etcd": ("etcd", r"\betcd(ctl|utl)? |\$ETCD"),
-    "haproxy": ("HAProxy", r"stats;csv"),
-    "kafka": ("Kafka", r"\bkafka-[a-z-]+\.sh"),
-    "kubernetes": ("Kubernetes", r"\bget lease "),
-    "mongodb": ("MongoDB", r"\bmongosh "),
-    "multipath": ("Multipath", r"\bmultipathd? "),
-    "mysql": ("MySQL", r"\b(mysql|mariadb) "),
-    "nats": ("NATS", r"\bnats |/jsz"),
-    "pacemaker": ("Pacemaker", r"\b(crm_|corosync-|stonith_admin)"),
-    "postgres": ("PostgreSQL", r"\b(psql|pg_[a-z]+) "),
-    "rabbitmq": ("RabbitMQ", r"\brabbitmq(ctl|-)"),
-    "redis": ("Redis", r"\bredis-cli |\$REDIS_CLI"),
-    "temporal": ("Temporal", r"\btemporal "),
-    "zookeeper": ("ZooKeeper", r"\$ZOOKEEPER"),
-}
+# The probes of network/ and host/ have no sections.
+SYSTEMS = {name: system for name, system in system_files.ALL.items() if system.directory.parent.name == "systems"}
 
-_RAFT = {"etcd", "consul", "zookeeper", "kafka", "rabbitmq", "nats", "elasticsearch", "mongodb"}
-_REPLICATED = _RAFT | {"redis", "postgres", "mysql"}
-_LEADERS = _REPLICATED | {"pacemaker", "haproxy", "application"}
-_QUEUES = {"rabbitmq", "nats", "redis", "temporal"}
-
-# Signals know no system, so the systems that report the facts behind an alert are listed here. For an alert on a metric that only
-# some systems export, the metric reference has the list. Any other alert is independent of the system, like those on clocks.
-_BY_SIGNALS = {
-    "TargetDown": set(SYSTEMS),
-    "SplitBrain": _LEADERS,
-    "SplitBrainAcrossDaemons": {"redis", "postgres", "mysql", "pacemaker", "application"},
-    "IsolatedLeader": {"redis", "postgres", "mysql", "pacemaker"},
-    "StaleLeader": _RAFT | {"mysql", "application"},
-    "ClusterIdentitySplit": {"etcd", "consul", "zookeeper", "kafka", "redis", "postgres", "elasticsearch", "mongodb"},
-    "MembersOfAnotherCluster": {"etcd", "consul", "kafka", "postgres", "elasticsearch", "mongodb"},
-    "EpochRegression": _RAFT | {"redis", "postgres", "application"},
-    "LeaderViewsDisagree": _LEADERS - {"application"},
-    "ReplicationLinkDown": {"etcd", "consul", "redis", "postgres", "mysql", "zookeeper", "elasticsearch", "mongodb"},
-    "CommitsHang": {"postgres", "mysql", "mongodb"},
-    "DivergedWrites": {"redis", "postgres"},
-    "ConsumerPoisoned": _QUEUES,
-    "MessagesLost": {"kafka", "redis", "nats"},
-    "ConsumerForgotten": {"kafka", "nats"},
-    "MessagesAbandoned": {"redis"},
-    "QueueUnavailable": {"rabbitmq", "nats"},
-    "ElectionMarginLow": {"etcd", "consul", "kafka", "redis", "mongodb"},
-    "LockNotInUse": {"consul", "etcd", "kubernetes", "redis"},
-    "HeartbeatMarginLow": {"etcd"},
-    "PartitionsLeaderless": {"kafka", "elasticsearch"},
-    "UnplannedElections": _RAFT - {"elasticsearch"} | {"redis", "postgres", "kubernetes", "application"},
-    **dict.fromkeys(("NoLeader", "ElectionStorm"), _LEADERS | {"kubernetes"}),
-    **dict.fromkeys(("QuorumLost", "QuorumAtRisk"), _RAFT | {"redis", "mysql", "cassandra", "cockroachdb", "pacemaker"}),
-    **dict.fromkeys(("ReplicationLag", "ReplicationLagLong"), _REPLICATED),
-    **dict.fromkeys(("ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "ConsumerLagLong"), _QUEUES | {"kafka"}),
-    **dict.fromkeys(("ConsumerBlocked", "RetentionOvertakes", "TopicTruncated", "RebalanceStorm"), {"kafka"}),
-    **dict.fromkeys(("DeadLettersPileUp", "DeadLettersStuck", "ConsumerFailing", "QueueUnattended"), {"rabbitmq"}),
-}
-
-_CLOCKS = {"etcd", "consul", "postgres", "redis", "mysql", "rabbitmq", "nats", "temporal", "cassandra", "nodes", "clocks", "host", "elasticsearch", "mongodb"}
-_ROUND_TRIPS = _CLOCKS - {"host"} | {"zookeeper", "kafka", "cockroachdb", "application", "haproxy", "kubernetes"}
-
-# The systems that can raise the remaining alerts on signals, for the manual. Their runbooks need no section per system.
+# The runbooks of these alerts are the same for all systems.
 _WITHOUT_SECTIONS = {
-    **dict.fromkeys(("ClockSkewed", "ClockUnproved", "ClockStepped"), _CLOCKS),
-    "HostClockSkewed": _CLOCKS - {"host"},
-    "HostPartitioned": _LEADERS | {"cassandra", "cockroachdb"},
-    **dict.fromkeys(("HostUnreachable", "MonitorIsolated"), _ROUND_TRIPS | {"dns", "certificates"}),
-    **dict.fromkeys(("ClocksApart", "ClockOutlier", "OwnClockOutlier"), _CLOCKS - {"host"}),
-    **dict.fromkeys(("PacketLoss", "HeavyPacketLoss", "MethodDegraded"), {"nodes"}),
-    **dict.fromkeys(("LeaderWithoutLock", "LeaderStalled"), {"application"}),
-    "ClockUnsynchronised": {"nodes", "clocks", "host"},
-    "RoundTripSlow": _ROUND_TRIPS,
+    "ClockOutlier", "ClockSkewed", "ClockStepped", "ClockUnproved", "ClockUnsynchronised", "ClocksApart", "HeavyPacketLoss", "HostClockSkewed",
+    "HostPartitioned", "HostUnreachable", "LeaderStalled", "LeaderWithoutLock", "MethodDegraded", "MonitorIsolated", "OwnClockOutlier", "PacketLoss",
+    "RoundTripSlow",
 }
+
+
+def _by_signals(alert):
+    """Signals know no system, so each system.toml declares the alerts on signals that its system can raise."""
+    if alert == "QuorumwatchTargetDown":
+        return set(SYSTEMS)
+    return {name for name, system in system_files.ALL.items() if alert.removeprefix("Quorumwatch") in system.raised_alerts()}
 
 
 def raised_by(alerts, exporters):
-    """The systems that can raise each alert. `exporters` has the systems of each metric that only some systems export."""
+    """The systems that each alert's runbook must cover. `exporters` has the systems of each metric that only some systems export."""
     found = {}
     for name, rule in alerts.items():
         first = re.search(r"\bquorumwatch_[a-z_0-9]+", rule["expr"])
-        found[name] = _BY_SIGNALS.get(name.removeprefix("Quorumwatch")) or exporters.get(first and first[0], set()) & set(SYSTEMS)
+        by_signals = set() if name.removeprefix("Quorumwatch") in _WITHOUT_SECTIONS else _by_signals(name)
+        found[name] = (by_signals or exporters.get(first and first[0], set())) & set(SYSTEMS)
     return found
 
 
@@ -99,29 +37,28 @@ def applies_to(alerts, exporters, kinds, of_every_target, of_the_daemon):
     found = {}
     for name, systems in raised_by(alerts, exporters).items():
         first = re.search(r"\bquorumwatch_[a-z_0-9]+", alerts[name]["expr"])[0].removesuffix("_bucket")
-        found[name] = kinds if first in of_every_target and systems in (set(), set(SYSTEMS)) else (
-            systems or exporters.get(first) or _WITHOUT_SECTIONS.get(name.removeprefix("Quorumwatch"), set()))
+        found[name] = kinds if first in of_every_target and systems in (set(), set(SYSTEMS)) else systems or exporters.get(first) or _by_signals(name)
         if not found[name] and first not in of_the_daemon:
-            raise SystemExit(f"tests/support/runbook_systems.py: list the systems that can raise {name}")
+            raise SystemExit(f"{name}: add it to `alerts` in the system.toml of each system that can raise it, or to SIGNALS in tests/support/system_files.py")
     return found
 
 
 def check_tables(alerts):
-    """A new system or a renamed alert must not go unnoticed by the tables above."""
-    folders = {entry.name for entry in os.scandir(os.path.join(runbook_pages.ROOT, "probes", "systems")) if entry.is_dir()}
-    for name in sorted(folders - set(SYSTEMS)):
-        yield f"tests/support/runbook_systems.py: add the system {name}, and list it for each alert that it can raise"
-    for name in sorted(name for name in _BY_SIGNALS if "Quorumwatch" + name not in alerts):
-        yield f"tests/support/runbook_systems.py: there is no alert {name}"
+    """A renamed or misspelt alert must not go unnoticed."""
+    named = {"tests/support/runbook_systems.py": _WITHOUT_SECTIONS,
+             "tests/support/system_files.py": set().union(*(names for _, names in system_files.SIGNALS.values())),
+             **{f"system.toml of {name}": {*system.alerts, *system.except_alerts} for name, system in system_files.ALL.items()}}
+    for source, names in named.items():
+        yield from (f"{source}: there is no alert {name}" for name in sorted(names) if "Quorumwatch" + name not in alerts)
 
 
 def check_page(page, systems):
     """`systems` can raise the page's alert. The page of an alert that only one system raises needs no sections."""
     explained = {block.subsection for block in page.blocks if block.section == "First commands"}
     if len(systems) > 1:
-        for heading in sorted({SYSTEMS[name][0] for name in systems} - explained):
+        for heading in sorted({SYSTEMS[name].title for name in systems} - explained):
             yield f"{page.name}: 'First commands' has no section '### {heading}' with a command"
     for block in page.blocks:
-        for name, (heading, tools) in SYSTEMS.items():
-            if block.info.startswith("sh") and tools and re.search(tools, block.text) and block.subsection != heading and systems != {name}:
-                yield f"{block.where()}: a command for {heading} outside a section '### {heading}'"
+        for name, system in SYSTEMS.items():
+            if block.info.startswith("sh") and system.tools and re.search(system.tools, block.text) and block.subsection != system.title and systems != {name}:
+                yield f"{block.where()}: a command for {system.title} outside a section '### {system.title}'"

@@ -17,6 +17,7 @@ DEFAULT_TIER = ("unit", "fuzz", "replay", "smoke")
 TESTS_OF_SOURCE = [
     (r"(.*/)?CMakeLists\.txt|CMakePresets\.json|cmake/", "unit fuzz"),
     (r".*\.md$", ""),
+    (r"probes/.*/system\.toml$", "unit.systems.all"),
     (r"probes/systems/(\w+)/wire/", r"unit.systems.\1 fuzz"),
     (r"probes/systems/(\w+)/", r"unit.systems.\1 unit.systems.all"),
     (r"probes/(.*/)?wire/", "unit.wire fuzz"),

@@ -1,12 +1,12 @@
 set(toy ${CMAKE_CURRENT_BINARY_DIR})
 add_custom_command(
-  OUTPUT ${toy}/toy.cpp ${toy}/toy_test.cpp ${toy}/registry.cpp
-  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/extract.py ${PROJECT_SOURCE_DIR}/probes/README.md
-          ${PROJECT_SOURCE_DIR}/probes/registry.cpp ${toy}
-  DEPENDS extract.py ${PROJECT_SOURCE_DIR}/probes/README.md ${PROJECT_SOURCE_DIR}/probes/registry.cpp
+  OUTPUT ${toy}/toy.cpp ${toy}/toy_test.cpp
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/extract.py ${PROJECT_SOURCE_DIR}/probes/README.md ${toy}
+  DEPENDS extract.py ${PROJECT_SOURCE_DIR}/probes/README.md
   VERBATIM)
 # Its own registry is linked before the library's, which then stays out.
-add_executable(quorumwatch_toy ${PROJECT_SOURCE_DIR}/daemon/main.cpp ${toy}/toy.cpp ${toy}/registry.cpp)
+file(CONFIGURE OUTPUT ${toy}/toy_registry.cpp CONTENT "#define QW_PROBE_KINDS ${QW_PROBE_KINDS},kToy\n#include \"probes/registry.cpp\"\n")
+add_executable(quorumwatch_toy ${PROJECT_SOURCE_DIR}/daemon/main.cpp ${toy}/toy.cpp ${toy}/toy_registry.cpp)
 target_link_libraries(quorumwatch_toy PRIVATE qw_commands)
 add_executable(unit_toy ${toy}/toy.cpp ${toy}/toy_test.cpp)
 target_link_libraries(unit_toy PRIVATE qw_probes GTest::gmock GTest::gtest GTest::gtest_main)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The recipe of probes/README.md, built as it stands, works: toy_system.py PROGRAM UNIT_TEST"""
+"""Tests the example of probes/README.md, built as printed: toy_system.py PROGRAM UNIT_TEST"""
 import os
 import socket
 import subprocess

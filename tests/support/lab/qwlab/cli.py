@@ -44,6 +44,7 @@ def _parser(arguments):
     for system in systems.NAMES:
         options = up.add_parser(system)
         if system in arguments:
+            options.description = systems.module(system).__doc__
             systems.module(system).add_arguments(options)
 
     run = verb("run", "start any program in a namespace of its own that no cut reaches")

@@ -4,10 +4,12 @@
 
 #include <any>
 #include <cstdlib>
+#include <fstream>
 
 #include "config/config.hpp"
 #include "daemon/net/base64.hpp"
 #include "probes/probe.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/ahead_clock.hpp"
 #include "tests/unit/systems/scripted_http.hpp"
 
@@ -20,46 +22,64 @@ using qw::testing::ScriptedRequest;
 
 constexpr const char* kEchoedSecret = "eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJxdW9ydW13YXRjaCJ9.c2lnbmF0dXJl";
 
-/// Keys of a target; `{0}` is the member's address.
-const std::map<std::string, std::string> kHttpTargets{
-    {"application",
-     "members: ['{0}'], path: /health, leader: {{pointer: /role, values: [active]}}, token_file: "
-     "env:QW_ECHOED"},
-    {"consul", "members: ['{0}'], token_file: env:QW_ECHOED"},
-    {"elasticsearch", "members: ['{0}'], api_key_file: env:QW_ECHOED"},
-    {"kubernetes", "members: ['{0}'], leases: [a/b], token_file: env:QW_ECHOED"},
-    {"rabbitmq", "members: ['{0}'], username: u, password_file: env:QW_ECHOED"},
-    {"temporal", "members: ['{0}'], task_queues: [jobs], token_file: env:QW_ECHOED"}};
-const std::map<std::string, std::string> kOtherTargets{
-    {"cassandra", "members: ['{0}']"}, {"cockroachdb", "members: ['{0}']"},
-    {"etcd", "members: ['{0}']"},      {"kafka", "bootstrap: ['{0}']"},
-    {"mongodb", "members: ['{0}']"},   {"mysql", "members: ['{0}'], username: u"},
-    {"nats", "members: ['{0}']"},      {"postgres", "members: ['{0}'], username: u"},
-    {"redis", "members: ['{0}']"},     {"zookeeper", "members: ['{0}']"}};
+/// The text after "KEY = " in a system's system.toml, up to the end of that line.
+std::optional<std::string> system_setting(const std::string& system, const std::string& key) {
+  const std::string prefix = key + " = ";
+  for (const auto* const parent : {"probes/systems", "probes/network", "probes"}) {
+    std::ifstream file(fmt::format("{}/{}/{}/system.toml", qw::test::source_dir(), parent, system));
+    for (std::string line; std::getline(file, line);) {
+      if (line.starts_with(prefix)) return line.substr(prefix.size());
+    }
+  }
+  return std::nullopt;
+}
+
+/// The registered systems whose `harmless_tests` contain `test_name`.
+std::vector<std::string> systems_with_test(const std::string& test_name) {
+  std::vector<std::string> names;
+  for (const auto* const kind : probe_kinds()) {
+    const std::string system(kind->system);
+    const auto listed = system_setting(system, "harmless_tests").value_or("");
+    EXPECT_TRUE(listed.ends_with("]")) << system << ": system.toml needs harmless_tests = [...] on one line";
+    if (listed.contains(test_name)) names.push_back(system);
+  }
+  EXPECT_FALSE(names.empty()) << test_name;
+  return names;
+}
+
+/// The YAML keys of a target with one member.
+std::string harmless_keys(const std::string& system, const std::string& address) {
+  const std::string placeholder = "ADDRESS";
+  const auto in_quotes = system_setting(system, "harmless_keys").value_or("\"members: ['ADDRESS']\"");
+  auto keys = in_quotes.substr(1, in_quotes.size() - 2);
+  keys.replace(keys.find(placeholder), placeholder.size(), address);
+  return keys;
+}
 
 class Harmless : public ::testing::Test {
  protected:
   Harmless() { ::setenv("QW_ECHOED", kEchoedSecret, 1); }  // NOLINT(concurrency-mt-unsafe)
   ~Harmless() override { run(http_.stop()); }
 
-  std::unique_ptr<Probe> make(const std::string& system, const std::string& keys,
-                              const std::string& address) {
+  std::unique_ptr<Probe> make(const std::string& system, const std::string& address,
+                              const ProbeMemory& memory = {}) {
     const auto* const kind = *std::ranges::find(probe_kinds(), system, &ProbeKind::system);
     const config::Kind table{.system = kind->system, .summary = "", .read = [kind](config::Fields& fields) {
                                return std::any(kind->read(fields));
                              }};
-    const auto text = fmt::format("targets: [{{system: {}, name: t, {}}}]", system,
-                                  fmt::format(fmt::runtime(keys), address));
+    const auto text =
+        fmt::format("targets: [{{system: {}, name: t, {}}}]", system, harmless_keys(system, address));
     const auto loaded = config::load_text(text, "test.yml", std::span(&table, 1));
     if (!loaded.problems.empty()) throw std::runtime_error(loaded.problems.front().print());
-    return std::any_cast<ProbeMaker>(loaded.config.targets.at(0).plan)({.net = net_, .clock = clock_})
+    return std::any_cast<ProbeMaker>(loaded.config.targets.at(0).plan)(
+               {.net = net_, .clock = clock_, .memory = memory})
         .value();
   }
 
   /// Runs one round and returns the member's error, if any.
   std::optional<Error> poll(Probe& probe, Nanoseconds timeout = 20s) {
     Facts facts;
-    run(ask(probe, clock_.steady() + timeout, facts));
+    run(query(probe, clock_.steady() + timeout, facts));
     return facts.unanswered.empty() ? std::nullopt : std::optional(facts.unanswered.front().error);
   }
 
@@ -84,7 +104,7 @@ class Harmless : public ::testing::Test {
   qw::testing::ScriptedHttp http_{io_, [](const ScriptedRequest&) { return ScriptedReply(); }};
 
  private:
-  static Task<void> ask(Probe& probe, SteadyTime deadline, Facts& into) {
+  static Task<void> query(Probe& probe, SteadyTime deadline, Facts& into) {
     auto facts = co_await probe.ask({}, deadline);
     into = std::move(facts).value();
   }
@@ -100,12 +120,10 @@ class Harmless : public ::testing::Test {
 };
 
 TEST_F(Harmless, AFrozenServerGetsAtMostThreeConnectionsAndIsRetriedOnceItClosesThem) {
-  auto targets = kHttpTargets;
-  targets.insert(kOtherTargets.begin(), kOtherTargets.end());
-  for (const auto& [system, keys] : targets) {
+  for (const auto& system : systems_with_test("frozen")) {
     SCOPED_TRACE(system);
     asio::ip::tcp::acceptor frozen(io_, {asio::ip::address_v4::loopback(), 0});
-    const auto probe = make(system, keys, fmt::format("127.0.0.1:{}", frozen.local_endpoint().port()));
+    const auto probe = make(system, fmt::format("127.0.0.1:{}", frozen.local_endpoint().port()));
     for (int round = 0; round < 6; ++round) EXPECT_EQ(poll(*probe, 40ms).value().kind(), ErrorKind::timeout);
     frozen.non_blocking(true);
     int queued = 0;
@@ -118,13 +136,14 @@ TEST_F(Harmless, AFrozenServerGetsAtMostThreeConnectionsAndIsRetriedOnceItCloses
 
 TEST_F(Harmless, AFailedHttpLoginBacksOffAndNeverQuotesTheSecret) {
   const auto basic = net::basic_login("u", kEchoedSecret);
-  for (const auto& [system, keys] : kHttpTargets) {
+  for (const auto& system : systems_with_test("http_login")) {
     SCOPED_TRACE(system);
     // The quote would be cut in the middle of the secret.
     const std::string padding(180, '.');
     reply_with({.status = 401,
                 .body = padding + kEchoedSecret + " " + (system == "rabbitmq" ? basic : "Basic ***")});
-    const auto probe = make(system, keys, http_.address());
+    const auto memory = ProbeMemory::for_new_target();
+    const auto probe = make(system, http_.address(), memory);
     const auto first = poll(*probe).value();
     EXPECT_THAT(first.message(), ::testing::HasSubstr(padding + "*** Basic ***"));
     EXPECT_THAT(first.message(), ::testing::HasSubstr("check the username and password"));
@@ -133,19 +152,16 @@ TEST_F(Harmless, AFailedHttpLoginBacksOffAndNeverQuotesTheSecret) {
     clock_.ahead += 5s;
     EXPECT_EQ(rounds_with_requests(*probe, 3), 1);
 
-    const auto reloaded = make(system, keys, http_.address());
-    reloaded->inherit(*probe);
+    const auto reloaded = make(system, http_.address(), memory);
     EXPECT_EQ(rounds_with_requests(*reloaded, 1), 1);
   }
 }
 
 TEST_F(Harmless, RetryAfterIsHonoured) {
-  auto targets = kHttpTargets;
-  for (const auto* const system : {"cockroachdb", "nats"}) targets.insert(*kOtherTargets.find(system));
   reply_with({.status = 429, .body = "slow down", .header = "Retry-After: 120\r\n"});
-  for (const auto& [system, keys] : targets) {
+  for (const auto& system : systems_with_test("retry_after")) {
     SCOPED_TRACE(system);
-    const auto probe = make(system, keys, http_.address());
+    const auto probe = make(system, http_.address());
     const auto first = poll(*probe).value();
     clock_.ahead += 100s;
     EXPECT_EQ(rounds_with_requests(*probe, 3), 0);
@@ -156,7 +172,7 @@ TEST_F(Harmless, RetryAfterIsHonoured) {
 }
 
 TEST_F(Harmless, OutagesAndVaultStandbysAreProbedInEveryRound) {
-  const auto probe = make("application", kHttpTargets.at("application"), http_.address());
+  const auto probe = make("application", http_.address());
   reply_with({.status = 503, .body = "unavailable"});
   EXPECT_EQ(rounds_with_requests(*probe, 6), 6);
   reply_with({.status = 429, .body = R"({"role": "standby"})"});
