@@ -41,15 +41,13 @@ class PostgresProbe final : public Probe {
  public:
   PostgresProbe(const ProbeContext& context, const std::vector<net::HostPort>& members,
                 const PostgresLogin& login, const Options& options)
-      : context_(context), clock_profile_(options.clock_profile), cluster_(members, options.access.found) {
+      : context_(context),
+        clock_profile_(options.clock_profile),
+        cluster_(members, options.access.found, context.memory) {
     for (const auto& member : members) {
       members_.push_back(
           {member, member.print(), PostgresConnection(context.net, context.clock, turns_, member, login)});
     }
-  }
-
-  void inherit(Probe& before) override {
-    if (const auto* const other = dynamic_cast<PostgresProbe*>(&before)) cluster_.inherit(other->cluster_);
   }
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 
@@ -27,7 +28,7 @@ std::size_t find_state(std::string_view said) {
 
 Error in_words_of_server(std::string_view state, std::string_view message, const Secret& secret) {
   return {ErrorKind::rejected,
-          fmt::format("{} (SQLSTATE {})", mask_secrets(message, secret), sanitize(state, 5))};
+          fmt::format("{} (SQLSTATE {})", mask_secrets(message, secret), sanitize(state, 5)), state};
 }
 
 }  // namespace
@@ -48,12 +49,16 @@ Error postgres_error(std::string_view said, const Secret& secret) {
   std::string_view words = begin == std::string_view::npos ? said : said.substr(begin + kFailed.size());
   words = trim(words.substr(0, words.find('\n')));
   const auto has = [&words](std::string_view part) { return words.contains(part); };
-  if (has("Connection refused")) return {ErrorKind::refused, "connection refused"};
-  if (has("closed the connection") || has("closed unexpectedly") || has("EOF detected") ||
-      has("reset by peer") || has("Broken pipe")) {
-    return {ErrorKind::refused, std::string(net::kClosedByPeer)};
+  if (has("Connection refused")) return {ErrorKind::refused, "connection refused", "ECONNREFUSED"};
+  if (has("reset by peer") || has("Broken pipe")) {
+    return {ErrorKind::refused, std::string(net::kClosedByPeer), has("Broken pipe") ? "EPIPE" : "ECONNRESET"};
   }
-  if (has("No route") || has("unreachable")) return {ErrorKind::unreachable, sanitize(words)};
+  if (has("closed the connection") || has("closed unexpectedly") || has("EOF detected")) {
+    return {ErrorKind::refused, std::string(net::kClosedByPeer), codes::kEndOfStream};
+  }
+  if (has("No route") || has("unreachable")) {
+    return {ErrorKind::unreachable, sanitize(words), has("No route") ? "EHOSTUNREACH" : "ENETUNREACH"};
+  }
   // Its library trusts no certificate that another authority signed, and says no more than this.
   if (has("certificate verify failed")) {
     return {ErrorKind::rejected,
@@ -61,7 +66,9 @@ Error postgres_error(std::string_view said, const Secret& secret) {
             "intermediate CA is not enough for PostgreSQL)"};
   }
   const bool refuses = has("SSL") || has("certificate") || has("password") || has("authentication method");
-  return {refuses ? ErrorKind::rejected : ErrorKind::protocol, mask_secrets(words, secret)};
+  const Error error(refuses ? ErrorKind::rejected : ErrorKind::protocol, mask_secrets(words, secret));
+  // With TLS 1.3, the alert about a client certificate arrives after the handshake.
+  return has("SSL error") && has(" alert ") ? error.at(ErrorStep::tls) : error;
 }
 
 Result<PostgresTable> read_postgres_table(const PGresult* result) {
@@ -123,7 +130,7 @@ void PostgresCollector::add(Result<PostgresTable> table) {
 Result<void> PostgresCollector::ended(const PGresult* result) const {
   const auto message = postgres_field(result, PG_DIAG_MESSAGE_PRIMARY);
   if (message.empty()) return std::unexpected(postgres_error(PQresultErrorMessage(result), secret_));
-  return fail(ErrorKind::refused, mask_secrets(message, secret_));
+  return fail(ErrorKind::refused, mask_secrets(message, secret_), postgres_field(result, PG_DIAG_SQLSTATE));
 }
 
 }  // namespace qw::probes

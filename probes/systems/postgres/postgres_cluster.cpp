@@ -31,37 +31,34 @@ std::string identity_of(const PostgresSaid& said) {
 
 }  // namespace
 
-PostgresCluster::PostgresCluster(const std::vector<net::HostPort>& members, bool found)
-    : members_(names_of(members)), same_(members_, found), streams_(members) {}
+PostgresCluster::PostgresCluster(const std::vector<net::HostPort>& members, bool found,
+                                 const ProbeMemory& memory)
+    : members_(names_of(members)),
+      same_(members_, found, memory),
+      streams_(members, memory),
+      links_(members_, memory),
+      histories_(memory.keep<Histories>()),
+      kept_(memory.keep_each<Kept>(members_)) {}
 
-void PostgresCluster::inherit(const PostgresCluster& before) {
-  same_.inherit(before.same_);
-  streams_.inherit(before.streams_);
-  links_ = before.links_;
-  readings_ = before.readings_;
-  histories_ = before.histories_;
-  standbys_ = before.standbys_;
-  leading_ = before.leading_;
-  const auto is_gone = [this](const auto& one) {
-    return std::ranges::find(members_, one.first) == members_.end();
-  };
-  std::erase_if(standbys_, is_gone);
-  std::erase_if(leading_, is_gone);
+const PostgresCluster::Kept& PostgresCluster::kept_for(std::string_view name) const {
+  static const Kept kNothingKept{};
+  const auto found = kept_.find(name);
+  return found == kept_.end() ? kNothingKept : *found->second;
 }
 
 std::optional<std::uint32_t> PostgresCluster::wants_history(const PostgresSaid& said, SteadyTime now) const {
   const bool may = said.may_replicate || said.may_read_files;
   if (said.in_recovery || said.system.empty() || !may || said.timeline.value_or(0) < 2) return std::nullopt;
-  const auto known = histories_.find({said.system, *said.timeline});
-  const bool wanted =
-      known == histories_.end() || (known->second.failed && now - *known->second.failed > kHistoryPause);
+  const auto known = histories_->by_timeline.find({said.system, *said.timeline});
+  const bool wanted = known == histories_->by_timeline.end() ||
+                      (known->second.failed && now - *known->second.failed > kHistoryPause);
   return wanted ? std::optional(static_cast<std::uint32_t>(*said.timeline)) : std::nullopt;
 }
 
 void PostgresCluster::learn_history(const PostgresSaid& said, SteadyTime now,
                                     const Result<std::vector<wire::TimelineSwitch>>& history) {
-  if (histories_.size() >= kMostHistories) histories_.clear();
-  auto& known = histories_[{said.system, *said.timeline}];
+  if (histories_->by_timeline.size() >= kMostHistories) histories_->by_timeline.clear();
+  auto& known = histories_->by_timeline[{said.system, *said.timeline}];
   known.failed = history ? std::nullopt : std::optional(now);
   if (history) known.switches = *history;
 }
@@ -71,15 +68,17 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
   for (const auto& outcome : outcomes) {
     if (outcome.said) continue;
     // Only of a primary is being told to end a hand-over.
-    if (outcome.ended_in_order && leading_.contains(outcome.member)) {
+    if (outcome.ended_in_order && kept_for(outcome.member).leading) {
       LeadershipClaim claim;
       claim.member = outcome.member;
       claim.asked = outcome.asked;
       claim.votes = false;
       claim.handing_over = true;
       facts.claims.push_back(std::move(claim));
+      // The notice of the shutdown is a response, so the hand-over is reported even without other members.
+      facts.responded.push_back({outcome.member});
     }
-    facts.unanswered.push_back({outcome.member, outcome.asked, outcome.said.error()});
+    facts.unanswered.push_back({outcome.member, outcome.asked, outcome.said.error().at(ErrorStep::request)});
   }
   learn(outcomes);
   const auto primaries = std::ranges::count_if(outcomes, [this](const auto& one) {
@@ -88,10 +87,11 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
   for (const auto& outcome : outcomes) {
     if (!outcome.said) continue;
     const PostgresSaid& said = *outcome.said;
+    facts.responded.push_back({said.member});
     add_claim(said, facts);
     add_position(said, facts);
     add_senders(said, facts);
-    readings_.add(said, hides_history(said), facts);
+    add_postgres_readings(said, hides_history(said), kept_.at(said.member)->waiting_commits, facts);
     if (said.told_all) add_warnings(said, facts);
     if (primaries > 1 && hides_history(said)) {
       facts.warnings.push_back(
@@ -120,20 +120,20 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
 void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {
   for (const auto& outcome : outcomes) {
     streams_.learn_address(outcome.member, outcome.peer);
+    Kept& kept = *kept_.at(outcome.member);
     if (!outcome.said) {
       streams_.miss(outcome.member);
-      if (const auto known = standbys_.find(outcome.member); known != standbys_.end()) {
-        known->second.link = Link::unknown;
-      }
+      if (kept.standby) kept.standby->link = Link::unknown;
       continue;
     }
     const PostgresSaid& said = *outcome.said;
     same_.observe(said.member, identity_of(said));
     if (said.in_recovery) {
-      leading_.erase(said.member);
+      kept.leading.reset();
+      if (!kept.standby) kept.standby = Standby();
     } else {
-      leading_[said.member] = {{said.system, said.timeline.value_or(0)}, said.written.value_or(0)};
-      standbys_.erase(said.member);
+      kept.leading = Leading{{said.system, said.timeline.value_or(0)}, said.written.value_or(0)};
+      kept.standby.reset();
     }
     streams_.learn(said);
     links_.learn(said);
@@ -148,7 +148,7 @@ void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {
   for (const auto& outcome : outcomes) {
     if (!outcome.said || !outcome.said->in_recovery) continue;
     const PostgresSaid& said = *outcome.said;
-    auto& standby = standbys_[said.member];
+    auto& standby = *kept_.at(said.member)->standby;
     if (standby.started != said.started) standby.timeline = 0;
     standby.started = said.started;
     standby.sender = said.receiver ? streams_.sender_of(said) : "";
@@ -162,20 +162,20 @@ void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {
 std::optional<PostgresCluster::Leader> PostgresCluster::find_leader(const PostgresSaid& standby) {
   const auto& receiver = standby.receiver;
   if (!receiver || receiver->sender_host.empty()) return std::nullopt;
-  const Standby* below = &standbys_.at(standby.member);
+  const auto& below = kept_for(standby.member).standby;
   Leader leader{.name = below->sender, .heard = below->link == Link::up};
-  for (std::size_t climbed = 0; !leading_.contains(leader.name); ++climbed) {
-    const auto next = standbys_.find(std::string(same_.representative(leader.name)));
-    if (next == standbys_.end() || next->second.sender.empty()) break;
+  for (std::size_t climbed = 0; !kept_for(leader.name).leading; ++climbed) {
+    const auto& next = kept_for(same_.representative(leader.name)).standby;
+    if (!next || next->sender.empty()) break;
     // They follow each other in a circle.
-    if (climbed == members_.size()) return Leader{.name = standbys_.at(standby.member).sender};
-    leader = {.name = next->second.sender, .heard = leader.heard && next->second.link == Link::up};
+    if (climbed == members_.size()) return Leader{.name = below->sender};
+    leader = {.name = next->sender, .heard = leader.heard && next->link == Link::up};
   }
-  if (leading_.contains(leader.name)) return leader;
+  if (kept_for(leader.name).leading) return leader;
   const Timeline timeline{standby.system, receiver->timeline.value_or(0)};
   if (const auto* const only = only_leader_of(timeline)) {
     leader.name = *only;
-  } else if (timeline.second > 0 && !standbys_.contains(leader.name)) {
+  } else if (timeline.second > 0 && !kept_for(leader.name).standby) {
     // It is no member, or does not answer, and each standby may know it by another name.
     leader.name = named_leaders_.emplace(timeline, leader.name).first->second;
   }
@@ -184,8 +184,8 @@ std::optional<PostgresCluster::Leader> PostgresCluster::find_leader(const Postgr
 
 const std::string* PostgresCluster::only_leader_of(const Timeline& timeline) const {
   const std::string* found = nullptr;
-  for (const auto& [member, leading] : leading_) {
-    if (leading.timeline != timeline || timeline.second == 0) continue;
+  for (const auto& [member, kept] : kept_) {
+    if (!kept->leading || kept->leading->timeline != timeline || timeline.second == 0) continue;
     if (found != nullptr && same_.representative(*found) != same_.representative(member)) return nullptr;
     found = &member;
   }
@@ -228,7 +228,7 @@ void PostgresCluster::add_position(const PostgresSaid& said, Facts& into) const 
   position.role = said.in_recovery ? Role::replica : Role::leader;
   auto timeline = said.timeline;
   if (said.in_recovery) {
-    const auto& known = standbys_.at(said.member);
+    const auto& known = *kept_for(said.member).standby;
     timeline = known.timeline > 0 ? std::optional(known.timeline) : said.known_timeline;
     position.link = known.link;
   } else {
@@ -249,7 +249,7 @@ std::optional<Nanoseconds> PostgresCluster::wanted_delay(const PostgresSaid& sta
   const auto* const leader = only_leader_of(timeline);
   const auto segment = standby.segment_size;
   if (!standby.receiver && standby.fed_by_archive.value_or(false) && leader != nullptr && segment > 0) {
-    const auto archived = leading_.at(*leader).written / segment * segment;
+    const auto archived = kept_for(*leader).leading->written / segment * segment;
     // The last record of a segment mostly ends in the next one.
     const auto record = segment / 16;
     if (*standby.replayed + record >= archived) return Nanoseconds::max();
@@ -284,20 +284,21 @@ void PostgresCluster::add_senders(const PostgresSaid& said, Facts& into) const {
 
 bool PostgresCluster::hides_history(const PostgresSaid& said) const {
   if (said.in_recovery || said.timeline.value_or(0) < 2) return false;
-  const auto history = histories_.find({said.system, *said.timeline});
-  return history == histories_.end() || history->second.switches.empty();
+  const auto history = histories_->by_timeline.find({said.system, *said.timeline});
+  return history == histories_->by_timeline.end() || history->second.switches.empty();
 }
 
 /// Where its history left that of another primary; where there is no other, where it left its parent's.
 std::optional<Fork> PostgresCluster::fork_of(const PostgresSaid& leader) const {
-  const auto history = histories_.find({leader.system, leader.timeline.value_or(0)});
-  if (history == histories_.end() || history->second.switches.empty()) return std::nullopt;
+  const auto history = histories_->by_timeline.find({leader.system, leader.timeline.value_or(0)});
+  if (history == histories_->by_timeline.end() || history->second.switches.empty()) return std::nullopt;
   const auto& switches = history->second.switches;
   const auto* chosen = &switches.back();
   for (const auto& one : switches) {
     const Timeline left{leader.system, one.timeline};
-    const bool leads =
-        std::ranges::any_of(leading_, [&](const auto& other) { return other.second.timeline == left; });
+    const bool leads = std::ranges::any_of(kept_, [&](const auto& other) {
+      return other.second->leading && other.second->leading->timeline == left;
+    });
     if (leads) chosen = &one;
   }
   return Fork{.lineage = lineage(leader.system, chosen->timeline), .position = chosen->position};

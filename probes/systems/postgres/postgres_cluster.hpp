@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -28,10 +29,8 @@ struct PostgresOutcome {
 class PostgresCluster {
  public:
   /// `found`: nobody wrote the members down.
-  explicit PostgresCluster(const std::vector<net::HostPort>& members, bool found = false);
-
-  /// What is known of the past, but of the members that are none here.
-  void inherit(const PostgresCluster& before);
+  explicit PostgresCluster(const std::vector<net::HostPort>& members, bool found = false,
+                           const ProbeMemory& memory = {});
 
   /// The timeline whose history is not known yet and is worth asking this primary for.
   std::optional<std::uint32_t> wants_history(const PostgresSaid& said, SteadyTime now) const;
@@ -60,7 +59,18 @@ class PostgresCluster {
     std::string name;
     bool heard = false;  ///< every link up to it is up
   };
+  struct Histories {
+    std::map<Timeline, History> by_timeline;
+  };
+  /// From the member's last response.
+  struct Kept {
+    std::optional<Leading> leading;
+    std::optional<Standby> standby;
+    std::vector<PostgresCommit> waiting_commits;
+  };
 
+  /// Empty if `name` is not a member.
+  const Kept& kept_for(std::string_view name) const;
   void learn(const std::vector<PostgresOutcome>& outcomes);
   std::optional<Leader> find_leader(const PostgresSaid& standby);
   const std::string* only_leader_of(const Timeline& timeline) const;
@@ -75,10 +85,8 @@ class PostgresCluster {
   SameServer same_;
   PostgresStreams streams_;
   PostgresLinks links_;
-  PostgresReadings readings_;
-  std::map<Timeline, History> histories_;
-  std::map<std::string, Standby> standbys_;
-  std::map<std::string, Leading> leading_;  ///< the members that led when they last answered
+  std::shared_ptr<Histories> histories_;
+  ProbeMemory::ByMember<Kept> kept_;
   std::map<std::string, std::vector<PostgresStream>> receivers_;  ///< of this look, by sender
   std::map<Timeline, std::string> named_leaders_;  ///< as first named, where nobody says that it leads
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <libpq-fe.h>
 
+#include <algorithm>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <utility>
 
@@ -39,11 +40,18 @@ constexpr std::string_view kCannotConnectNow = "57P03";
 
 /// A server that is starting, stopping or out of connections also rejects us, but that is an outage.
 bool is_failed_postgres_login(const Error& error) {
-  const auto has = [&error](std::string_view text) { return error.message().contains(text); };
   if (error.kind() != ErrorKind::rejected) return false;
-  // Class 28 is "invalid authorization", and 42501 a missing CONNECT privilege.
-  if (has("(SQLSTATE ")) return has("(SQLSTATE 28") || has("42501") || has(kNoSuchDatabase);
-  return has("SSL") || has("certificate") || has("password") || has("authentication method");
+  // Without a SQLSTATE, the problem is TLS or the authentication method. Class 28 is "invalid authorization",
+  // and 42501 a missing CONNECT privilege.
+  const auto& code = error.code();
+  return code.empty() || code.starts_with("28") || code == "42501" || code == kNoSuchDatabase;
+}
+
+ErrorStep postgres_handshake_step(const PGconn* conn) {
+  const auto status = PQstatus(conn);
+  if (status == CONNECTION_SSL_STARTUP) return ErrorStep::tls;
+  const bool logs_in = status == CONNECTION_AWAITING_RESPONSE || status == CONNECTION_AUTH_OK;
+  return logs_in ? ErrorStep::login : ErrorStep::connect;
 }
 
 }  // namespace
@@ -140,7 +148,7 @@ Task<Result<void>> PostgresConnection::open(SteadyTime deadline) {
   if (const auto due = logins_.check(clock_.steady()); !due) co_return due;
   if (login_.tokens) {
     auto token = co_await login_.tokens->get(to_, deadline);
-    if (!token) co_return std::unexpected(token.error());
+    if (!token) co_return fail_at(ErrorStep::login, token.error());
     login_.password = std::move(*token);
   }
   const auto opened = co_await open_any_database(deadline);
@@ -155,7 +163,7 @@ Task<Result<void>> PostgresConnection::open(SteadyTime deadline) {
 
 Task<Result<void>> PostgresConnection::open_any_database(SteadyTime deadline) {
   const auto first = co_await open_database(login_.database, deadline);
-  if (first || !first.error().message().contains(kNoSuchDatabase)) co_return first;
+  if (first || first.error().code() != kNoSuchDatabase) co_return first;
   for (const auto database : kEveryServerHas) {
     if (database == login_.database) continue;
     const auto other = co_await open_database(std::string(database), deadline);
@@ -168,7 +176,8 @@ Task<Result<void>> PostgresConnection::open_database(std::string database, Stead
   auto addresses = co_await net_.resolver().resolve(to_.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
   if (addresses->size() > kMostAddresses) addresses->resize(kMostAddresses);
-  Result<void> opened = fail(ErrorKind::unreachable, "the host name has no address");
+  Result<void> opened =
+      fail_at(ErrorStep::resolve, Error(ErrorKind::unreachable, "the host name has no address"));
   for (std::size_t i = 0; i < addresses->size(); ++i) {
     const SteadyTime now = clock_.steady();
     const auto share = (deadline - now) / static_cast<int>(addresses->size() - i);
@@ -181,9 +190,10 @@ Task<Result<void>> PostgresConnection::open_database(std::string database, Stead
 Task<Result<void>> PostgresConnection::open_at(std::string address, std::string database,
                                                SteadyTime deadline) {
   if (!abandoned_.expired()) {
-    co_return fail(
+    const Error busy(
         ErrorKind::rejected,
         "the previous login is still hashing the password: the server requires too many SCRAM iterations");
+    co_return fail_at(ErrorStep::login, busy);
   }
   const auto admitted = co_await limit_->admit(address, request_name(), deadline);
   if (!admitted) co_return admitted;
@@ -192,14 +202,16 @@ Task<Result<void>> PostgresConnection::open_at(std::string address, std::string 
   if (conn == nullptr) co_return fail(ErrorKind::internal, "not enough memory for a connection");
   auto handle = std::make_shared<Handle>(conn);
   peer_ = address;
+  step_ = ErrorStep::connect;
   PQsetErrorVerbosity(conn, PQERRORS_VERBOSE);
   PQsetNoticeReceiver(conn, &Handle::hear, handle.get());
   if (PQstatus(conn) == CONNECTION_BAD) {
-    co_return std::unexpected(failure(PQerrorMessage(conn), "could not connect"));
+    co_return fail_at(step_, failure(PQerrorMessage(conn), "could not connect"));
   }
   keep_receive_buffer_small(PQsocket(conn));
   const auto shaken = co_await shake_hands(handle, deadline);
-  if (!shaken) co_return shaken;
+  if (!shaken) co_return fail_at(step_, shaken.error());
+  step_ = ErrorStep::request;
   PQsetnonblocking(conn, 1);
   handle_ = std::move(handle);
   opened_ = clock_.steady();
@@ -208,6 +220,7 @@ Task<Result<void>> PostgresConnection::open_at(std::string address, std::string 
 
 Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handle, SteadyTime deadline) {
   while (handle->polled != PGRES_POLLING_OK) {
+    step_ = std::max(step_, postgres_handshake_step(handle->conn));
     const auto what = handle->polled == PGRES_POLLING_READING ? stream_descriptor::wait_read
                                                               : stream_descriptor::wait_write;
     const auto came = co_await wait_for(PQsocket(handle->conn), what, deadline, "connecting");
@@ -237,7 +250,7 @@ Task<Result<void>> PostgresConnection::wait_for(int socket, stream_descriptor::w
                                                 SteadyTime deadline, std::string_view activity) {
   auto ready = co_await wait_for_descriptor(net_, socket, what, deadline, activity);
   if (!ready && ready.error().kind() == ErrorKind::timeout)
-    limit_->abandon(duplicate_socket(socket), request_name(), ready.error());
+    limit_->abandon(duplicate_socket(socket), request_name(), ready.error().at(step_));
   co_return ready;
 }
 
@@ -245,22 +258,25 @@ Task<Result<void>> PostgresConnection::wait_for(int socket, stream_descriptor::w
 Error PostgresConnection::failure(std::string_view said, std::string_view otherwise) {
   if (trim(said).empty()) return {ErrorKind::protocol, std::string(otherwise)};
   Error error = postgres_error(said, confidential_part(login_.password));
-  if (error.message().contains(kCannotConnectNow) && error.message().contains("shutting down")) {
+  // A server that is starting has the same SQLSTATE.
+  if (error.code() == kCannotConnectNow && said.contains("shutting down")) {
     ended_in_order_ = true;
   }
   // A server has no cause to say so to libpq. PgBouncer says it of whatever it does not let in.
-  if (error.message().contains(kProtocolViolation)) {
-    return {error.kind(), fmt::format("{}: this error usually comes from a pooler such as PgBouncer; use the "
-                                      "server's own address and port",
-                                      error.message())};
+  if (error.code() == kProtocolViolation) {
+    return error.reworded(
+        fmt::format("{}: this error usually comes from a pooler such as PgBouncer; use the "
+                    "server's own address and port",
+                    error.message()));
   }
-  if (error.message().contains(kTooManyConnections)) {
-    return {error.kind(), fmt::format("{}: in PostgreSQL 16 and later, 'reserved_connections' reserves "
-                                      "connections for roles in pg_use_reserved_connections",
-                                      error.message())};
+  if (error.code() == kTooManyConnections) {
+    return error.reworded(
+        fmt::format("{}: in PostgreSQL 16 and later, 'reserved_connections' reserves "
+                    "connections for roles in pg_use_reserved_connections",
+                    error.message()));
   }
-  if (error.message().contains("28P01") && login_.password.empty()) {
-    return {ErrorKind::rejected, "the server requires a password, but 'password_file' is not set"};
+  if (error.code() == "28P01" && login_.password.empty()) {
+    return error.reworded("the server requires a password, but 'password_file' is not set");
   }
   return error;
 }

@@ -111,6 +111,7 @@ class PostgresConnection {
   std::weak_ptr<Handle> abandoned_;  ///< in a handshake that a thread has not done with
   SteadyTime opened_;
   std::string peer_;
+  ErrorStep step_ = ErrorStep::unknown;  ///< that the newest connection has reached
   bool ended_in_order_ = false;
 };
 

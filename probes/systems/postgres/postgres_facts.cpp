@@ -219,7 +219,7 @@ Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExch
   if (read && its_log.table) read = read_log(*its_log.table, said);
   if (!read) return std::unexpected(read.error());
   if (!its_log.table) {
-    if (its_log.table.error().message().contains(kCancelled)) return std::unexpected(its_log.table.error());
+    if (its_log.table.error().code() == kCancelled) return std::unexpected(its_log.table.error());
     said.log_refused = its_log.table.error().message();
   }
   const auto process = Row(its_role.table->front()).number(RoleColumn::process);

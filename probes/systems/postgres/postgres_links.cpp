@@ -11,34 +11,35 @@ constexpr Nanoseconds kAnswerTime = std::chrono::seconds(5);
 
 }  // namespace
 
+PostgresLinks::PostgresLinks(const std::vector<std::string>& members, const ProbeMemory& memory)
+    : members_(memory.keep_each<Member>(members)) {}
+
 void PostgresLinks::learn(const PostgresSaid& sender, std::span<const PostgresStream> streams) {
-  for (auto& [pair, reply] : replies_) {
-    if (pair.first == sender.member) reply.listed = false;
-  }
+  auto& replies = members_.at(sender.member)->replies;
+  for (auto& [name, reply] : replies) reply.listed = false;
   for (const auto& [row, standby] : streams) {
     if (!standby) continue;
-    auto& reply = replies_[{sender.member, *standby}];
+    auto& reply = replies[*standby];
     if (reply.when != row.replied) reply.first_seen = sender.asked.received;
     reply.when = row.replied;
     reply.listed = true;
     reply.flowing = row.state == "streaming" || row.state == "catchup";
   }
-  for (auto& [pair, reply] : replies_) {
-    if (pair.first == sender.member) reply.last_look = sender.asked.received;
-  }
+  for (auto& [name, reply] : replies) reply.last_look = sender.asked.received;
 }
 
 void PostgresLinks::learn(const PostgresSaid& standby) {
-  if (standby.in_recovery) intervals_[standby.member] = standby.status_interval;
+  if (standby.in_recovery) members_.at(standby.member)->interval = standby.status_interval;
 }
 
 Link PostgresLinks::seen_by(const std::string& sender, const std::string& standby) const {
-  const auto found = replies_.find({sender, standby});
-  if (found == replies_.end()) return Link::unknown;
+  const auto member = members_.find(sender);
+  if (member == members_.end()) return Link::unknown;
+  const auto found = member->second->replies.find(standby);
+  if (found == member->second->replies.end()) return Link::unknown;
   const Reply& reply = found->second;
   if (!reply.listed || !reply.flowing) return Link::down;
-  const auto told = intervals_.find(standby);
-  const Nanoseconds interval = told == intervals_.end() ? kDefaultInterval : told->second;
+  const Nanoseconds interval = members_.at(standby)->interval.value_or(kDefaultInterval);
   const bool silent = interval > Nanoseconds{} && reply.last_look - reply.first_seen > 2 * interval + kGrace;
   return silent ? Link::down : Link::up;
 }

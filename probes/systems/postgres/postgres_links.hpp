@@ -1,8 +1,9 @@
 #pragma once
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
-#include <utility>
+#include <vector>
 
 #include "probes/systems/postgres/postgres_streams.hpp"
 
@@ -15,6 +16,8 @@ namespace qw::probes {
 /// our own clock.
 class PostgresLinks {
  public:
+  PostgresLinks(const std::vector<std::string>& members, const ProbeMemory& memory);
+
   /// Takes in what a sender said of its receivers.
   void learn(const PostgresSaid& sender, std::span<const PostgresStream> streams);
   /// The same from the standby's side: how often it replies.
@@ -34,8 +37,11 @@ class PostgresLinks {
     bool listed = false;
     bool flowing = false;  ///< its state is one in which the log is sent
   };
-  std::map<std::pair<std::string, std::string>, Reply> replies_;  ///< by sender and standby, both members
-  std::map<std::string, Nanoseconds> intervals_;
+  struct Member {
+    std::map<std::string, Reply> replies;  ///< from its standbys, by member
+    std::optional<Nanoseconds> interval;   ///< of its own replies
+  };
+  ProbeMemory::ByMember<Member> members_;
 };
 
 }  // namespace qw::probes

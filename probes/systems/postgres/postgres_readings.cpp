@@ -60,52 +60,55 @@ const MetricFamily kPostgresHidden{"quorumwatch_postgres_hidden", MetricType::ga
 
 namespace {
 
-bool is_cut(const PostgresSaid& said, std::string_view part) {
-  return std::ranges::find(said.cut, part) != said.cut.end();
+bool is_cut(const PostgresSaid& server, std::string_view part) {
+  return std::ranges::find(server.cut, part) != server.cut.end();
 }
 
-double count_synchronous(const PostgresSaid& said) {
-  return static_cast<double>(std::ranges::count_if(said.senders, [](const PostgresSender& sender) {
+double count_synchronous(const PostgresSaid& server) {
+  return static_cast<double>(std::ranges::count_if(server.senders, [](const PostgresSender& sender) {
     return sender.synchronous && sender.state == "streaming";
+  }));
+}
+
+// A busy server always has commits that wait for milliseconds. A commit hangs if too few standbys are
+// connected to release it, or if it was already waiting in the previous poll.
+std::optional<double> count_hanging_commits(const PostgresSaid& server,
+                                            std::vector<PostgresCommit>& waiting_commits) {
+  const auto before = std::exchange(waiting_commits, server.commits);
+  const bool visible = server.may_read_statistics && !server.hides("senders") && !server.hides("commits");
+  if (server.in_recovery || !server.synchronous_wanted || !visible) return std::nullopt;
+  const bool too_few = !is_cut(server, "senders") && count_synchronous(server) < *server.synchronous_wanted;
+  return static_cast<double>(std::ranges::count_if(server.commits, [&](const PostgresCommit& commit) {
+    return too_few || std::ranges::find(before, commit) != before.end();
   }));
 }
 
 }  // namespace
 
-void PostgresReadings::add(const PostgresSaid& said, bool history_hidden, Facts& into) {
+void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
+                           std::vector<PostgresCommit>& waiting_commits, Facts& into) {
   using Label = std::pair<std::string, std::string>;
   const auto add = [&](const MetricFamily& family, double value, const std::optional<Label>& label = {}) {
-    Reading reading{.family = &family, .labels = {{"member", said.member}}, .value = value};
+    Reading reading{.family = &family, .labels = {{"member", server.member}}, .value = value};
     if (label) reading.labels.push_back(*label);
     into.readings.push_back(std::move(reading));
   };
-  if (!said.in_recovery) add(kPostgresReadOnly, said.read_only ? 1 : 0);
-  if (said.replay_paused) add(kPostgresReplayPaused, *said.replay_paused ? 1 : 0);
-  if (!said.told_all) return;
-  if (!said.in_recovery && said.synchronous_wanted && !said.hides("senders")) {
-    add(kPostgresSynchronous, count_synchronous(said));
+  if (!server.in_recovery) add(kPostgresReadOnly, server.read_only ? 1 : 0);
+  if (server.replay_paused) add(kPostgresReplayPaused, *server.replay_paused ? 1 : 0);
+  if (!server.told_all) return;
+  if (!server.in_recovery && server.synchronous_wanted && !server.hides("senders")) {
+    add(kPostgresSynchronous, count_synchronous(server));
   }
-  if (const auto hanging = count_hanging(said)) add(kPostgresCommitsHanging, *hanging);
-  for (const auto& slot : said.slots) {
+  if (const auto hanging = count_hanging_commits(server, waiting_commits))
+    add(kPostgresCommitsHanging, *hanging);
+  for (const auto& slot : server.slots) {
     const Label label{"slot", slot.name};
     if (slot.active) add(kPostgresSlotActive, *slot.active ? 1 : 0, label);
     if (slot.lost) add(kPostgresSlotLost, *slot.lost ? 1 : 0, label);
     if (slot.retained) add(kPostgresSlotRetained, static_cast<double>(*slot.retained), label);
   }
-  for (const auto part : said.hidden) add(kPostgresHidden, 1, Label{"part", part});
+  for (const auto part : server.hidden) add(kPostgresHidden, 1, Label{"part", part});
   if (history_hidden) add(kPostgresHidden, 1, Label{"part", "history"});
-}
-
-// A healthy commit waits for milliseconds, and on a busy server there is always one that does. It hangs when
-// nobody can release it, however soon its client gives up, or when it is still the same one a look later.
-std::optional<double> PostgresReadings::count_hanging(const PostgresSaid& said) {
-  const auto before = std::exchange(waited_[said.member], said.commits);
-  const bool told = said.may_read_statistics && !said.hides("senders") && !said.hides("commits");
-  if (said.in_recovery || !said.synchronous_wanted || !told) return std::nullopt;
-  const bool too_few = !is_cut(said, "senders") && count_synchronous(said) < *said.synchronous_wanted;
-  return static_cast<double>(std::ranges::count_if(said.commits, [&](const PostgresCommit& commit) {
-    return too_few || std::ranges::find(before, commit) != before.end();
-  }));
 }
 
 }  // namespace qw::probes

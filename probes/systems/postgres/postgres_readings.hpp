@@ -1,23 +1,14 @@
 #pragma once
-#include <map>
-#include <string>
 #include <vector>
 
 #include "probes/systems/postgres/postgres_facts.hpp"
 
 namespace qw::probes {
 
-/// The numbers that only PostgreSQL has: synchronous commits, slots, replay, what is hidden.
-class PostgresReadings {
- public:
-  /// `history_hidden`: where its timeline left the one before is not to be learnt.
-  void add(const PostgresSaid& said, bool history_hidden, Facts& into);
-
- private:
-  std::optional<double> count_hanging(const PostgresSaid& said);
-
-  std::map<std::string, std::vector<PostgresCommit>> waited_;  ///< in the last look, by member
-};
+/// Adds the metrics that are specific to PostgreSQL: synchronous commits, slots, replay and hidden parts.
+/// `history_hidden`: the timeline history cannot be read. `waiting_commits` is kept from the previous poll.
+void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
+                           std::vector<PostgresCommit>& waiting_commits, Facts& into);
 
 extern const MetricFamily kPostgresReadOnly, kPostgresReplayPaused, kPostgresSynchronous,
     kPostgresCommitsHanging, kPostgresSlotActive, kPostgresSlotRetained, kPostgresSlotLost, kPostgresHidden;

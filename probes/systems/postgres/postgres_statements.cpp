@@ -10,9 +10,8 @@ namespace {
 constexpr int kVersion13 = 130000;
 constexpr int kVersion17 = 170000;
 
-// Nothing in it is refused by any server that speaks the protocol. The clock stands first: it is read before
-// the rest is worked out. What a role or a database sets for itself (source 'user') says nothing about the
-// server.
+// Every compatible server accepts this statement. The subquery reads the clock before the other columns are
+// computed. A setting of the role or the database (source 'user') does not describe the server.
 constexpr std::string_view kRole =
     "SELECT pg_is_in_recovery()::int,"
     " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint,"
@@ -35,9 +34,8 @@ constexpr std::string_view kRole =
     " has_function_privilege('pg_read_file(text)', 'execute')::int"
     " FROM (SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS now_us OFFSET 0) AS clock";
 
-// Servers that keep no log of their own (Amazon Aurora) refuse it. A name of the log's segment has the
-// timeline in which the server writes; the control file keeps the old one until the first checkpoint after a
-// promotion.
+// Servers without a WAL of their own (Amazon Aurora) refuse this statement. The timeline comes from the
+// segment name, because the control file keeps the old timeline until the first checkpoint after a promotion.
 constexpr std::string_view kLog =
     "SELECT pg_is_in_recovery()::int,"
     " CASE WHEN NOT pg_is_in_recovery() THEN pg_walfile_name(pg_current_wal_lsn()) END,"
@@ -56,15 +54,14 @@ constexpr std::string_view kReceiver =
     "  substring(conninfo FROM '(?:^| )fallback_application_name=([^ ]*)'))"
     " FROM pg_stat_wal_receiver";
 
-// Whoever decodes the log (change capture, subscribers) has a slot.
+// Logical decoding (change capture, subscribers) always uses a slot.
 constexpr std::string_view kSenders =
     "SELECT application_name, host(client_addr), state, (sync_state IN ('sync', 'quorum'))::int, replay_lsn,"
     " reply_time::text, slot_name, (slot_type = 'logical')::int"
     " FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid"
     " ORDER BY application_name, client_addr LIMIT {}";
 
-// On a standby nobody receives from a slot that is kept in step with its primary's: whether it is in use is
-// the primary's to say.
+// A synchronized slot on a standby never has a receiver. Only the primary knows whether the slot is in use.
 constexpr std::string_view kSlots =
     "SELECT slot_name, CASE WHEN NOT (pg_is_in_recovery() AND {synced}) THEN active::int END, {lost}::int,"
     " pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() "

@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-/// What a server is asked, statement by statement, and the columns of each, in their order.
+/// The statements of a poll, and the columns of their results in order.
 namespace qw::probes::postgres {
 
-/// Statements, in their order. A second look ends before `senders`.
+/// The statements in order. A confirmation ends before `senders`.
 enum Part : std::size_t { role, log, identity, receiver, senders, slots, commits, parts };
 
 struct RoleColumn {
@@ -48,7 +48,7 @@ struct CommitColumn {
   enum : std::size_t { process, began };
 };
 
-/// More rows than this are not read of senders and slots.
+/// The limit on the rows that are read of senders and slots.
 inline constexpr std::size_t kMostRows = 64;
 
 std::vector<std::string> statements(int server_version, bool is_confirmation);

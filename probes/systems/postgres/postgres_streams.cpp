@@ -17,39 +17,45 @@ bool is_replica(const PostgresSender& sender) {
   return !sender.logical && sender.state != "backup" && sender.replayed.has_value();
 }
 
-PostgresStreams::PostgresStreams(const std::vector<net::HostPort>& members) : names_(members) {
-  for (const auto& member : members) {
-    standbys_.emplace_back().name = member.print();
-  }
+PostgresStreams::PostgresStreams(const std::vector<net::HostPort>& members, const ProbeMemory& memory)
+    : names_(members) {
+  for (const auto& member : members)
+    standbys_.push_back(memory.keep<Standby>(member.print(), member.print()));
 }
 
-void PostgresStreams::learn(const PostgresSaid& said) {
-  const auto found = std::ranges::find(standbys_, said.member, &Standby::name);
-  if (found == standbys_.end()) return;
+PostgresStreams::Standby* PostgresStreams::find_member(std::string_view name) const {
+  const auto found = std::ranges::find(standbys_, name, &Standby::name);
+  return found == standbys_.end() ? nullptr : found->get();
+}
+
+void PostgresStreams::learn(const PostgresSaid& server) {
+  auto* const found = find_member(server.member);
+  if (found == nullptr) return;
   Standby& standby = *found;
-  standby.system = said.system;
-  standby.leads = !said.in_recovery;
-  standby.streams = said.receiver && said.receiver->status == "streaming";
-  standby.fed = !said.receiver && said.fed_by_archive.value_or(false);
-  standby.replayed = said.replayed;
+  standby.system = server.system;
+  standby.leads = !server.in_recovery;
+  standby.streams = server.receiver && server.receiver->status == "streaming";
+  standby.fed = !server.receiver && server.fed_by_archive.value_or(false);
+  standby.replayed = server.replayed;
   if (standby.leads) standby.found.reset();
-  if (!said.receiver) return;
-  standby.slot = said.receiver->slot;
-  standby.application = said.receiver->application;
-  standby.named = names_.sender(said.receiver->sender_host, said.receiver->sender_port);
+  if (!server.receiver) return;
+  standby.slot = server.receiver->slot;
+  standby.application = server.receiver->application;
+  standby.named = names_.sender(server.receiver->sender_host, server.receiver->sender_port);
 }
 
 void PostgresStreams::miss(std::string_view member) {
-  const auto found = std::ranges::find(standbys_, member, &Standby::name);
-  if (found != standbys_.end()) found->streams = false;
+  if (auto* const standby = find_member(member)) standby->streams = false;
 }
 
 PostgresStreams::Standbys PostgresStreams::candidates(const PostgresSaid& sender,
                                                       const SameServer& same) const {
   const auto itself = same.representative(sender.member);
   Standbys out;
-  for (const auto& standby : standbys_) {
-    const bool other_sender = standby.named && same.representative(*standby.named) != itself;
+  for (const auto& kept : standbys_) {
+    const Standby& standby = *kept;
+    const bool other_sender = standby.named && find_member(*standby.named) != nullptr &&
+                              same.representative(*standby.named) != itself;
     const bool other_system = !standby.system.empty() && standby.system != sender.system;
     const bool counted = same.representative(standby.name) == standby.name && standby.name != itself;
     if (counted && !standby.leads && !standby.fed && !other_sender && !other_system) out.push_back(&standby);
@@ -58,15 +64,15 @@ PostgresStreams::Standbys PostgresStreams::candidates(const PostgresSaid& sender
 }
 
 bool PostgresStreams::is_at(const Standby& standby, std::string_view address, const SameServer& same) const {
-  return std::ranges::any_of(standbys_, [&](const Standby& name) {
-    return same.representative(name.name) == standby.name && names_.is_at(name.name, address);
+  return std::ranges::any_of(standbys_, [&](const auto& alias) {
+    return same.representative(alias->name) == standby.name && names_.is_at(alias->name, address);
   });
 }
 
 std::vector<PostgresStream> PostgresStreams::match(const PostgresSaid& sender, const SameServer& same) {
   using Fits = std::function<bool(const PostgresSender&, const Standby&)>;
-  for (auto& standby : standbys_) {
-    if (standby.found == sender.member) standby.found.reset();
+  for (const auto& standby : standbys_) {
+    if (standby->found == sender.member) standby->found.reset();
   }
   auto open = candidates(sender, same);
   std::vector<PostgresSender> rows;
@@ -76,11 +82,11 @@ std::vector<PostgresStream> PostgresStreams::match(const PostgresSaid& sender, c
   const auto take = [&](std::size_t row, const Standby& standby) {
     std::erase(open, &standby);
     names_.learn_receiver(standby.name, rows[row].address);
-    std::ranges::find(standbys_, standby.name, &Standby::name)->found = sender.member;
+    find_member(standby.name)->found = sender.member;
     out.push_back({std::move(rows[row]), standby.name});
     rows.erase(rows.begin() + static_cast<std::ptrdiff_t>(row));
   };
-  // Takes the pairs of which neither end fits anybody else.
+  // Takes the pairs in which the row and the standby fit only each other.
   const auto take_only = [&](const Fits& fits) {
     for (std::size_t i = 0; i < rows.size();) {
       const auto fitting = [&](const Standby* standby) { return fits(rows[i], *standby); };
@@ -95,7 +101,7 @@ std::vector<PostgresStream> PostgresStreams::match(const PostgresSaid& sender, c
       }
     }
   };
-  // Of several that fit several nobody knows which is which: each standby has the row that is nearest to it.
+  // If the match is ambiguous, each standby removes the row whose position is nearest to its own.
   const auto leave_out = [&](const Fits& fits) {
     const auto before = open;
     for (const auto* standby : before) {
@@ -118,7 +124,7 @@ std::vector<PostgresStream> PostgresStreams::match(const PostgresSaid& sender, c
   const Fits same_name_there = [&](const auto& row, const auto& standby) {
     return row.application == standby.application && same_address(row, standby);
   };
-  // Behind a gateway or on a network of its own: only who says that it receives can be meant.
+  // Behind a gateway or on a separate network, the address is of no use, so the standby must be streaming.
   const Fits same_name = [](const auto& row, const auto& standby) {
     return standby.streams && row.application == standby.application;
   };
@@ -135,22 +141,9 @@ std::vector<PostgresStream> PostgresStreams::match(const PostgresSaid& sender, c
 std::string PostgresStreams::sender_of(const PostgresSaid& standby) const {
   const auto& receiver = *standby.receiver;
   if (auto named = names_.sender(receiver.sender_host, receiver.sender_port)) return *named;
-  const auto known = std::ranges::find(standbys_, standby.member, &Standby::name);
-  if (known != standbys_.end() && known->found) return *known->found;
+  const auto* const known = find_member(standby.member);
+  if (known != nullptr && known->found && find_member(*known->found) != nullptr) return *known->found;
   return net::HostPort{receiver.sender_host, receiver.sender_port}.print();
-}
-
-void PostgresStreams::inherit(const PostgresStreams& before) {
-  const auto forget_others = [this](std::optional<std::string>& sender) {
-    if (sender && std::ranges::find(standbys_, *sender, &Standby::name) == standbys_.end()) sender.reset();
-  };
-  for (auto& standby : standbys_) {
-    const auto known = std::ranges::find(before.standbys_, standby.name, &Standby::name);
-    if (known == before.standbys_.end()) continue;
-    standby = *known;
-    forget_others(standby.named);
-    forget_others(standby.found);
-  }
 }
 
 }  // namespace qw::probes

@@ -1,8 +1,9 @@
 #pragma once
-#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "probes/common/members/same_server.hpp"
@@ -11,56 +12,58 @@
 
 namespace qw::probes {
 
-/// One receiver of a sender, and which member it is.
+/// A row of pg_stat_replication, and the member that it describes.
 struct PostgresStream {
   PostgresSender row;
-  std::optional<std::string> member;  ///< nothing: none
+  std::optional<std::string> member;  ///< nothing: the receiver is not a member
 };
 
-/// Who receives from whom. Neither end says it in a way that is sure to be understood: the standby names a
-/// host, which may be a service or a virtual address, and the sender an address, behind which there may be
-/// several or a gateway. Both together, with the slot and the name that a standby gives itself, mostly do.
+/// Matches standbys with their senders. Neither end identifies the other reliably: the standby names a host,
+/// which may be a service or a virtual address, and the sender reports an address, which may be shared or
+/// belong to a gateway. The slot and the application name usually resolve this.
 class PostgresStreams {
  public:
   /// `members` as configured.
-  explicit PostgresStreams(const std::vector<net::HostPort>& members);
+  explicit PostgresStreams(const std::vector<net::HostPort>& members, const ProbeMemory& memory = {});
 
   void learn_address(std::string_view member, std::string_view peer) { names_.learn(member, peer); }
-  /// What a member says of its own receiver.
-  void learn(const PostgresSaid& said);
-  /// It did not answer.
+  /// Records what a member reports about its own WAL receiver.
+  void learn(const PostgresSaid& server);
+  /// Records that the member did not respond.
   void miss(std::string_view member);
-  /// After all members of a look were heard: the receivers of one of them that get a copy of the log. Those
-  /// that are members, while nobody can tell which, are left out: members speak for themselves.
+  /// The sender's physical replicas. Call it after learn() for all members of a poll. Rows that belong to
+  /// members but cannot be matched to a single one are omitted, because members report their own positions.
   std::vector<PostgresStream> match(const PostgresSaid& sender, const SameServer& same);
 
-  /// From whom it receives: a member, or "host:port" as the standby says.
+  /// The standby's sender: a member, or the "host:port" that the standby reports.
   std::string sender_of(const PostgresSaid& standby) const;
-
-  void inherit(const PostgresStreams& before);
 
  private:
   struct Standby {
+    explicit Standby(std::string member) : name(std::move(member)) {}
+
     std::string name;
     std::string system;
     std::string slot, application;
-    std::optional<std::string> named;  ///< the member that it names as its sender
-    std::optional<std::string> found;  ///< the member that was last found to list it
+    /// The member that it names as its sender, and the member that last listed it. Both may have left since.
+    std::optional<std::string> named, found;
     std::optional<std::uint64_t> replayed;
     bool leads = false;
-    bool streams = false;  ///< by its own word of this look
-    bool fed = false;      ///< by an archive, and by nobody that could list it
+    bool streams = false;  ///< as it reported in this poll
+    bool fed = false;      ///< from an archive only, so no sender lists it
   };
   using Standbys = std::vector<const Standby*>;
 
+  /// Null if `name` is not a member.
+  Standby* find_member(std::string_view name) const;
   Standbys candidates(const PostgresSaid& sender, const SameServer& same) const;
   bool is_at(const Standby& standby, std::string_view address, const SameServer& same) const;
 
   PostgresNames names_;
-  std::vector<Standby> standbys_;  ///< every member: each may be one
+  std::vector<std::shared_ptr<Standby>> standbys_;  ///< all members, since each may become a standby
 };
 
-/// The receivers that have a copy of the log, without those that only copy the data directory.
+/// Whether the receiver is a physical replica, rather than a logical subscriber or a base backup.
 bool is_replica(const PostgresSender& sender);
 
 }  // namespace qw::probes

@@ -9,44 +9,44 @@
 
 namespace qw::probes {
 
-void add_warnings(const PostgresSaid& said, Facts& into) {
-  const auto warn = [&](std::string text) { into.warnings.push_back(hint(std::move(text), said.member)); };
+void add_warnings(const PostgresSaid& server, Facts& into) {
+  const auto warn = [&](std::string text) { into.warnings.push_back(hint(std::move(text), server.member)); };
   const auto hidden = [&](GapPart part, GapReason reason, std::string text) {
-    into.warnings.push_back(gap(part, reason, std::move(text), said.member));
+    into.warnings.push_back(gap(part, reason, std::move(text), server.member));
   };
-  const bool hides_settings = said.in_recovery && !said.receiver && !said.fed_by_archive;
-  if (!said.may_read_statistics || hides_settings) {
+  const bool hides_settings = server.in_recovery && !server.receiver && !server.fed_by_archive;
+  if (!server.may_read_statistics || hides_settings) {
     hidden(GapPart::replication, GapReason::permission,
            fmt::format("the role cannot see replication connections, standbys or waiting commits: on the "
                        "primary, GRANT pg_monitor TO {}",
-                       said.user));
+                       server.user));
   }
-  if (said.hides("identity")) {
+  if (server.hides("identity")) {
     hidden(GapPart::leadership, GapReason::permission,
            fmt::format("the role cannot read the system identifier: on the primary, GRANT EXECUTE ON "
                        "FUNCTION pg_control_system(), pg_control_recovery(), pg_control_checkpoint() TO {}",
-                       said.user));
+                       server.user));
   }
-  for (const auto part : said.hidden) {
-    if (part != "identity" && said.may_read_statistics)
+  for (const auto part : server.hidden) {
+    if (part != "identity" && server.may_read_statistics)
       hidden(GapPart::replication, GapReason::permission,
              fmt::format("the {} query failed: see the server log for the privilege to grant to {}", part,
-                         said.user));
+                         server.user));
   }
-  if (said.pooled) {
+  if (server.pooled) {
     warn("this address is a connection pooler such as PgBouncer: use the server's own address and port");
   }
-  if (!said.other_database.empty()) {
+  if (!server.other_database.empty()) {
     warn(fmt::format("the configured database does not exist, so {} is used instead: correct 'database'",
-                     said.other_database));
+                     server.other_database));
   }
-  if (!said.log_refused.empty()) {
+  if (!server.log_refused.empty()) {
     warn(
         fmt::format("the server does not report its WAL position, as on Amazon Aurora ({}): the primary is "
                     "monitored, but replication lag is available only from the provider",
-                    said.log_refused));
+                    server.log_refused));
   }
-  for (const auto part : said.cut) {
+  for (const auto part : server.cut) {
     hidden(GapPart::replication, GapReason::limit,
            part == "slots"
                ? fmt::format("only the first {} replication slots are monitored: drop unused slots",

@@ -3,7 +3,7 @@
 
 namespace qw::probes {
 
-/// What keeps us from seeing all of a server, and its cure.
-void add_warnings(const PostgresSaid& said, Facts& into);
+/// Adds a warning, with its fix, for each part of the server that cannot be monitored.
+void add_warnings(const PostgresSaid& server, Facts& into);
 
 }  // namespace qw::probes

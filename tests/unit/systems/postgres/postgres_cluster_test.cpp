@@ -1,4 +1,4 @@
-// From what the members of a cluster answer to facts.
+// Converts the responses of a cluster's members into facts.
 #include <algorithm>
 #include <set>
 
@@ -13,11 +13,11 @@ using namespace std::chrono_literals;
 const std::vector<net::HostPort> kMembers{{"10.0.0.1", 5432}, {"10.0.0.2", 5432}, {"10.0.0.3", 5432}};
 constexpr std::uint64_t kSegment3 = 0x3000000;
 
-/// A cluster of three members that is asked once a second.
+/// A cluster of three members that is polled once a second.
 class PostgresClusterTest : public testing::Test {
  protected:
-  /// No two servers began at the same time: under the address of one member `server` answers.
-  PostgresOutcome said(std::size_t index, PostgresRows rows, std::optional<std::size_t> server = {}) {
+  /// Each server has its own start time. `server` makes another server respond at this member's address.
+  PostgresOutcome responding(std::size_t index, PostgresRows rows, std::optional<std::size_t> server = {}) {
     const auto& member = kMembers[index];
     auto& started = rows.role[postgres::RoleColumn::started];
     started = std::to_string(parse_uint64(*started).value_or(0) + server.value_or(index));
@@ -32,19 +32,20 @@ class PostgresClusterTest : public testing::Test {
     return {
         .member = member.print(), .peer = member.host, .asked = {now_, now_ + 2ms}, .said = std::move(read)};
   }
-  PostgresOutcome silent(std::size_t index, bool in_order = false) {
+  PostgresOutcome unreachable(std::size_t index, bool in_order = false) {
     return {.member = kMembers[index].print(),
             .peer = {},
             .asked = {now_, now_ + 2ms},
             .said = fail(ErrorKind::refused, "connection refused"),
             .ended_in_order = in_order};
   }
-  Facts look(std::vector<PostgresOutcome> outcomes) {
+  Facts poll(std::vector<PostgresOutcome> outcomes) {
     now_ += 1s;
     return cluster_.read(outcomes);
   }
 
-  PostgresCluster cluster_{kMembers};
+  ProbeMemory memory_ = ProbeMemory::for_new_target();
+  PostgresCluster cluster_{kMembers, false, memory_};
   SteadyTime now_{1h};
 };
 
@@ -72,13 +73,13 @@ std::set<std::string> replicas_in(const Facts& facts) {
   return names;
 }
 
-TEST_F(PostgresClusterTest, TellsRolesPositionsAndClocks) {
+TEST_F(PostgresClusterTest, ReportsRolesPositionsAndClocks) {
   auto primary = primary_rows();
   primary.senders = {sender("walreceiver", "10.0.0.2", "streaming", "12:00:00"),
                      sender("archive", "10.0.9.9", "streaming", "12:00:00")};
   primary.slots = {
       {"s2", "1", "0", "16777216"}, {"gone", "0", "1", std::nullopt}, {"old", "0", std::nullopt, "1"}};
-  const Facts facts = look({said(0, primary), said(1, standby_rows("0/3000080"))});
+  const Facts facts = poll({responding(0, primary), responding(1, standby_rows("0/3000080"))});
 
   const auto* leader = claim_of(facts, "10.0.0.1:5432");
   ASSERT_TRUE(leader);
@@ -112,13 +113,16 @@ TEST_F(PostgresClusterTest, TellsRolesPositionsAndClocks) {
             facts.clocks[0].local_received - facts.clocks[0].local_sent)
       << "else a slow answer that follows looks like a step of the clock";
   EXPECT_EQ(facts.round_trips[0].value, 1ms);
+  EXPECT_EQ(facts.responded.size(), 2U);
 }
 
-TEST_F(PostgresClusterTest, ALinkIsDownWhenEitherEndSaysSo) {
+TEST_F(PostgresClusterTest, ALinkIsDownWhenEitherEndReportsIt) {
   const auto link = [this](const std::string& replied, const PostgresRows& standby) {
     auto primary = primary_rows();
     if (!replied.empty()) primary.senders = {sender("w", "10.0.0.2", "streaming", replied)};
-    return position_of(look({said(0, primary), said(1, standby)}), "10.0.0.2:5432", "10.0.0.2:5432")->link;
+    return position_of(poll({responding(0, primary), responding(1, standby)}), "10.0.0.2:5432",
+                       "10.0.0.2:5432")
+        ->link;
   };
   EXPECT_EQ(link("", standby_rows()), Link::up) << "behind another address it may be listed under that one";
   EXPECT_EQ(link("1", standby_rows()), Link::up);
@@ -143,13 +147,13 @@ TEST_F(PostgresClusterTest, ALinkIsDownWhenEitherEndSaysSo) {
   EXPECT_EQ(link("8", hidden), Link::unknown);
 }
 
-TEST_F(PostgresClusterTest, ASilentStandbyKeepsWhatItsPrimarySaysOfIt) {
+TEST_F(PostgresClusterTest, AnUnreachableStandbyKeepsThePositionThatItsPrimaryReports) {
   auto primary = primary_rows();
   primary.senders = {sender("w", "10.0.0.2", "streaming", "1")};
-  look({said(0, primary), said(1, standby_rows())});
+  poll({responding(0, primary), responding(1, standby_rows())});
   Link link = Link::up;
   for (int i = 0; i < 4; ++i) {
-    const Facts facts = look({said(0, primary), silent(1)});
+    const Facts facts = poll({responding(0, primary), unreachable(1)});
     EXPECT_TRUE(unanswered_by(facts, "10.0.0.2:5432"));
     link = position_of(facts, "10.0.0.2:5432", "10.0.0.1:5432")->link;
   }
@@ -157,39 +161,42 @@ TEST_F(PostgresClusterTest, ASilentStandbyKeepsWhatItsPrimarySaysOfIt) {
 }
 
 TEST_F(PostgresClusterTest, ForksComeFromTheHistoryOfTheTimelineThatLeads) {
-  auto newer = said(1, primary_rows("000000030000000000000004", "0/4000000"));
+  auto newer = responding(1, primary_rows("000000030000000000000004", "0/4000000"));
   EXPECT_FALSE(cluster_.wants_history(*newer.said, now_)) << "its role may not read it";
   newer.said->may_replicate = true;
   EXPECT_EQ(cluster_.wants_history(*newer.said, now_), 3u);
-  EXPECT_FALSE(cluster_.wants_history(*said(0, primary_rows()).said, now_)) << "the first timeline has none";
+  EXPECT_FALSE(cluster_.wants_history(*responding(0, primary_rows()).said, now_))
+      << "the first timeline has none";
 
   cluster_.learn_history(*newer.said, now_, fail(ErrorKind::rejected, "no"));
   EXPECT_FALSE(cluster_.wants_history(*newer.said, now_ + 1s)) << "not in every round";
   EXPECT_TRUE(cluster_.wants_history(*newer.said, now_ + 1min));
-  EXPECT_EQ(reading_of(look({newer}), "quorumwatch_postgres_hidden", "10.0.0.2:5432", "history"), 1);
-  EXPECT_TRUE(look({newer}).warnings.empty()) << "nobody misses it";
+  EXPECT_EQ(reading_of(poll({newer}), "quorumwatch_postgres_hidden", "10.0.0.2:5432", "history"), 1);
+  EXPECT_TRUE(poll({newer}).warnings.empty()) << "nobody misses it";
 
   cluster_.learn_history(*newer.said, now_,
                          std::vector<wire::TimelineSwitch>{{1, 0x3000000}, {2, 0x3800000}});
-  const Facts alone = look({newer});
+  const Facts alone = poll({newer});
   const auto* fork = &*position_of(alone, "10.0.0.2:5432", "10.0.0.2:5432")->forked_from;
   EXPECT_EQ(fork->lineage, "7710639032056344760/2") << "its parent, while nobody else leads";
-  const Facts both = look({said(0, primary_rows()), newer});
+  const Facts both = poll({responding(0, primary_rows()), newer});
   fork = &*position_of(both, "10.0.0.2:5432", "10.0.0.2:5432")->forked_from;
   EXPECT_EQ(fork->lineage, "7710639032056344760/1") << "the other leader's, two timelines back";
   EXPECT_EQ(fork->position, 0x3000000u);
 }
 
-TEST_F(PostgresClusterTest, AHiddenHistoryIsToldWhileTwoLead) {
-  const auto newer = said(1, primary_rows("000000030000000000000004", "0/4000000"));
-  EXPECT_TRUE(look({said(0, primary_rows()), newer}).warnings.at(0).text.contains("REPLICATION"));
+TEST_F(PostgresClusterTest, AHiddenHistoryIsReportedWhileThereAreTwoPrimaries) {
+  const auto newer = responding(1, primary_rows("000000030000000000000004", "0/4000000"));
+  EXPECT_TRUE(poll({responding(0, primary_rows()), newer}).warnings.at(0).text.contains("REPLICATION"));
 }
 
-TEST_F(PostgresClusterTest, OnlyAPrimaryThatWasToldToEndHandsOver) {
-  look({said(0, primary_rows()), said(1, standby_rows())});
-  const Facts crashed = look({silent(0), silent(1, true)});
+TEST_F(PostgresClusterTest, OnlyAPrimaryThatShutsDownHandsOver) {
+  poll({responding(0, primary_rows()), responding(1, standby_rows())});
+  const Facts crashed = poll({unreachable(0), unreachable(1, true)});
   EXPECT_TRUE(crashed.claims.empty());
-  const Facts ended = look({silent(0, true), said(1, standby_rows())});
+  EXPECT_TRUE(crashed.responded.empty());
+  EXPECT_EQ(poll({unreachable(0, true)}).responded.size(), 1U) << "a hand-over alone is a successful round";
+  const Facts ended = poll({unreachable(0, true), responding(1, standby_rows())});
   ASSERT_TRUE(claim_of(ended, "10.0.0.1:5432"));
   EXPECT_TRUE(claim_of(ended, "10.0.0.1:5432")->handing_over);
   EXPECT_EQ(claim_of(ended, "10.0.0.1:5432")->claim, Claim::unknown);
@@ -199,14 +206,14 @@ TEST_F(PostgresClusterTest, OnlyAPrimaryThatWasToldToEndHandsOver) {
 TEST_F(PostgresClusterTest, AStandbyKeepsItsTimelineWhileItsReceiverIsGone) {
   auto linked = standby_rows();
   linked.receiver.front()[1] = "2";
-  look({said(1, linked)});
+  poll({responding(1, linked)});
   auto cut = standby_rows();
   cut.receiver.clear();
-  Facts facts = look({said(1, cut)});
+  Facts facts = poll({responding(1, cut)});
   EXPECT_EQ(position_of(facts, "10.0.0.2:5432", "10.0.0.2:5432")->lineage, "7710639032056344760/2");
   EXPECT_FALSE(claim_of(facts, "10.0.0.2:5432")->tenure.epoch) << "an epoch that it may have left is none";
   cut.started("1700000999000000");
-  facts = look({said(1, cut)});
+  facts = poll({responding(1, cut)});
   EXPECT_EQ(position_of(facts, "10.0.0.2:5432", "10.0.0.2:5432")->lineage, "7710639032056344760/1")
       << "after a restart only the control file is left";
 }
@@ -214,53 +221,53 @@ TEST_F(PostgresClusterTest, AStandbyKeepsItsTimelineWhileItsReceiverIsGone) {
 TEST_F(PostgresClusterTest, WithOtherMembersTheTimelinesOfThoseThatStayAreKnown) {
   auto linked = standby_rows();
   linked.receiver.front()[1] = "2";
-  look({said(0, primary_rows()), said(1, linked)});
-  PostgresCluster fewer({kMembers[1]});
-  fewer.inherit(cluster_);
+  poll({responding(0, primary_rows()), responding(1, linked)});
+  cluster_ = PostgresCluster({kMembers[1]}, false, memory_);
+  cluster_ = PostgresCluster(kMembers, false, memory_);
   auto cut = standby_rows();
   cut.receiver.clear();
-  const Facts facts = fewer.read({said(1, cut), silent(0, true)});
+  const Facts facts = poll({responding(1, cut), unreachable(0, true)});
   EXPECT_EQ(position_of(facts, "10.0.0.2:5432", "10.0.0.2:5432")->lineage, "7710639032056344760/2");
   EXPECT_FALSE(claim_of(facts, "10.0.0.1:5432")) << "that it led is forgotten with it";
 }
 
-TEST_F(PostgresClusterTest, AServiceNameIsWhoeverWritesInTheTimeline) {
+TEST_F(PostgresClusterTest, AServiceNameResolvesToThePrimaryOfTheTimeline) {
   auto primary = primary_rows();
   primary.senders = {sender("walreceiver", "10.0.0.2", "streaming", "1")};
   auto standby = standby_rows();
   standby.receiver.front()[2] = "orders-rw";
-  Facts facts = look({said(0, primary), said(1, standby)});
+  Facts facts = poll({responding(0, primary), responding(1, standby)});
   EXPECT_EQ(claim_of(facts, kSecond)->follows, kFirst);
   EXPECT_TRUE(claim_of(facts, kSecond)->hears_leader);
-  for (int i = 0; i < 4; ++i) facts = look({said(0, primary), said(1, standby)});
+  for (int i = 0; i < 4; ++i) facts = poll({responding(0, primary), responding(1, standby)});
   EXPECT_EQ(position_of(facts, kSecond, kSecond)->link, Link::down)
       << "its sender's word counts all the same";
-  facts = look({silent(0), said(1, standby)});
+  facts = poll({unreachable(0), responding(1, standby)});
   EXPECT_EQ(claim_of(facts, kSecond)->follows, kFirst) << "it led when it last answered";
 }
 
 TEST_F(PostgresClusterTest, AStandbyOfAStandbyFollowsThatOnesLeader) {
   auto below = standby_rows();
   below.receiver.front()[2] = "10.0.0.2";
-  Facts facts = look({said(0, primary_rows()), said(1, standby_rows()), said(2, below)});
+  Facts facts = poll({responding(0, primary_rows()), responding(1, standby_rows()), responding(2, below)});
   EXPECT_EQ(claim_of(facts, kThird)->follows, kFirst);
   EXPECT_TRUE(claim_of(facts, kThird)->hears_leader);
   auto cut = standby_rows();
   cut.receiver.front()[0] = "waiting";
-  facts = look({silent(0), said(1, cut), said(2, below)});
+  facts = poll({unreachable(0), responding(1, cut), responding(2, below)});
   EXPECT_EQ(claim_of(facts, kThird)->follows, kFirst);
   EXPECT_FALSE(claim_of(facts, kThird)->hears_leader) << "what it hears is a standby that hears nobody";
 
   auto circle = standby_rows();
   circle.receiver.front()[2] = "10.0.0.3";
   PostgresCluster two({kMembers[1], kMembers[2]});
-  facts = two.read({said(1, circle), said(2, below)});
+  facts = two.read({responding(1, circle), responding(2, below)});
   EXPECT_FALSE(claim_of(facts, kSecond)->hears_leader) << "they follow each other";
   EXPECT_EQ(claim_of(facts, kSecond)->follows, kThird);
 }
 
-TEST_F(PostgresClusterTest, StandbysHearALeaderThatWeCannotAsk) {
-  Facts facts = look({silent(0), said(1, standby_rows()), said(2, standby_rows())});
+TEST_F(PostgresClusterTest, StandbysFollowAnUnreachablePrimary) {
+  Facts facts = poll({unreachable(0), responding(1, standby_rows()), responding(2, standby_rows())});
   for (const auto& member : {kSecond, kThird}) {
     EXPECT_EQ(claim_of(facts, member)->follows, kFirst);
     EXPECT_TRUE(claim_of(facts, member)->hears_leader);
@@ -269,7 +276,7 @@ TEST_F(PostgresClusterTest, StandbysHearALeaderThatWeCannotAsk) {
   auto first = standby_rows();
   first.receiver.front()[2] = "primary.elsewhere";
   PostgresCluster standbys(kMembers);
-  facts = standbys.read({said(0, first), said(1, standby_rows()), said(2, standby_rows())});
+  facts = standbys.read({responding(0, first), responding(1, standby_rows()), responding(2, standby_rows())});
   for (const auto& member : {kFirst, kSecond, kThird}) {
     EXPECT_EQ(claim_of(facts, member)->follows, "primary.elsewhere:5432");
     EXPECT_TRUE(claim_of(facts, member)->hears_leader);
@@ -281,23 +288,24 @@ TEST_F(PostgresClusterTest, ALeaderThatIsNoMemberHasOneNameForAll) {
   by_service.receiver.front()[postgres::ReceiverColumn::sender_host] = "orders-rw";
   auto by_address = standby_rows();
   by_address.receiver.front()[postgres::ReceiverColumn::sender_host] = "10.9.9.9";
-  Facts facts = look({said(1, by_service), said(2, by_address)});
+  Facts facts = poll({responding(1, by_service), responding(2, by_address)});
   EXPECT_EQ(claim_of(facts, kSecond)->follows, "orders-rw:5432");
   EXPECT_EQ(claim_of(facts, kThird)->follows, "orders-rw:5432") << "one writes in a timeline";
-  EXPECT_EQ(claim_of(look({said(2, by_address)}), kThird)->follows, "orders-rw:5432") << "in a second look";
+  EXPECT_EQ(claim_of(poll({responding(2, by_address)}), kThird)->follows, "orders-rw:5432")
+      << "in a second look";
   by_address.receiver.front()[postgres::ReceiverColumn::timeline] = "2";
-  facts = look({said(1, by_service), said(2, by_address)});
+  facts = poll({responding(1, by_service), responding(2, by_address)});
   EXPECT_EQ(claim_of(facts, kThird)->follows, "10.9.9.9:5432");
 }
 
-TEST_F(PostgresClusterTest, WhoGetsChangesAndNoCopyOfTheLogIsNoReplica) {
+TEST_F(PostgresClusterTest, ALogicalSubscriberIsNoReplica) {
   auto primary = primary_rows();
   primary.senders = {sender("Debezium Streaming", "10.0.0.2", "streaming", "1", "0/100"),
                      sender("walreceiver", "10.0.0.2", "streaming", "1"),
                      sender("copy", "10.0.9.9", "backup", "1")};
   primary.senders[0][postgres::SenderColumn::slot] = "cdc";
   primary.senders[0][postgres::SenderColumn::logical] = "1";
-  const Facts facts = look({said(0, primary), said(1, standby_rows("0/3000080"))});
+  const Facts facts = poll({responding(0, primary), responding(1, standby_rows("0/3000080"))});
   EXPECT_EQ(replicas_in(facts), std::set{kSecond});
   EXPECT_EQ(position_of(facts, kSecond, kFirst)->position, kSegment3 + 0x80);
 }
@@ -308,11 +316,11 @@ TEST_F(PostgresClusterTest, StandbysOfOneAddressAreCountedOnce) {
     PostgresCluster cluster(members);
     auto primary = primary_rows();
     primary.senders = std::move(senders);
-    std::vector<PostgresOutcome> outcomes{said(0, primary)};
+    std::vector<PostgresOutcome> outcomes{responding(0, primary)};
     for (std::size_t i = 1; i <= standbys; ++i) {
       auto rows = standby_rows(i == 1 ? "0/3000080" : "0/2000000");
       change(i, rows.receiver.front());
-      outcomes.push_back(said(i, rows));
+      outcomes.push_back(responding(i, rows));
       outcomes.back().member = outcomes.back().said->member = members[i].print();
       outcomes.back().peer = "10.0.0.1";
     }
@@ -340,20 +348,21 @@ TEST_F(PostgresClusterTest, StandbysOfOneAddressAreCountedOnce) {
   EXPECT_EQ(position_of(facts, second, "10.0.0.1:5432")->position, 0x2000000u);
 }
 
-TEST_F(PostgresClusterTest, AStandbyBehindAGatewayIsTheMemberThatSaysThatItReceives) {
+TEST_F(PostgresClusterTest, AStandbyBehindAGatewayIsTheMemberThatIsStreaming) {
   auto primary = primary_rows();
   primary.senders = {sender("walreceiver", "172.17.0.1", "streaming", "1")};
-  Facts facts = look({said(0, primary), said(1, standby_rows())});
+  Facts facts = poll({responding(0, primary), responding(1, standby_rows())});
   EXPECT_EQ(replicas_in(facts), std::set{kSecond});
-  facts = look({said(0, primary), silent(1)});
+  facts = poll({responding(0, primary), unreachable(1)});
   EXPECT_EQ(replicas_in(facts), std::set{kSecond}) << "it was there before";
   PostgresCluster fresh(kMembers);
-  facts = fresh.read({said(0, primary), silent(1)});
+  facts = fresh.read({responding(0, primary), unreachable(1)});
   EXPECT_EQ(replicas_in(facts), std::set{std::string("walreceiver")}) << "nobody said that it is a member";
 }
 
 TEST_F(PostgresClusterTest, OneServerUnderTwoNamesIsOneMember) {
-  const Facts facts = look({said(0, primary_rows()), said(1, primary_rows(), 0), said(2, standby_rows())});
+  const Facts facts =
+      poll({responding(0, primary_rows()), responding(1, primary_rows(), 0), responding(2, standby_rows())});
   EXPECT_TRUE(claim_of(facts, kFirst));
   EXPECT_FALSE(claim_of(facts, kSecond));
   EXPECT_EQ(claim_of(facts, kThird)->follows, kFirst);
@@ -367,7 +376,8 @@ TEST_F(PostgresClusterTest, AStandbyFedFromAnArchiveHasNoLinkAndIsBehindByASegme
   fed.receiver.clear();
   fed.role[postgres::RoleColumn::fed_by_archive] = "1";
   const auto position = [&](const std::string& written) {
-    const Facts facts = look({said(0, primary_rows("000000010000000000000003", written)), said(1, fed)});
+    const Facts facts =
+        poll({responding(0, primary_rows("000000010000000000000003", written)), responding(1, fed)});
     return *position_of(facts, kSecond, kSecond);
   };
   EXPECT_EQ(position("0/3500000").link, Link::unknown);
@@ -375,7 +385,7 @@ TEST_F(PostgresClusterTest, AStandbyFedFromAnArchiveHasNoLinkAndIsBehindByASegme
   EXPECT_FALSE(position("0/4000100").delay) << "a whole segment waits for it";
   auto primary = primary_rows();
   primary.senders = {sender("other", "10.0.0.2", "streaming", "1")};
-  EXPECT_FALSE(position_of(look({said(0, primary), said(1, fed)}), kSecond, kFirst))
+  EXPECT_FALSE(position_of(poll({responding(0, primary), responding(1, fed)}), kSecond, kFirst))
       << "who receives is another one";
   fed.role[postgres::RoleColumn::fed_by_archive] = std::nullopt;
   EXPECT_EQ(position("0/3500000").link, Link::unknown) << "its role may not see whether it should have one";
@@ -383,12 +393,12 @@ TEST_F(PostgresClusterTest, AStandbyFedFromAnArchiveHasNoLinkAndIsBehindByASegme
   EXPECT_EQ(position("0/3500000").link, Link::down);
 }
 
-TEST_F(PostgresClusterTest, WhomAnArchiveFollowsIsNotToBeLearnt) {
+TEST_F(PostgresClusterTest, AStandbyFedFromAnArchiveNamesNoPrimary) {
   auto fed = standby_rows();
   fed.receiver.clear();
   const auto names_leader = [&](std::optional<std::string> by_archive) {
     fed.role[postgres::RoleColumn::fed_by_archive] = std::move(by_archive);
-    return claim_of(look({said(1, fed)}), kSecond)->names_leader;
+    return claim_of(poll({responding(1, fed)}), kSecond)->names_leader;
   };
   EXPECT_FALSE(names_leader("1"));
   EXPECT_FALSE(names_leader(std::nullopt)) << "its role may not see it";
@@ -397,24 +407,25 @@ TEST_F(PostgresClusterTest, WhomAnArchiveFollowsIsNotToBeLearnt) {
   EXPECT_FALSE(names_leader("0")) << "it receives, and its role may not see from whom";
 }
 
-TEST_F(PostgresClusterTest, TellsTheDelayThatAStandbyWasToldToKeep) {
+TEST_F(PostgresClusterTest, ReportsAStandbysConfiguredDelay) {
   auto delayed = standby_rows();
   delayed.role[postgres::RoleColumn::apply_delay] = "3600000";
-  const Facts facts = look({said(0, primary_rows()), said(1, delayed), said(2, standby_rows())});
+  const Facts facts =
+      poll({responding(0, primary_rows()), responding(1, delayed), responding(2, standby_rows())});
   EXPECT_EQ(position_of(facts, kSecond, kSecond)->delay, 1h);
   EXPECT_FALSE(position_of(facts, kThird, kThird)->delay);
 }
 
-TEST_F(PostgresClusterTest, CommitsHangWhenNobodyCanReleaseThem) {
-  const auto hanging = [this](const std::string& wanted, int synchronous, PostgresTable commits) {
+TEST_F(PostgresClusterTest, CommitsHangWhenNoStandbyCanReleaseThem) {
+  const auto hanging = [this](const std::string& required, int synchronous, PostgresTable commits) {
     auto primary = primary_rows();
-    primary.role[postgres::RoleColumn::synchronous_wanted] = wanted;
+    primary.role[postgres::RoleColumn::synchronous_wanted] = required;
     for (int i = 0; i < synchronous; ++i) {
       primary.senders.push_back(sender(fmt::format("s{}", i), fmt::format("10.0.9.{}", i), "streaming", "1"));
       primary.senders.back()[postgres::SenderColumn::synchronous] = "1";
     }
     primary.commits = std::move(commits);
-    return reading_of(look({said(0, primary)}), "quorumwatch_postgres_commits_hanging", kFirst);
+    return reading_of(poll({responding(0, primary)}), "quorumwatch_postgres_commits_hanging", kFirst);
   };
   EXPECT_EQ(hanging("2", 1, {{"7", "100"}}), 1) << "FIRST 2, one is left";
   EXPECT_EQ(hanging("2", 1, {{"8", "200"}}), 1) << "and its client gave up, but the next one waits";
@@ -422,35 +433,37 @@ TEST_F(PostgresClusterTest, CommitsHangWhenNobodyCanReleaseThem) {
   EXPECT_EQ(hanging("1", 1, {{"7", "300"}}), 0) << "every commit waits for a moment";
   EXPECT_EQ(hanging("1", 1, {{"7", "301"}}), 0) << "this is another one";
   EXPECT_EQ(hanging("1", 1, {{"7", "301"}, {"9", "302"}}), 1) << "a standby that is there and frozen";
-  EXPECT_FALSE(reading_of(look({said(0, primary_rows())}), "quorumwatch_postgres_commits_hanging", kFirst))
+  EXPECT_FALSE(
+      reading_of(poll({responding(0, primary_rows())}), "quorumwatch_postgres_commits_hanging", kFirst))
       << "none are asked for";
 }
 
 TEST_F(PostgresClusterTest, AStandbysCopyOfASlotIsNotUnused) {
   auto standby = standby_rows();
   standby.slots = {{"cdc", std::nullopt, "0", "67108864"}};
-  const Facts facts = look({said(1, standby)});
+  const Facts facts = poll({responding(1, standby)});
   EXPECT_FALSE(reading_of(facts, "quorumwatch_postgres_slot_active", kSecond, "cdc"));
   EXPECT_EQ(reading_of(facts, "quorumwatch_postgres_slot_retained_bytes", kSecond, "cdc"), 67108864);
 }
 
-TEST_F(PostgresClusterTest, AServerThatKeepsItsLogToItselfStillSaysWhoLeads) {
-  auto writer = said(0, primary_rows()), reader = said(1, standby_rows());
+TEST_F(PostgresClusterTest, AServerWithoutAWalPositionStillReportsItsRole) {
+  auto writer = responding(0, primary_rows()), reader = responding(1, standby_rows());
   for (auto* outcome : {&writer, &reader}) {
     PostgresExchange exchange{.sent = now_, .sent_wall = {}, .pinged = now_ + 1ms, .answers = {}};
     auto rows = outcome == &writer ? primary_rows() : standby_rows();
     if (outcome == &reader) rows.receiver.clear();
     for (auto& table : rows.tables()) exchange.answers.push_back({std::move(table), now_ + 2ms, {}});
     exchange.answers[postgres::log].table =
-        fail(ErrorKind::rejected, "not supported for Aurora (SQLSTATE 0A000)");
+        fail(ErrorKind::rejected, "not supported for Aurora (SQLSTATE 0A000)", "0A000");
     outcome->said = read_postgres(outcome->member, exchange);
     ASSERT_TRUE(outcome->said);
-    exchange.answers[postgres::log].table = fail(ErrorKind::rejected, "canceling statement (SQLSTATE 57014)");
+    exchange.answers[postgres::log].table =
+        fail(ErrorKind::rejected, "canceling statement (SQLSTATE 57014)", "57014");
     EXPECT_FALSE(read_postgres(outcome->member, exchange))
         << "what took too long says nothing about the server";
   }
   reader.said->started += 1;
-  const Facts facts = look({writer, reader});
+  const Facts facts = poll({writer, reader});
   EXPECT_EQ(claim_of(facts, kFirst)->claim, Claim::leader);
   EXPECT_EQ(claim_of(facts, kSecond)->claim, Claim::not_leader);
   EXPECT_TRUE(facts.positions.empty());
@@ -459,19 +472,20 @@ TEST_F(PostgresClusterTest, AServerThatKeepsItsLogToItselfStillSaysWhoLeads) {
   EXPECT_TRUE(warnings_of(facts, kFirst).front().contains("not supported for Aurora"));
 }
 
-TEST_F(PostgresClusterTest, WarnsOfWhatKeepsItFromSeeingAll) {
-  EXPECT_TRUE(look({said(0, primary_rows()), said(1, standby_rows())}).warnings.empty()) << "a healthy pair";
+TEST_F(PostgresClusterTest, WarnsAboutPartsThatCannotBeMonitored) {
+  EXPECT_TRUE(poll({responding(0, primary_rows()), responding(1, standby_rows())}).warnings.empty())
+      << "a healthy pair";
   auto blind = primary_rows();
   blind.role[postgres::RoleColumn::may_read_statistics] = "0";
   blind.role[postgres::RoleColumn::user] = "\"my-monitor\"";
-  auto texts = warnings_of(look({said(0, blind)}), kFirst);
+  auto texts = warnings_of(poll({responding(0, blind)}), kFirst);
   ASSERT_EQ(texts.size(), 1u);
   EXPECT_TRUE(texts.front().contains("GRANT pg_monitor TO \"my-monitor\"")) << texts.front();
 
-  auto outcome = said(0, primary_rows());
+  auto outcome = responding(0, primary_rows());
   outcome.said->pooled = true;
   outcome.said->other_database = "template1";
-  texts = warnings_of(look({outcome}), kFirst);
+  texts = warnings_of(poll({outcome}), kFirst);
   ASSERT_EQ(texts.size(), 2u);
   EXPECT_TRUE(texts[0].contains("pooler")) << texts[0];
   EXPECT_TRUE(texts[1].contains("template1")) << texts[1];
@@ -479,7 +493,7 @@ TEST_F(PostgresClusterTest, WarnsOfWhatKeepsItFromSeeingAll) {
   auto many = primary_rows();
   for (std::size_t i = 0; i <= postgres::kMostRows; ++i)
     many.slots.push_back({fmt::format("s{}", i), "1", "0", "1"});
-  const Facts facts = look({said(0, many)});
+  const Facts facts = poll({responding(0, many)});
   texts = warnings_of(facts, kFirst);
   ASSERT_EQ(texts.size(), 1u);
   EXPECT_TRUE(texts.front().contains("64 replication slots")) << texts.front();

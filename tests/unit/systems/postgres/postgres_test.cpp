@@ -227,6 +227,8 @@ TEST_F(PostgresServerTest, TellsAShutdownFromACrash) {
     const Facts facts = ask(*probe);
     ASSERT_EQ(facts.unanswered.size(), 1u);
     EXPECT_EQ(facts.unanswered.front().error.message(), "connection refused");
+    EXPECT_EQ(facts.unanswered.front().error.step(), ErrorStep::connect);
+    EXPECT_EQ(facts.unanswered.front().error.code(), "ECONNREFUSED");
     const auto* claim = claim_of(facts, member);
     EXPECT_EQ(claim != nullptr && claim->handing_over, in_order) << function;
   }
@@ -237,6 +239,17 @@ TEST_F(PostgresServerTest, SaysWhatTheServerSaid) {
       refusal({.greets = fatal("57P03", "the database system is starting up", "ProcessStartupPacket")});
   EXPECT_EQ(starting.message(), "the database system is starting up (SQLSTATE 57P03)");
   EXPECT_EQ(starting.kind(), ErrorKind::rejected);
+  EXPECT_EQ(starting.code(), "57P03");
+}
+
+TEST_F(PostgresServerTest, ErrorsHaveTheirStepAndCode) {
+  const Error password = refusal({.greets = fatal("28P01", "password authentication failed", "auth_failed")});
+  EXPECT_EQ(password.step(), ErrorStep::login);
+  EXPECT_EQ(password.code(), "28P01");
+  const Error ended = refusal({.replies = ready() + fatal("57P01", "terminating connection", "secure_read")});
+  EXPECT_EQ(ended.step(), ErrorStep::request);
+  EXPECT_EQ(ended.code(), "57P01");
+  EXPECT_EQ(refusal({.greets = ""}, 300ms).step(), ErrorStep::login);
 }
 
 TEST_F(PostgresServerTest, GivesUpAtItsDeadlineOnSilence) {
