@@ -1,5 +1,5 @@
-// Any bytes as GTIDs, a result of CQL, a MongoDB reply or the metrics of CockroachDB: no crash, and no server
-// is beyond itself.
+// Any bytes as GTIDs, a result of CQL, a MongoDB reply or the metrics of CockroachDB: no crash, and no GTID
+// set has transactions beyond itself.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>

@@ -1,6 +1,6 @@
-// Measures who of MySQL or MariaDB may write and who does, how far replicas are behind, and what only one
-// side has. Asks every server itself, by statements that only read (permissions: kMysql.asks). Cannot see
-// writes that are in no binary log.
+// Measures which MySQL or MariaDB servers accept writes and which receive them, replication lag, and errant
+// transactions. Sends read-only statements to every server (permissions: kMysql.asks).
+// Cannot see writes that are in no binary log.
 #include <set>
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"
@@ -21,7 +21,7 @@
 namespace qw::probes {
 namespace {
 
-// A name that a version lacks gives no row, and no error.
+// A variable that the version lacks gives no row and no error.
 constexpr std::string_view kMysqlVariables =
     "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version','server_uuid','server_id','hostname','port',"
     "'datadir','log_bin','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_"
@@ -45,6 +45,9 @@ constexpr std::string_view kAuroraLag =
     "SELECT FLOOR(replica_lag_in_milliseconds) AS millis FROM information_schema.replica_host_status WHERE "
     "server_id = @@aurora_server_id";
 
+constexpr std::string_view kMysqlParseError = "1064";
+constexpr std::string_view kMysqlMissingPrivilege = "1227";
+
 struct MysqlOptions {
   Access access;
   Login login;
@@ -60,42 +63,43 @@ struct MysqlOptions {
   }
 };
 
-/// One look at one server. A statement that the server refuses leaves a part unknown.
-class MysqlLook {
+/// One poll of one server. A statement that the server refuses leaves a part unknown.
+class MysqlPoll {
  public:
   /// `followed_by_position`: some member follows its source by file and position.
-  MysqlLook(MysqlConnection& server, bool followed_by_position, SteadyTime deadline)
+  MysqlPoll(MysqlConnection& server, bool followed_by_position, SteadyTime deadline)
       : server_(server),
         followed_by_position_(followed_by_position),
         deadline_(deadline),
         answer_{server.name(), {}, {}} {}
 
-  Task<Result<MysqlAnswer>> ask() {
-    co_await ask_values(kMysqlVariables);
-    answer_.asked = last_.asked;
-    if (said().values["server_id"].empty())
+  Task<Result<MysqlAnswer>> run() {
+    co_await query_values(kMysqlVariables);
+    answer_.times = last_.asked;
+    if (state().values["server_id"].empty())
       co_return std::unexpected(
           broken_.value_or(last_.rows ? Error(ErrorKind::protocol, "the server does not report a server_id")
                                       : last_.rows.error()));
-    // In MariaDB it waits for the same lock as SHOW REPLICA STATUS. Only Galera cannot be judged without it.
-    if (said().is_galera() || !skips(kMysqlStatus, GapPart::replication)) co_await ask_values(kMysqlStatus);
-    co_await ask_channels();
-    if (said().is_grouped() && !skips(kMysqlGroupMembers, GapPart::membership)) {
-      said().group = co_await rows(kMysqlGroupMembers);
-      if (!said().group)
+    // In MariaDB, the status waits for the same lock as SHOW REPLICA STATUS. Only Galera depends on it.
+    if (state().is_galera() || !skips(kMysqlStatus, GapPart::replication))
+      co_await query_values(kMysqlStatus);
+    co_await query_channels();
+    if (state().is_grouped() && !skips(kMysqlGroupMembers, GapPart::membership)) {
+      state().group = co_await rows(kMysqlGroupMembers);
+      if (!state().group)
         warn(GapPart::membership, GapReason::permission,
              "cannot read the group members: GRANT SELECT ON performance_schema.replication_group_members");
     }
-    if (said().is_aurora() && !skips(kAuroraLag, GapPart::replication)) {
+    if (state().is_aurora() && !skips(kAuroraLag, GapPart::replication)) {
       const auto lag = co_await rows(kAuroraLag);
       if (lag && !lag->empty())
-        said().aurora_lag =
+        state().aurora_lag =
             parse_uint64(lag->front()["millis"]).transform(&wire::bounded_time<std::chrono::milliseconds>);
     }
-    co_await ask_gtids();
-    co_await ask_log_position();
+    co_await query_gtids();
+    co_await query_log_position();
     if (broken_) co_return std::unexpected(*broken_);
-    answer_.asked.received = last_.asked.received;
+    answer_.times.received = last_.asked.received;
     if (is_proxy())
       warn(
           "this address is a proxy or router, which can hide a second primary: list each server by its own "
@@ -104,10 +108,12 @@ class MysqlLook {
   }
 
  private:
-  MysqlSaid& said() { return answer_.state; }
-  void warn(std::string text) { said().besides.warnings.push_back(hint(std::move(text), answer_.member)); }
+  MysqlState& state() { return answer_.state; }
+  void warn(std::string text) {
+    state().other_facts.warnings.push_back(hint(std::move(text), answer_.member));
+  }
   void warn(GapPart part, GapReason reason, std::string text) {
-    said().besides.warnings.push_back(gap(part, reason, std::move(text), answer_.member));
+    state().other_facts.warnings.push_back(gap(part, reason, std::move(text), answer_.member));
   }
 
   /// Repeating a statement that still hangs would block another server thread. The rest is still reported.
@@ -121,94 +127,92 @@ class MysqlLook {
 
   Task<std::optional<wire::SqlRows>> rows(std::string_view statement) {
     if (broken_) co_return std::nullopt;
-    auto told = co_await server_.query(std::string(statement), deadline_);
-    if (!told) {
-      broken_ = told.error();
+    auto response = co_await server_.query(std::string(statement), deadline_);
+    if (!response) {
+      broken_ = response.error();
       co_return std::nullopt;
     }
-    last_ = std::move(*told);
+    last_ = std::move(*response);
     co_return last_.rows ? std::optional(*last_.rows) : std::nullopt;
   }
 
-  bool refused_with(std::string_view code) const {
-    return !last_.rows && last_.rows.error().message().ends_with(code);
+  bool refused_with(std::string_view code) const { return !last_.rows && last_.rows.error().code() == code; }
+
+  Task<void> query_values(std::string_view statement) {
+    const auto response = co_await rows(statement);
+    for (const auto& row : response.value_or(wire::SqlRows()))
+      state().values.values[lower_case(row["variable_name"])] = row["value"];
   }
 
-  Task<void> ask_values(std::string_view statement) {
-    const auto told = co_await rows(statement);
-    for (const auto& row : told.value_or(wire::SqlRows()))
-      said().values.values[lower_case(row["variable_name"])] = row["value"];
-  }
-
-  Task<void> ask_channels() {
+  Task<void> query_channels() {
     // Without ALL, MariaDB hides channels that have a name.
-    const auto* const statement = said().is_mariadb() ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS";
+    const auto* const statement = state().is_mariadb() ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS";
     if (skips(statement, GapPart::replication) || skips("SHOW SLAVE STATUS", GapPart::replication)) co_return;
-    auto told = co_await rows(statement);
-    if (refused_with("(1064)")) told = co_await rows("SHOW SLAVE STATUS");  // before MySQL 8.0.22
-    if (refused_with("(1227)") && !said().is_galera())
+    auto response = co_await rows(statement);
+    if (refused_with(kMysqlParseError)) response = co_await rows("SHOW SLAVE STATUS");  // before MySQL 8.0.22
+    if (refused_with(kMysqlMissingPrivilege) && !state().is_galera())
       warn(GapPart::replication, GapReason::permission,
            std::string("cannot read the replica status: GRANT ") +
-               (said().is_mariadb() ? "REPLICA MONITOR" : "REPLICATION CLIENT") + " ON *.*");
-    if (!told) co_return;
-    auto& channels = said().channels.emplace();
-    for (const auto& row : *told) {
+               (state().is_mariadb() ? "REPLICA MONITOR" : "REPLICATION CLIENT") + " ON *.*");
+    if (!response) co_return;
+    auto& channels = state().channels.emplace();
+    for (const auto& row : *response) {
       if (!row["channel_name"].starts_with("group_replication_")) channels.push_back(read_mysql_channel(row));
     }
   }
 
-  /// By SELECT, since SHOW cuts long values.
-  Task<void> ask_gtids() {
-    const bool mariadb = said().is_mariadb();
+  /// Uses SELECT, because SHOW truncates long values.
+  Task<void> query_gtids() {
+    const bool mariadb = state().is_mariadb();
     // With wsrep_sync_wait, a SELECT waits for as long as a backup keeps the Galera node paused.
     const std::string no_wait =
-        mariadb && said().is_on("wsrep_sync_wait") ? "SET STATEMENT wsrep_sync_wait = 0 FOR " : "";
+        mariadb && state().is_on("wsrep_sync_wait") ? "SET STATEMENT wsrep_sync_wait = 0 FOR " : "";
     const auto statement =
         no_wait + std::string(kMysqlNow) +
         (mariadb ? ", @@global.gtid_binlog_state AS logged, @@global.gtid_slave_pos AS applied"
                  : ", @@global.gtid_executed AS logged, @@global.gtid_owned AS owned");
     if (skips(statement, GapPart::replication)) co_return;
-    const auto told = co_await rows(statement);
-    const auto row = told && !told->empty() ? told->front() : wire::SqlRow();
+    const auto response = co_await rows(statement);
+    const auto row = response && !response->empty() ? response->front() : wire::SqlRow();
     last_.add_timing(answer_.member, "mysql", parse_uint64(row["micros"]), std::chrono::microseconds(1),
-                     said().besides);
-    if (!told || said().is_aurora()) co_return;
-    if (!mariadb && said().values["gtid_mode"] != "ON") {
-      said().committing = parse_uint64(said().values["ongoing_anonymous_transaction_count"]);
+                     state().other_facts);
+    if (!response || state().is_aurora()) co_return;
+    if (!mariadb && state().values["gtid_mode"] != "ON") {
+      state().committing = parse_uint64(state().values["ongoing_anonymous_transaction_count"]);
       co_return;
     }
-    if (!mariadb && !said().is_grouped())
-      said().committing = wire::count_owned_gtids(row["owned"], said().origin());
+    if (!mariadb && !state().is_grouped())
+      state().committing = wire::count_owned_gtids(row["owned"], state().origin());
     auto gtids = mariadb ? wire::parse_mariadb_gtids(row["logged"], row["applied"])
                          : wire::parse_mysql_gtids(row["logged"]);
     if (gtids) {
-      said().gtids = std::move(*gtids);
+      state().gtids = std::move(*gtids);
     } else {
       warn(GapPart::replication, gap_reason(gtids.error()), gtids.error().message());
     }
   }
 
-  Task<void> ask_log_position() {
-    // MariaDB always has GTIDs, and a replica that follows by position takes over those before its start.
-    if (!said().is_on("log_bin") || said().is_aurora() || said().is_mariadb()) co_return;
+  Task<void> query_log_position() {
+    // MariaDB always has GTIDs, and a replica that follows by position adopts those before its start.
+    if (!state().is_on("log_bin") || state().is_aurora() || state().is_mariadb()) co_return;
     // The statement waits for the binary log's lock, so it is sent only if the result is needed.
-    if ((said().gtids && !followed_by_position_) || skips(kMysqlLogStatus, GapPart::replication) ||
+    if ((state().gtids && !followed_by_position_) || skips(kMysqlLogStatus, GapPart::replication) ||
         skips(kMysqlOldLogStatus, GapPart::replication))
       co_return;
-    auto told = co_await rows(kMysqlLogStatus);
-    if (refused_with("(1064)")) told = co_await rows(kMysqlOldLogStatus);
-    if (told && !told->empty())
-      said().log_position =
-          wire::parse_log_position(told->front()["file"], told->front()["position"], kLogFileSpan);
+    auto response = co_await rows(kMysqlLogStatus);
+    if (refused_with(kMysqlParseError)) response = co_await rows(kMysqlOldLogStatus);
+    if (response && !response->empty())
+      state().log_position =
+          wire::parse_log_position(response->front()["file"], response->front()["position"], kLogFileSpan);
   }
 
   /// ProxySQL and MaxScale greet with a version of their own. MySQL Router is known by its ports alone.
   bool is_proxy() {
-    const auto version = said().values["version"];
+    const auto version = state().values["version"];
     const auto port = std::string_view(answer_.member).substr(answer_.member.rfind(':') + 1);
     return !server_.greeting().contains(version.substr(0, version.find('-'))) ||
            server_.greeting().contains("maxscale") ||
-           (port != said().values["port"] && (port == "6446" || port == "6447" || port == "6033"));
+           (port != state().values["port"] && (port == "6446" || port == "6447" || port == "6033"));
   }
 
   MysqlConnection& server_;
@@ -219,29 +223,19 @@ class MysqlLook {
   std::optional<Error> broken_;
 };
 
-class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
+class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
  public:
-  Mysql(const Clock& clock, std::deque<MysqlConnection> members, const MysqlOptions& options)
-      : MemberProbe(clock, std::move(members)),
+  Mysql(const ProbeContext& context, std::deque<MysqlConnection> members, const MysqlOptions& options)
+      : MemberProbe(context.clock, std::move(members)),
         options_(options),
         same_(options.member_names(), options.access.found),
-        replication_(options.never_primary) {}
-
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Mysql*>(&before);
-    if (other == nullptr) return;
-    replication_.inherit(other->replication_, options_.member_names());
-    for (auto& member : clients()) {
-      const auto same = std::ranges::find(other->clients(), member.name(), &MysqlConnection::name);
-      if (same != other->clients().end()) member.inherit(*same);
-    }
-  }
+        replication_(options.member_names(), options.never_primary, context.memory) {}
 
  private:
   Task<Result<MysqlAnswer>> query_member(MysqlConnection& member, bool /*is_confirmation*/,
                                          SteadyTime deadline) override {
-    MysqlLook look(member, !by_position_.empty(), deadline);
-    auto answer = co_await look.ask();
+    MysqlPoll poll(member, !by_position_.empty(), deadline);
+    auto answer = co_await poll.run();
     if (!answer) co_return answer;
     by_position_.erase(member.name());
     if (answer->state.follows_by_position()) by_position_.insert(member.name());
@@ -252,12 +246,13 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
 
   Facts read(std::span<const MysqlAnswer> answers) override {
     Facts facts;
-    // A switch-over makes the old leader read-only first. What fails over is no part of the server.
+    // A switchover first makes the old primary read-only. Failover is done by external tools, so the server
+    // does not report its cause.
     facts.traits = {
         .settling = std::chrono::seconds(2), .clock_profile = options_.clock_profile, .shows_causes = false};
     for (const auto& answer : answers) {
       same_.observe(answer.member, answer.state.identity());
-      facts.append(Facts(answer.state.besides));
+      facts.append(Facts(answer.state.other_facts));
     }
     replication_.add(answers, facts);
     add_mysql_groups(answers, size(), facts);
@@ -266,7 +261,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlSaid> {
 
   void finish(Facts& facts, bool is_confirmation) override {
     same_.join(facts);
-    // They compare members, and only one was asked.
+    // Readings compare members, and a confirmation queries only some of them.
     if (is_confirmation) facts.readings.clear();
   }
 
@@ -325,7 +320,7 @@ ProbeMaker read_mysql(config::Fields& fields) {
     for (const auto& address : options.access.members)
       members.emplace_back(context, address, options.access.tls, options.login,
                            options.sslmode == "verify-full", tokens);
-    return std::make_unique<Mysql>(context.clock, std::move(members), options);
+    return std::make_unique<Mysql>(context, std::move(members), options);
   };
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::mysql});
 }

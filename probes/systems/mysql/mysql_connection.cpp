@@ -13,6 +13,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <system_error>
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/letters.hpp"
 #include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
@@ -32,8 +33,8 @@ namespace {
 /// A set of GTIDs with a thousand servers in it has 60 kB.
 constexpr std::size_t kMostMysqlBytes = 1U << 20U;
 constexpr std::size_t kMostMysqlRows = 1024, kMostMysqlColumns = 128;
-/// A name may lead elsewhere by then; and a login clears the server's count of handshakes that were broken
-/// off, as those for its certificate are.
+/// The host name may resolve to another address by then. A login also resets the server's count of aborted
+/// handshakes, which includes those of the certificate check.
 constexpr Nanoseconds kMysqlKept = std::chrono::minutes(10);
 /// A login that times out is an aborted handshake too, but it may be an outage whose end we want to see.
 constexpr Backoff::Policy kSlowLoginBackoff{20, std::chrono::seconds(5), std::chrono::minutes(5)};
@@ -48,23 +49,41 @@ bool is_of_the_client(unsigned code) {
   return (code >= CR_MIN_ERROR && code <= CR_MAX_ERROR) || (code >= CER_MIN_ERROR && code <= CER_MAX_ERROR);
 }
 
+/// Kept across a change of members, so that a hung server does not get further connections.
+struct MysqlConnectionLimit : net::ConnectionLimit {
+  explicit MysqlConnectionLimit(const Clock& clock) : net::ConnectionLimit(clock, Mode::strict) {}
+};
+
+ErrorStep mysql_login_step(unsigned code) {
+  if (code == CR_CONNECTION_ERROR || code == CR_CONN_HOST_ERROR) return ErrorStep::connect;
+  return code == CR_SSL_CONNECTION_ERROR ? ErrorStep::tls : ErrorStep::login;
+}
+
+bool is_socket_connected(int socket) {
+  sockaddr_storage peer{};
+  socklen_t size = sizeof peer;
+  return ::getpeername(socket, reinterpret_cast<sockaddr*>(&peer), &size) == 0;
+}
+
 Error mysql_failure(MYSQL* mysql, const Secret& password) {
   const auto code = mysql_errno(mysql);
-  if (code == CR_CONNECTION_ERROR || code == CR_CONN_HOST_ERROR) {
-    // For a Unix socket, the message ends with the errno.
-    const std::string_view message = mysql_error(mysql);
+  const std::string_view text = mysql_error(mysql);
+  if (mysql_login_step(code) == ErrorStep::connect) {
+    // For a Unix socket, the text ends with the errno.
     for (const int reason : {ENOENT, EACCES}) {
-      if (message.ends_with(fmt::format("' ({})", reason)) && message.contains("through socket"))
+      if (text.ends_with(fmt::format("' ({})", reason)) && text.contains("through socket"))
         return {ErrorKind::refused,
-                "cannot connect to the socket: " + std::generic_category().message(reason)};
+                "cannot connect to the socket: " + std::generic_category().message(reason),
+                reason == ENOENT ? "ENOENT" : "EACCES"};
     }
-    return {ErrorKind::refused, "connection refused"};
+    return {ErrorKind::refused, "connection refused", std::to_string(code)};
   }
   auto kind =
       is_of_the_client(code) && code != CR_SSL_CONNECTION_ERROR ? ErrorKind::protocol : ErrorKind::rejected;
   if (code == CR_SERVER_GONE_ERROR || code == CR_SERVER_LOST) kind = ErrorKind::refused;
-  return {kind,
-          fmt::format("{} ({})", mask_secrets(mysql_error(mysql), confidential_part(password), 300), code)};
+  const bool expired = code == CR_SSL_CONNECTION_ERROR && text.contains("certificate has expired");
+  return {kind, fmt::format("{} ({})", mask_secrets(text, confidential_part(password), 300), code),
+          expired ? std::string(codes::kCertificateExpired) : std::to_string(code)};
 }
 
 std::uint64_t bytes_waiting(int socket) {
@@ -93,33 +112,33 @@ wire::SqlRow read_mysql_row(MYSQL_RES* result, MYSQL_ROW row) {
   return out;
 }
 
-/// Of the login with TLS that this thread makes: the library's callbacks carry nothing of ours.
+/// This thread's login with TLS. The library's callbacks have no argument for user data.
 struct MysqlHandshake {
-  std::string name;  ///< which the certificate must bear
+  std::string name;  ///< expected in the certificate
   std::chrono::steady_clock::time_point deadline;
   int* stalled;  ///< receives a duplicate of the socket if the deadline passes
 };
 thread_local const MysqlHandshake* mysql_handshake = nullptr;
 
-/// Above 0: the socket is ready. Outside a handshake nothing may wait.
+/// Returns a positive number if the socket is ready. Never waits outside a handshake.
 int wait_in_handshake(my_socket socket, my_bool reads, int /*timeout*/) {
   if (mysql_handshake == nullptr || bytes_received(socket) > kMostMysqlBytes) return 0;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(mysql_handshake->deadline -
                                                                  std::chrono::steady_clock::now());
-  pollfd wanted{socket, static_cast<short>(reads != 0 ? POLLIN : POLLOUT), 0};
-  const int ready = left.count() > 0 ? ::poll(&wanted, 1, static_cast<int>(left.count())) : 0;
+  pollfd watched{socket, static_cast<short>(reads != 0 ? POLLIN : POLLOUT), 0};
+  const int ready = left.count() > 0 ? ::poll(&watched, 1, static_cast<int>(left.count())) : 0;
   if (ready == 0 && *mysql_handshake->stalled < 0) *mysql_handshake->stalled = duplicate_socket(socket);
   return ready;
 }
 
-/// After each read and write. The library is given an address, and has no option for the name that a
-/// certificate must bear: it checks this field, which it fills before it reads the greeting.
+/// Called after each read and write. The library connects to an address and has no option for the expected
+/// certificate name. It checks `host`, which it sets before it reads the greeting.
 void prepare_handshake(int /*mode*/, MYSQL* mysql, const unsigned char* /*bytes*/, size_t /*size*/) {
   if (mysql_handshake == nullptr) return;
-  // It leaves the socket blocking, on which OpenSSL would wait for ever.
+  // The library leaves the socket blocking, so OpenSSL could wait forever.
   ::fcntl(mysql_get_socket(mysql), F_SETFL, O_NONBLOCK);
   if (mysql->host == nullptr || mysql->host == mysql_handshake->name) return;
-  // NOLINTNEXTLINE(*-no-malloc): the library frees it so
+  // NOLINTNEXTLINE(*-no-malloc): the library calls free() on it
   std::free(std::exchange(mysql->host, ::strdup(mysql_handshake->name.c_str())));
 }
 
@@ -129,7 +148,7 @@ std::string_view mysql_statement_name(std::string_view statement) {
   return statement.substr(0, statement.find(" WHERE"));
 }
 
-/// The library runs each call on a stack of its own, which looks at all that is here until the call ends.
+/// The library runs each call on a separate stack, and uses these members until the call ends.
 struct MysqlConnection::Handle {
   Handle() = default;
   Handle(const Handle&) = delete;
@@ -143,7 +162,7 @@ struct MysqlConnection::Handle {
     net::clear_tls_errors();
   }
 
-  /// On a socket that is shut, whatever is under way ends at once and frees what it holds.
+  /// Once the socket is shut down, a pending call ends immediately and frees its resources.
   void break_off() {
     if (awaited == 0 && result == nullptr) return;
     // After a shutdown, ConnectionLimit could not see whether the server still holds a Unix socket.
@@ -158,7 +177,7 @@ struct MysqlConnection::Handle {
                                        is_local ? text.c_str() : nullptr, 0);
   }
 
-  /// It blocks, as the library's handshake of TLS does in its non-blocking calls too.
+  /// Blocks, because the library's TLS handshake blocks even in its non-blocking calls.
   void log_in_with_tls(std::uint16_t port, const MysqlHandshake& handshake) {
     mysql_handshake = &handshake;
     begin_login(port);
@@ -168,20 +187,23 @@ struct MysqlConnection::Handle {
       if (wait_in_handshake(mysql_get_socket(mysql), writes ? 0 : 1, 0) <= 0) break;
       awaited = go_on(writes ? MYSQL_WAIT_WRITE : MYSQL_WAIT_READ);
     }
+    // Only in the TLS handshake does the library wait, and give up, by itself.
+    stalled_in_tls = stalled >= 0 && awaited == 0;
     break_off();
     mysql_handshake = nullptr;
   }
 
   MYSQL* mysql = mysql_init(nullptr);
-  int awaited = 0;  ///< what the call under way waits for; 0: none is
+  int awaited = 0;  ///< what the pending call waits for; 0: no call is pending
   std::function<int(int)> go_on;
   std::uint64_t received = 0;     ///< bytes, before the statement
   bool is_local = false;          ///< a Unix socket, whose bytes the kernel does not count
   std::uint64_t local_bytes = 0;  ///< a lower bound, since the statement was sent
   std::string text, username;
-  Secret password;  ///< with a 0 at its end
+  Secret password;  ///< ends with a NUL
   MYSQL* connected = nullptr;
   int stalled = -1;  ///< see MysqlHandshake
+  bool stalled_in_tls = false;
   int failed = 0;
   MYSQL_RES* result = nullptr;
   MYSQL_ROW row = nullptr;
@@ -197,7 +219,7 @@ MysqlConnection::MysqlConnection(const ProbeContext& context, net::HostPort to, 
       login_(std::move(login)),
       verifies_name_(verifies_name),
       tokens_(std::move(tokens)),
-      limit_(std::make_shared<net::ConnectionLimit>(context.clock, net::ConnectionLimit::Mode::strict)),
+      limit_(context.memory.keep<MysqlConnectionLimit>(name_, context.clock)),
       handshakes_(kMysqlHandshakeBackoff),
       slow_logins_(kSlowLoginBackoff) {}
 
@@ -205,13 +227,13 @@ Task<Result<SqlAnswer>> MysqlConnection::query(std::string statement, SteadyTime
   if (handle_ && clock_.steady() - opened_ < kMysqlKept) {
     const auto admitted = co_await limit_->admit(peer_, statement, deadline);
     if (!admitted) co_return std::unexpected(admitted.error());
-    auto answer = co_await ask(statement, deadline);
+    auto answer = co_await execute(statement, deadline);
     if (answer || answer.error().kind() == ErrorKind::timeout) co_return answer;
   }
   close();
   const auto opened = co_await open(statement, deadline);
   if (!opened) co_return std::unexpected(opened.error());
-  co_return co_await ask(std::move(statement), deadline);
+  co_return co_await execute(std::move(statement), deadline);
 }
 
 Task<Result<void>> MysqlConnection::open(std::string statement, SteadyTime deadline) {
@@ -225,12 +247,13 @@ Task<Result<void>> MysqlConnection::open(std::string statement, SteadyTime deadl
   }
   if (tokens_) {
     auto token = co_await tokens_->get(to_, deadline);
-    if (!token) co_return std::unexpected(token.error());
+    if (!token) co_return fail_at(ErrorStep::login, token.error());
     login_.password.value = std::move(*token);
   }
   const auto addresses = co_await net_.resolver().resolve(to_.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
-  Result<void> opened = fail(ErrorKind::unreachable, "the host name has no address");
+  Result<void> opened =
+      fail_at(ErrorStep::resolve, Error(ErrorKind::unreachable, "the host name has no address"));
   for (auto left = std::ssize(*addresses); const auto& address : *addresses) {
     const auto now = clock_.steady();
     opened = co_await open_at(address.to_string(), statement, now + (deadline - now) / left--);
@@ -246,13 +269,13 @@ void MysqlConnection::set_options(Handle& handle) const {
   const auto set_file = [&set](mysql_option option, const config::Path& path) {
     if (!path.value.empty()) set(option, path.value.c_str());
   };
-  // Its default is too small for OpenSSL and for loading a plugin.
+  // The default stack is too small for OpenSSL and for loading a plugin.
   const std::size_t stack = 256U << 10U;
   const unsigned no = 0;
   const my_bool yes = 1;
   set(MYSQL_OPT_NONBLOCK, &stack);
   set(MYSQL_OPT_MAX_ALLOWED_PACKET, &kMostMysqlBytes);
-  // A server may ask for any of our files, or for the password in the clear.
+  // By default, a server may request any local file, or the password in clear text.
   set(MYSQL_OPT_LOCAL_INFILE, &no);
   std::string plugins = "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519";
   // verify-ca is not enough: the library then continues without TLS if the server does not offer it.
@@ -288,9 +311,11 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
         server_name(), std::chrono::steady_clock::now() + (deadline - clock_.steady()), &h.stalled};
     done = co_await turns_->run(
         [handle, handshake, port = to_.port] { handle->log_in_with_tls(port, handshake); });
-    if (h.connected == nullptr && h.stalled >= 0)
+    if (h.connected == nullptr && h.stalled >= 0) {
+      const Error timeout(ErrorKind::timeout, "timed out while connecting");
       co_return std::unexpected(login_timed_out(std::exchange(h.stalled, -1), std::move(statement),
-                                                {ErrorKind::timeout, "timed out while connecting"}));
+                                                h.stalled_in_tls ? timeout.at(ErrorStep::tls) : timeout));
+    }
   } else {
     h.begin_login(to_.port);
     done = co_await finish_call(h, deadline, "connecting");
@@ -298,28 +323,32 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
       co_return std::unexpected(
           login_timed_out(duplicate_socket(mysql_get_socket(h.mysql)), std::move(statement), done.error()));
   }
-  if (!done) co_return done;
+  if (!done) co_return fail_at(ErrorStep::login, done.error());
   if (h.connected == nullptr) co_return std::unexpected(login_failed(h));
   for (auto* backoff : {&handshakes_, &logins_, &slow_logins_}) backoff->succeeded();
   if (tls_.enabled && mysql_get_ssl_cipher(h.mysql) == nullptr)
-    co_return fail(ErrorKind::rejected,
-                   "the server does not support TLS: configure a server certificate, or remove 'tls'");
+    co_return fail_at(
+        ErrorStep::tls,
+        Error(ErrorKind::rejected,
+              "the server does not support TLS: configure a server certificate, or remove 'tls'"));
   greeting_ = sanitize(mysql_get_server_info(h.mysql));
   handle_ = std::move(handle);
   opened_ = clock_.steady();
   co_return done;
 }
 
-Error MysqlConnection::login_timed_out(int socket, std::string statement, Error timeout) {
+Error MysqlConnection::login_timed_out(int socket, std::string statement, const Error& cause) {
+  const bool greeted = bytes_received(socket) > 0;
+  auto timeout = cause.at(greeted || is_socket_connected(socket) ? ErrorStep::login : ErrorStep::connect);
   // Without a greeting, the host is down or the server is frozen, which the connection limit covers.
-  if (bytes_received(socket) > 0) slow_logins_.failed(timeout, clock_.steady());
+  if (greeted) slow_logins_.failed(timeout, clock_.steady());
   limit_->abandon(socket, std::move(statement), timeout);
   return timeout;
 }
 
 Error MysqlConnection::login_failed(Handle& handle) {
   const auto code = mysql_errno(handle.mysql);
-  auto error = mysql_failure(handle.mysql, login_.password.value);
+  auto error = mysql_failure(handle.mysql, login_.password.value).at(mysql_login_step(code));
   if (std::ranges::count(kMysqlLoginErrors, code) > 0) {
     logins_.failed(error, clock_.steady());
     if (tokens_) tokens_->rejected();
@@ -327,7 +356,7 @@ Error MysqlConnection::login_failed(Handle& handle) {
   if ((!is_of_the_client(code) && code != kBadHandshake) || error.kind() == ErrorKind::refused) return error;
   // The handshake was aborted, over a certificate or an authentication plugin that we do not allow.
   auto message = error.message();
-  if (message.contains("Validation of SSL server certificate failed")) {
+  if (std::string_view(mysql_error(handle.mysql)).contains("Validation of SSL server certificate failed")) {
     message += fmt::format(
         ": the certificate is not valid for the name {}; set tls.server_name, or 'sslmode: verify-ca'",
         server_name());
@@ -339,9 +368,9 @@ Error MysqlConnection::login_failed(Handle& handle) {
                               ? ""
                               : ": mysql_clear_password is allowed only with 'tls' and sslmode verify-full");
   }
-  error = Error(error.kind(), message +
-                                  "; retries slow down so that the server does not block this host (restart "
-                                  "quorumwatch to retry now)");
+  error = error.reworded(message +
+                         "; retries slow down so that the server does not block this host (restart "
+                         "quorumwatch to retry now)");
   handshakes_.failed(error, clock_.steady());
   return error;
 }
@@ -349,7 +378,7 @@ Error MysqlConnection::login_failed(Handle& handle) {
 Task<Result<void>> MysqlConnection::finish_statement(Handle& handle, SteadyTime deadline) {
   const auto done = co_await finish_call(handle, deadline, "reading the reply");
   if (done || done.error().kind() != ErrorKind::timeout) co_return done;
-  const auto timeout = done.error().within(mysql_statement_name(handle.text));
+  const auto timeout = done.error().within(mysql_statement_name(handle.text)).at(ErrorStep::request);
   limit_->abandon(duplicate_socket(mysql_get_socket(handle.mysql)), handle.text, timeout);
   co_return std::unexpected(timeout);
 }
@@ -372,8 +401,8 @@ Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadl
   }
 }
 
-/// The handle is put back only after a whole answer.
-Task<Result<SqlAnswer>> MysqlConnection::ask(std::string statement, SteadyTime deadline) {
+/// The handle is put back only after a complete reply.
+Task<Result<SqlAnswer>> MysqlConnection::execute(std::string statement, SteadyTime deadline) {
   auto handle = std::exchange(handle_, nullptr);
   auto& h = *handle;
   h.text = std::move(statement);

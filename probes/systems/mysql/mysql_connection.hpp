@@ -17,8 +17,8 @@ inline constexpr Backoff::Policy kMysqlHandshakeBackoff{1, std::chrono::seconds(
 /// The start of a statement, for messages: "SHOW GLOBAL STATUS".
 std::string_view mysql_statement_name(std::string_view statement);
 
-/// One kept connection to MySQL or MariaDB: the one place that knows MariaDB Connector/C. It sets nothing on
-/// its session, which a proxy may share with others.
+/// One persistent connection to MySQL or MariaDB, and the only user of MariaDB Connector/C. It sets no
+/// session variables, because a proxy may share the session with other clients.
 class MysqlConnection {
  public:
   /// `to`: as from parse_mysql_member(). A Unix socket does not use `tls`. `tokens`, if set, replace the
@@ -26,12 +26,9 @@ class MysqlConnection {
   MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls, Login login,
                   bool verifies_name, std::shared_ptr<LoginTokens> tokens);
 
-  /// Takes over the count of hung connections from the connection that this one replaces.
-  void inherit(const MysqlConnection& before) { limit_ = before.limit_; }
-
   const std::string& name() const { return name_; }
-  /// Connects where it must; a kept connection that the server has closed is replaced. Names of columns are
-  /// in lower case. Errors are those of the connection, and name no secret.
+  /// Connects if necessary, also if the server has closed the connection. Column names are in lower case.
+  /// Errors are those of the connection, and contain no secret. Their code is the MySQL error number.
   Task<Result<SqlAnswer>> query(std::string statement, SteadyTime deadline);
   /// Whether the server is still working on this statement after it timed out.
   bool is_hanging(std::string_view statement) { return limit_->is_hanging(statement); }
@@ -43,10 +40,10 @@ class MysqlConnection {
   struct Handle;
   Task<Result<void>> open(std::string statement, SteadyTime deadline);
   Task<Result<void>> open_at(std::string address, std::string statement, SteadyTime deadline);
-  Error login_timed_out(int socket, std::string statement, Error timeout);
+  Error login_timed_out(int socket, std::string statement, const Error& cause);
   Error login_failed(Handle& handle);
   std::string server_name() const { return tls_.server_name.empty() ? to_.host : tls_.server_name; }
-  Task<Result<SqlAnswer>> ask(std::string statement, SteadyTime deadline);
+  Task<Result<SqlAnswer>> execute(std::string statement, SteadyTime deadline);
   Task<Result<void>> finish_statement(Handle& handle, SteadyTime deadline);
   Task<Result<void>> finish_call(Handle& handle, SteadyTime deadline, std::string_view doing);
   bool is_server_verified() const { return tls_.enabled && !tls_.insecure_skip_verify && verifies_name_; }

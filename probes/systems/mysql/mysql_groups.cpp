@@ -25,9 +25,9 @@ const MetricFamily kGaleraQueue{"quorumwatch_galera_receive_queue_length", Metri
 namespace {
 
 /// `expected`: the number of members that may be nodes of the cluster.
-void add_galera(const MysqlSaid& said, unsigned expected, ClusterView& view, const Readings& out) {
+void add_galera(const MysqlState& server, unsigned expected, ClusterView& view, const Readings& out) {
   constexpr std::string_view kGaleraStates[] = {"unknown", "joining", "donor", "joined", "synced"};
-  const auto& values = said.values;
+  const auto& values = server.values;
   const auto number = parse_uint64(values["wsrep_local_state"]).value_or(0);
   const auto state = kGaleraStates[number < std::size(kGaleraStates) ? number : 0];
   const bool primary = values["wsrep_cluster_status"] == "Primary";
@@ -43,7 +43,7 @@ void add_galera(const MysqlSaid& said, unsigned expected, ClusterView& view, con
   // The primary component is its own electorate. One that has shrunk below three has lost its redundancy.
   view.nodes = std::max(size, primary ? std::min(expected, 3U) : expected);
   view.needs_majority = true;
-  view.serving = primary && said.is_on("wsrep_ready");
+  view.serving = primary && server.is_on("wsrep_ready");
   view.reason = primary ? fmt::format("its state is {}", state) : "it is in a minority";
   view.accepts_writes = primary;
   // Two components that were made primary by force have the same UUID, and may have the same conf_id.
@@ -52,12 +52,12 @@ void add_galera(const MysqlSaid& said, unsigned expected, ClusterView& view, con
                                                                size, values["wsrep_incoming_addresses"])));
 }
 
-void add_grouped(const MysqlSaid& said, unsigned expected, ClusterView& view, const Readings& out) {
+void add_grouped(const MysqlState& server, unsigned expected, ClusterView& view, const Readings& out) {
   view.source = "group_replication";
   // In single-primary mode, the leadership claims describe the quorum.
-  view.needs_majority = said.has_no_leader();
-  if (!said.group) return;
-  const auto group = view_of_group(*said.group, said.origin());
+  view.needs_majority = server.has_no_leader();
+  if (!server.group) return;
+  const auto group = view_of_group(*server.group, server.origin());
   const bool majority = group.reached > group.size / 2, online = group.state == "ONLINE";
   out.add(kMysqlGroupSize, group.reached);
   view.alive = group.reached;
@@ -68,11 +68,11 @@ void add_grouped(const MysqlSaid& said, unsigned expected, ClusterView& view, co
   view.nodes = online && majority ? group.size : std::max(group.size, expected);
   if (!online || !majority) return;
   const auto id = [](const wire::SqlRow& row) { return row["member_id"]; };
-  view.side = sanitize(id(*std::ranges::min_element(*said.group, {}, id)));
+  view.side = sanitize(id(*std::ranges::min_element(*server.group, {}, id)));
 }
 
 /// A server in a Galera target that neither belongs to the cluster nor replicates from it.
-void describe_outsider(const MysqlSaid& said, ClusterView& view) {
+void describe_outsider(const MysqlState& server, ClusterView& view) {
   view.source = "galera";
   view.serving = false;
   view.reason = "it is neither a Galera node nor a replica: check wsrep_provider and wsrep_on";
@@ -80,9 +80,9 @@ void describe_outsider(const MysqlSaid& said, ClusterView& view) {
   std::optional<std::uint64_t> statements;
   for (const auto* name : {"com_insert", "com_insert_select", "com_update", "com_update_multi", "com_delete",
                            "com_delete_multi", "com_replace", "com_load"}) {
-    if (const auto count = parse_uint64(said.values[name])) statements = statements.value_or(0) + *count;
+    if (const auto count = parse_uint64(server.values[name])) statements = statements.value_or(0) + *count;
   }
-  if (statements && said.is_writable()) view.own_writes = fmt::to_string(*statements);
+  if (statements && server.is_writable()) view.own_writes = fmt::to_string(*statements);
 }
 
 }  // namespace
@@ -109,15 +109,15 @@ void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members,
   const bool galera = std::ranges::any_of(answers, is_galera);
   const auto expected =
       static_cast<unsigned>(members) - static_cast<unsigned>(std::ranges::count_if(answers, is_other));
-  for (const auto& [member, asked, said] : answers) {
-    ClusterView view{.member = member, .asked = asked};
+  for (const auto& [member, times, server] : answers) {
+    ClusterView view{.member = member, .asked = times};
     const auto out = Readings(into).of("member", member);
-    if (said.is_galera()) {
-      add_galera(said, expected, view, out);
-    } else if (said.is_grouped() || said.group) {
-      add_grouped(said, expected, view, out);
-    } else if (galera && said.channels && said.channels->empty()) {
-      describe_outsider(said, view);
+    if (server.is_galera()) {
+      add_galera(server, expected, view, out);
+    } else if (server.is_grouped() || server.group) {
+      add_grouped(server, expected, view, out);
+    } else if (galera && server.channels && server.channels->empty()) {
+      describe_outsider(server, view);
     } else {
       continue;
     }

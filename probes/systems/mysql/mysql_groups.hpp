@@ -1,5 +1,5 @@
 #pragma once
-#include "probes/systems/mysql/mysql_said.hpp"
+#include "probes/systems/mysql/mysql_state.hpp"
 
 namespace qw::probes {
 
@@ -8,10 +8,10 @@ extern const MetricFamily kMysqlGroupSize, kGaleraState, kGaleraPaused, kGaleraQ
 /// Adds the cluster views of Galera and Group Replication members. `members` includes the unreachable ones.
 void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into);
 
-/// How a member of a replication group sees it.
+/// One member's view of its replication group.
 struct MysqlGroupView {
-  std::string state = "OFFLINE";         ///< its own
-  std::string primary, primary_address;  ///< empty: it reaches none
+  std::string state = "OFFLINE";         ///< the member's own
+  std::string primary, primary_address;  ///< empty: the member reaches no primary
   unsigned size = 0, reached = 0;
 };
 MysqlGroupView view_of_group(const wire::SqlRows& members, std::string_view self);

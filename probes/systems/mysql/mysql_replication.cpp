@@ -18,57 +18,50 @@ const MetricFamily kMysqlSemiSync{
 
 namespace {
 
-/// MySQL 8.0.26 added a plugin whose variables say "source" instead of "master".
-std::string semi_sync_name(const MysqlSaid& said, std::string_view suffix) {
-  const bool renamed = !said.values["rpl_semi_sync_source_enabled"].empty();
+/// MySQL 8.0.26 added a plugin whose variable names have "source" instead of "master".
+std::string semi_sync_name(const MysqlState& server, std::string_view suffix) {
+  const bool renamed = !server.values["rpl_semi_sync_source_enabled"].empty();
   return std::string(renamed ? "rpl_semi_sync_source_" : "rpl_semi_sync_master_").append(suffix);
 }
 
 WriterState writer_state_of(const MysqlAnswer& answer) {
-  const auto& said = answer.state;
-  const auto number = [&said](std::string_view name) { return parse_uint64(said.values[name]); };
+  const auto& server = answer.state;
+  const auto number = [&server](std::string_view name) { return parse_uint64(server.values[name]); };
   WriterState out{.member = answer.member,
-                  .asked = answer.asked,
-                  .identity = said.identity(),
-                  .origin = said.origin(),
-                  .writable = said.is_writable(),
-                  .elected = said.is_grouped() || said.is_aurora(),
-                  .multi_primary = said.has_no_leader(),
+                  .asked = answer.times,
+                  .identity = server.identity(),
+                  .origin = server.origin(),
+                  .writable = server.is_writable(),
+                  .elected = server.is_grouped() || server.is_aurora(),
+                  .multi_primary = server.has_no_leader(),
                   .uptime = number("uptime").transform(&wire::bounded_time<std::chrono::seconds>),
-                  .channels_known = said.channels.has_value(),
-                  .channels = said.channels.value_or(std::vector<ReplicationChannel>()),
+                  .channels_known = server.channels.has_value(),
+                  .channels = server.channels.value_or(std::vector<ReplicationChannel>()),
                   // MariaDB shows this for its default channel without any privilege.
-                  .replicating = !said.channels && said.is_on("slave_running"),
-                  .told_lag = said.aurora_lag,
-                  .transactions_known = said.gtids.has_value(),
-                  .committing = said.committing,
-                  .log_position = said.log_position};
-  if (said.gtids) {
-    for (const auto& [origin, stream, first, last, applied] : *said.gtids)
+                  .replicating = !server.channels && server.is_on("slave_running"),
+                  .told_lag = server.aurora_lag,
+                  .transactions_known = server.gtids.has_value(),
+                  .committing = server.committing,
+                  .log_position = server.log_position};
+  if (server.gtids) {
+    for (const auto& [origin, stream, first, last, applied] : *server.gtids)
       out.transactions.push_back({sanitize(origin), sanitize(stream), first, last, applied});
   }
-  if (!said.gtids && number("binlog_cache_use"))
+  if (!server.gtids && number("binlog_cache_use"))
     out.logged = number("binlog_cache_use").value_or(0) + number("binlog_stmt_cache_use").value_or(0);
-  if (said.is_on(semi_sync_name(said, "enabled"))) {
-    out.unacknowledged = number(semi_sync_name(said, "wait_sessions"));
-    out.acknowledged = number(semi_sync_name(said, "yes_tx"));
+  if (server.is_on(semi_sync_name(server, "enabled"))) {
+    out.unacknowledged = number(semi_sync_name(server, "wait_sessions"));
+    out.acknowledged = number(semi_sync_name(server, "yes_tx"));
   }
   return out;
 }
 
 }  // namespace
 
-void MysqlReplication::inherit(const MysqlReplication& before, const std::vector<std::string>& members) {
-  for (const auto& member : members) {
-    if (const auto found = before.origins_.find(member); found != before.origins_.end())
-      origins_.insert(*found);
-  }
-}
-
 void MysqlReplication::add(std::span<const MysqlAnswer> answers, Facts& into) {
-  for (const auto& answer : answers) origins_[answer.member] = answer.state.origin();
+  for (const auto& answer : answers) origins_.at(answer.member)->value = answer.state.origin();
   for (const auto& answer : answers) {
-    const auto& said = answer.state;
+    const auto& server = answer.state;
     auto& state = into.writers.emplace_back(writer_state_of(answer));
     state.may_lead = std::ranges::count(never_primary_, answer.member) == 0;
     if (state.elected) into.traits.fencing = Fencing::fenced;
@@ -76,31 +69,31 @@ void MysqlReplication::add(std::span<const MysqlAnswer> answers, Facts& into) {
     const auto out = Readings(into).of("member", answer.member);
     out.add(kMysqlWritable, state.writable);
     if (state.writable && state.unacknowledged)
-      out.add(kMysqlSemiSync, said.is_on(semi_sync_name(said, "status")));
+      out.add(kMysqlSemiSync, server.is_on(semi_sync_name(server, "status")));
   }
 }
 
 void MysqlReplication::add_elected_claim(const MysqlAnswer& answer, Facts& into) const {
-  const auto& said = answer.state;
-  const auto view = said.group ? view_of_group(*said.group, said.origin()) : MysqlGroupView();
-  const bool leads = said.group ? view.primary == said.origin() : said.is_writable();
+  const auto& server = answer.state;
+  const auto view = server.group ? view_of_group(*server.group, server.origin()) : MysqlGroupView();
+  const bool leads = server.group ? view.primary == server.origin() : server.is_writable();
   auto& claim = into.claims.emplace_back();
   claim.member = answer.member;
-  claim.asked = answer.asked;
+  claim.asked = answer.times;
   claim.claim = leads ? Claim::leader : Claim::not_leader;
-  claim.tenure.token = said.identity();
-  claim.names_leader = leads || said.group;
+  claim.tenure.token = server.identity();
+  claim.names_leader = leads || server.group;
   claim.votes = view.reached > 0;
   if (claim.votes)
     into.memberships.push_back({.member = answer.member,
-                                .asked = answer.asked,
+                                .asked = answer.times,
                                 .lineage = {},
                                 .voters = view.size,
                                 .heard_from = view.reached});
   claim.hears_leader = !leads && !view.primary.empty();
   if (!claim.hears_leader) return;
   const auto primary =
-      std::ranges::find_if(origins_, [&](const auto& one) { return one.second == view.primary; });
+      std::ranges::find_if(origins_, [&](const auto& one) { return one.second->value == view.primary; });
   claim.follows = primary != origins_.end() ? primary->first : view.primary_address;
 }
 

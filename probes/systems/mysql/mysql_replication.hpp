@@ -1,6 +1,5 @@
 #pragma once
-#include <map>
-#include "probes/systems/mysql/mysql_said.hpp"
+#include "probes/systems/mysql/mysql_state.hpp"
 
 namespace qw::probes {
 
@@ -11,17 +10,21 @@ extern const MetricFamily kMysqlWritable, kMysqlSemiSync;
 class MysqlReplication {
  public:
   /// `never_primary`: the members that the configuration marks so.
-  explicit MysqlReplication(std::vector<std::string> never_primary = {})
-      : never_primary_(std::move(never_primary)) {}
+  MysqlReplication(const std::vector<std::string>& members, std::vector<std::string> never_primary,
+                   const ProbeMemory& memory = {})
+      : never_primary_(std::move(never_primary)), origins_(memory.keep_each<Origin>(members)) {}
 
   void add(std::span<const MysqlAnswer> answers, Facts& into);
-  void inherit(const MysqlReplication& before, const std::vector<std::string>& members);
 
  private:
+  struct Origin {
+    std::string value;
+  };
+
   void add_elected_claim(const MysqlAnswer& answer, Facts& into) const;
 
   std::vector<std::string> never_primary_;
-  std::map<std::string, std::string> origins_;  ///< by member; a group names its primary by server_uuid
+  ProbeMemory::ByMember<Origin> origins_;  ///< a group names its primary by server_uuid
 };
 
 }  // namespace qw::probes

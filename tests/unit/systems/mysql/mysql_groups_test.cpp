@@ -15,31 +15,32 @@ class MysqlGroups : public ::testing::Test {
                                   {"wsrep_cluster_status", status},
                                   {"wsrep_cluster_size", size}}}};
   }
-  MysqlSaid& plain_server(const std::string& name) {
-    auto& said = servers_[name] = {.values = {{{"wsrep_provider", "none"}, {"com_insert", "7"}}}};
-    said.channels.emplace();
-    return said;
+  MysqlState& plain_server(const std::string& name) {
+    auto& server = servers_[name] = {.values = {{{"wsrep_provider", "none"}, {"com_insert", "7"}}}};
+    server.channels.emplace();
+    return server;
   }
   /// The first member of a multi-primary group of three.
   void group_member(const std::string& state_of_others) {
-    auto& said = servers_["a"] = {.values = {{{"server_uuid", "a"}, {"group_replication_group_name", "g"}}}};
-    said.group.emplace().push_back({{{"member_id", "a"}, {"member_state", "ONLINE"}}});
+    auto& server =
+        servers_["a"] = {.values = {{{"server_uuid", "a"}, {"group_replication_group_name", "g"}}}};
+    server.group.emplace().push_back({{{"member_id", "a"}, {"member_state", "ONLINE"}}});
     for (const auto* id : {"b", "c"})
-      said.group->push_back({{{"member_id", id}, {"member_state", state_of_others}}});
+      server.group->push_back({{{"member_id", id}, {"member_state", state_of_others}}});
   }
   /// Three members are configured. Probe rounds are 5 s apart.
   void rounds(int count) {
     for (int i = 0; i < count; ++i) {
       std::vector<MysqlAnswer> answers;
       answers.reserve(servers_.size());
-      for (const auto& [name, said] : servers_) answers.push_back({name, seen_.asked(), said});
+      for (const auto& [name, server] : servers_) answers.push_back({name, seen_.asked(), server});
       Facts facts;
       add_mysql_groups(answers, 3, facts);
       seen_.round(facts);
     }
   }
 
-  std::map<std::string, MysqlSaid> servers_;
+  std::map<std::string, MysqlState> servers_;
   Judged seen_;
 };
 

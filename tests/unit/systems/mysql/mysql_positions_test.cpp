@@ -13,7 +13,7 @@ class MysqlPositions : public MysqlServers {
     add_without_gtids("a", 5);
     add_replica_without_gtids("b", "a");
     servers_["a"].log_position = channel("b").log_position = at(1, 500);
-    look();
+    poll();
   }
   void add_replica_without_gtids(const std::string& name, const std::string& source) {
     add(name, false, "", source).gtids.reset();
@@ -21,10 +21,10 @@ class MysqlPositions : public MysqlServers {
   }
   /// A member of a single-primary group whose primary is a.
   void add_group_member(const std::string& name, bool writable) {
-    auto& said = add(name, writable, "group:1-9", "site");
-    said.values.values.insert(
+    auto& server = add(name, writable, "group:1-9", "site");
+    server.values.values.insert(
         {{"group_replication_group_name", "group"}, {"group_replication_single_primary_mode", "ON"}});
-    auto& rows = said.group.emplace();
+    auto& rows = server.group.emplace();
     for (const std::string id : {"a", "b"})
       rows.push_back({{{"member_id", id},
                        {"member_state", "ONLINE"},
@@ -50,11 +50,11 @@ TEST_F(MysqlPositions, WithoutGtidsTheLagOfAStoppedApplierGrows) {
   channel("b").applies = false;
   channel("b").behind.reset();
   servers_["a"].log_position = at(1, 900);
-  look(130);
+  poll(130);
   EXPECT_GT(lag("b"), 600);
   EXPECT_EQ(seen_("replication_lag_bytes", "member", "b"), 400);
   servers_["a"].log_position = at(2, 158);
-  look(1);
+  poll(1);
   EXPECT_GT(lag("b"), 600);
   EXPECT_FALSE(seen_("replication_lag_bytes"));
 }
@@ -62,11 +62,11 @@ TEST_F(MysqlPositions, WithoutGtidsTheLagOfAStoppedApplierGrows) {
 TEST_F(MysqlPositions, WithoutGtidsThePositionOverridesTheReportedLag) {
   pair_without_gtids();
   channel("b").behind = 2880h;
-  look();
+  poll();
   EXPECT_EQ(lag("b"), 0);
   channel("b").behind = 0s;
   servers_["a"].log_position = at(1, 900);
-  look(10);
+  poll(10);
   EXPECT_GE(lag("b"), 45);
 }
 
@@ -74,7 +74,7 @@ TEST_F(MysqlPositions, LagFromBeforeTheFirstProbeIsTakenFromTheReplica) {
   add("a", true, "a:1-900");
   add("b", false, "a:1-9", "a");
   channel("b").behind = 1h;
-  look(1);
+  poll(1);
   EXPECT_EQ(lag("b"), 3600);
   EXPECT_EQ(seen_("replication_lag_is_lower_bound"), 1);
 }
@@ -82,10 +82,10 @@ TEST_F(MysqlPositions, LagFromBeforeTheFirstProbeIsTakenFromTheReplica) {
 TEST_F(MysqlPositions, WithoutGtidsADetachedServerAndItsReplicaFallBehind) {
   pair_without_gtids();
   add_replica_without_gtids("c", "b");
-  look();
+  poll();
   EXPECT_EQ(lag("c"), 0);
   servers_["b"].channels->clear();
-  look(10);
+  poll(10);
   EXPECT_EQ(link("b"), 0);
   EXPECT_EQ(lag("b"), 50);
   EXPECT_EQ(link("c"), 1);
@@ -95,9 +95,9 @@ TEST_F(MysqlPositions, WithoutGtidsADetachedServerAndItsReplicaFallBehind) {
 TEST_F(MysqlPositions, WithoutGtidsADeadPrimaryMakesNoLag) {
   pair_without_gtids();
   servers_.erase("a");
-  silent_ = {"a"};
+  timed_out_ = {"a"};
   channel("b").receives = false;
-  look(10);
+  poll(10);
   EXPECT_FALSE(lag("b"));
   EXPECT_EQ(seen_("replication_furthest_ahead", "member", "b"), 1);
 }
@@ -107,15 +107,15 @@ TEST_F(MysqlPositions, GtidsThatAReplicaWasSeededWithoutAreNoLag) {
   add("b", false, "a:501-510", "a");
   add("c", false, "a:501-510", "b");
   channel("b").log_position = at(1, 500);
-  look(1);
+  poll(1);
   EXPECT_EQ(entries("b"), 70) << "so far only the hole is known to be no lag";
-  look(1);
+  poll(1);
   EXPECT_EQ(entries("b"), 0);
   EXPECT_EQ(entries("c"), 0);
   EXPECT_EQ(lag("b"), 0);
   EXPECT_EQ(seen_("mysql_missing_transactions", "member", "b"), 570);
   add("a", true, "a:1-513,old:1-70").log_position = at(1, 800);
-  look(10);
+  poll(10);
   EXPECT_EQ(entries("b"), 3);
   EXPECT_NEAR(lag("b").value(), 50 - 5.0 / 3, 0.01);  // since the first of three writes in a round of 5 s
   EXPECT_EQ(seen_("mysql_missing_transactions", "member", "b"), 570);
@@ -127,7 +127,7 @@ TEST_F(MysqlPositions, AChannelFromAnotherClusterDoesNotAffectTheLink) {
   channel("b").name = "crm";
   channel("b").applies = false;
   servers_["b"].channels->push_back({"a.internal:3306", "a", true, true});
-  look();
+  poll();
   EXPECT_EQ(link("b"), 1);
   EXPECT_EQ(lag("b"), 0);
   EXPECT_EQ(errant("b"), 0);
@@ -135,7 +135,7 @@ TEST_F(MysqlPositions, AChannelFromAnotherClusterDoesNotAffectTheLink) {
   EXPECT_EQ(seen_("mysql_channel_up", "name", "crm"), 0);
   EXPECT_EQ(seen_("mysql_replication_stopped", "member", "b"), 1);
   servers_["b"].channels->back().applies = false;
-  look();
+  poll();
   EXPECT_EQ(link("b"), 0);
 }
 
@@ -144,7 +144,7 @@ TEST_F(MysqlPositions, TwoSourcesInOneMariadbDomainAreNotComparedByGtid) {
   add("3", false, "", "1").gtids = wire::parse_mariadb_gtids("", "0-2-7").value();
   channel("3").behind = 0s;
   servers_["3"].channels->push_back({"crm:3306", "2", true, true});
-  look(10);
+  poll(10);
   EXPECT_EQ(lag("3"), 0);
   EXPECT_FALSE(entries("3"));
 }
@@ -152,37 +152,52 @@ TEST_F(MysqlPositions, TwoSourcesInOneMariadbDomainAreNotComparedByGtid) {
 TEST_F(MysqlPositions, OnlyThePrimaryOfAStandbyGroupNeedsTheChannel) {
   for (const auto* name : {"a", "b"}) add_group_member(name, false);
   channel("a").behind = 7s;
-  look();
+  poll();
   EXPECT_EQ(link("a"), 1);
   EXPECT_EQ(lag("a"), 7);
   EXPECT_FALSE(link("b"));
   channel("a").applies = false;
-  look(10);
+  poll(10);
   EXPECT_EQ(link("a"), 0);
   EXPECT_EQ(lag("a"), 57);
+}
+
+TEST_F(MysqlPositions, TheUuidOfAGroupsPrimaryIsKeptUntilThePrimaryLeaves) {
+  for (const auto* name : {"a", "b"}) add_group_member(name, false);
+  auto& primary = servers_["b"].group.value().at(0).values;
+  primary["member_host"] = "a.internal";
+  primary["member_port"] = "3306";
+  poll(1);
+  servers_.erase("a");
+  timed_out_ = {"a"};
+  poll(1);
+  EXPECT_EQ(seen_.last().facts->claims.at(0).follows, "a");
+  timed_out_.clear();
+  poll(1);
+  EXPECT_EQ(seen_.last().facts->claims.at(0).follows, "a.internal:3306");
 }
 
 TEST_F(MysqlPositions, AWritableGroupReportsItsChannelUnlessItWasSwitchedOff) {
   add_group_member("a", true);
   channel("a").applies = false;
-  look();
+  poll();
   EXPECT_EQ(link("a"), 0);
   channel("a").receives = false;
-  look();
+  poll();
   EXPECT_FALSE(link("a"));
 }
 
 TEST_F(MysqlPositions, TransactionsOfAThirdServerAreErrantIfThePrimaryDoesNotCatchUp) {
   add("a", true, "a:1-9,old:1-5");
   add("b", false, "a:1-9,old:1-5", "a");
-  look();
+  poll();
   write("b", "a:1-11,old:1-8");
-  look(1);
+  poll(1);
   EXPECT_EQ(errant("b"), 0);
-  look(1);
+  poll(1);
   EXPECT_EQ(errant("b"), 3);
   write("a", "a:1-11,old:1-8");
-  look(1);
+  poll(1);
   EXPECT_EQ(errant("b"), 0);
 }
 

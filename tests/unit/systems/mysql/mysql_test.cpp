@@ -14,12 +14,13 @@ signals::Transactions set_of(const Result<wire::Gtids>& gtids) {
 
 TEST_F(MysqlServers, ReadersOfAuroraDoNotLead) {
   for (const std::string name : {"a", "b", "c"}) {
-    auto& said = add(name, true);
-    said.values.values.insert({{"aurora_server_id", name}, {"innodb_read_only", name == "a" ? "OFF" : "ON"}});
-    said.gtids.reset();
-    said.aurora_lag = 250ms;
+    auto& server = add(name, true);
+    server.values.values.insert(
+        {{"aurora_server_id", name}, {"innodb_read_only", name == "a" ? "OFF" : "ON"}});
+    server.gtids.reset();
+    server.aurora_lag = 250ms;
   }
-  look();
+  poll();
   EXPECT_EQ(seen_("leaders"), 1);
   EXPECT_EQ(seen_("replication_lag_seconds", "member", "b"), 0.25);
 }
@@ -31,7 +32,7 @@ TEST_F(MysqlServers, GaleraWithAnArbitratorHasNoLeaderAndOnePart) {
                                {"wsrep_ready", "ON"},
                                {"wsrep_cluster_status", "Primary"},
                                {"wsrep_cluster_size", "3"}});
-  look();
+  poll();
   EXPECT_FALSE(seen_("leaders"));
   EXPECT_EQ(seen_("mysql_primary_components"), 1);
   EXPECT_EQ(seen_("mysql_group_size", "member", "a"), 3);
@@ -40,20 +41,20 @@ TEST_F(MysqlServers, GaleraWithAnArbitratorHasNoLeaderAndOnePart) {
 TEST_F(MysqlServers, AWritableReplicaLeadsOnlyOnceItWritesApart) {
   add("a", true);
   add("b", true, "a:1-9,b:1", "a");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain_diverged_transactions", "member", "b"), 1);
   channel("b").receives = false;
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain"), 0);
   servers_["b"].gtids = wire::parse_mysql_gtids("a:1-9,b:1-2").value();
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
 TEST_F(MysqlServers, TheLastGaleraNodeReportsThatThereIsNoMajority) {
   add("a", true).values.values.insert({{"wsrep_on", "ON"}, {"wsrep_cluster_status", "non-Primary"}});
   unreachable_ = 2;
-  look();
+  poll();
   EXPECT_EQ(seen_("mysql_primary_components"), 0);
 }
 
@@ -61,10 +62,10 @@ TEST_F(MysqlServers, TransactionsFromBeforeTheFirstProbeMakeNoSecondPrimary) {
   add("a", true);
   add("b", true, "a:1-9,b:1", "a");
   channel("b").applies = false;
-  look();
+  poll();
   EXPECT_EQ(seen_("leaders"), 1);
   servers_["b"].gtids = wire::parse_mysql_gtids("a:1-9,b:1-2").value();
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
@@ -73,35 +74,35 @@ TEST_F(MysqlServers, ABrokenReplicaWithOldTransactionsIsASecondPrimaryOnlyOnceIt
   add("b", true, "a:1-9,b:1-3", "a");
   channel("b").receives = false;
   channel("b").connecting = true;
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 0);
   EXPECT_EQ(seen_("split_brain_diverged_transactions", "member", "b"), 3);
   write("b", "a:1-9,b:1-4");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
 TEST_F(MysqlServers, ADetachedReplicaIsASecondPrimaryOnlyOnceItWrites) {
   add("a", true);
   add("b", true, "a:1-9", "a");
-  look();
+  poll();
   add("b", true);
-  look();
+  poll();
   EXPECT_EQ(seen_("leaders"), 1);
   EXPECT_EQ(seen_("replication_link_up", "member", "b"), 0);
   add("b", true, "a:1-9,b:1");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
 TEST_F(MysqlServers, ADetachedReplicaTakesOverFromAPrimaryThatIsGone) {
   add("a", true);
   add("b", true, "a:1-9", "a");
-  look();
+  poll();
   servers_.erase("a");
-  silent_ = {"a"};
+  timed_out_ = {"a"};
   add("b", true);
-  look(4);
+  poll(4);
   EXPECT_EQ(seen_("leader_claim", "member", "b"), 1);
 }
 
@@ -110,20 +111,20 @@ TEST_F(MysqlServers, AReportingReplicaMayWriteWhileABackupStopsItsApplier) {
   for (int own = 1; own < 6; ++own) {
     add("b", true, "a:1-9,b:1-" + std::to_string(own), "a");
     channel("b").applies = own < 3;
-    look(1);
+    poll(1);
     EXPECT_EQ(seen_("leaders"), 1);
   }
   channel("b").receives = false;
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
 TEST_F(MysqlServers, AReplicaThatHasNotNoticedTheCutIsASecondWriter) {
   add("a", true, "a:1-12");
   add("b", false, "a:1-9", "a");
-  look();
+  poll();
   add("b", true, "a:1-9,b:1-3", "a");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
@@ -131,7 +132,7 @@ TEST_F(MysqlServers, AReplicaThatWasMadeWritableAndStillReceivesIsNoSecondWriter
   for (int i = 1; i < 9; ++i) {
     add("a", true, "a:1-2" + std::to_string(i));
     add("b", i > 1, "a:1-1" + std::to_string(i) + ",b:1-" + std::to_string(i), "a");
-    look(1);
+    poll(1);
     EXPECT_EQ(seen_("leaders"), 1);
   }
 }
@@ -141,13 +142,13 @@ TEST_F(MysqlServers, ChainsRingsAndNewServersAreNoSplitBrain) {
   add("b", false, "a:1-9,old:1-5", "a");
   add("c", false, "a:1-7,old:1-5", "b");
   add("new", true, "");
-  look();
+  poll();
   EXPECT_EQ(seen_("leaders"), 1);
   EXPECT_EQ(seen_("leader_views"), 1);
   EXPECT_EQ(seen_("split_brain_diverged_transactions"), 0);
   EXPECT_EQ(seen_("replication_lag_entries", "member", "c"), 2);
   add("b", true, "a:1-9,b:1", "a");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain").value_or(0), 0);
 }
 
@@ -155,7 +156,7 @@ TEST_F(MysqlServers, APromotionByStopReplicaAloneIsSeen) {
   add("b", true, "a:1-9", "a");
   add("c", false, "a:1-9", "b");
   channel("b").receives = channel("b").applies = false;
-  look();
+  poll();
   EXPECT_EQ(seen_("leader_claim", "member", "b"), 1);
   EXPECT_EQ(seen_("mysql_replication_stopped"), 0);
 }
@@ -164,14 +165,14 @@ TEST_F(MysqlServers, ADelayIsNoLagAndAReplicaThatConnectsIsNotCurrent) {
   add("a", true);
   add("b", false, "a:1-9", "a");
   add("c", false, "a:1-9", "a");
-  look(1);
+  poll(1);
   channel("b").delay = 1h;
   channel("c") = read_mysql_channel({{{"source_uuid", "a"},
                                       {"replica_io_running", "Connecting"},
                                       {"replica_sql_running", "Yes"},
                                       {"seconds_behind_source", "0"}}});
   add("a", true, "a:1-20");
-  look(20);
+  poll(20);
   EXPECT_EQ(seen_("replication_lag_seconds", "member", "b"), 0);
   EXPECT_EQ(seen_("replication_lag_seconds", "member", "c"), 100);
   EXPECT_EQ(seen_("replication_link_up", "member", "c"), 0);
@@ -182,7 +183,7 @@ TEST_F(MysqlServers, WithoutRightsAndGtidsNothingIsMadeUp) {
     add(name, true).channels.reset();
     servers_[name].gtids.reset();
   }
-  look();
+  poll();
   EXPECT_FALSE(seen_("leaders"));
   EXPECT_FALSE(seen_("replication_lag_seconds"));
 }
@@ -190,24 +191,24 @@ TEST_F(MysqlServers, WithoutRightsAndGtidsNothingIsMadeUp) {
 TEST_F(MysqlServers, AReplicaThatIsDetachedAtTheFirstProbeIsASecondPrimaryOnlyOnceItWrites) {
   add("a", true, "a:1-9,z:1-3");
   add("0", true, "a:1-7,z:1-3,0:1");
-  look();
+  poll();
   EXPECT_EQ(seen_("leaders"), 1);
   EXPECT_EQ(seen_("leader_claim", "member", "a"), 1);
   EXPECT_EQ(seen_("replication_link_up", "member", "0"), 0);
   write("a", "a:1-10,z:1-3");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 0);
   write("0", "a:1-7,z:1-3,0:1-2");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
 TEST_F(MysqlServers, AWrongGuessAtTheFirstProbeIsCorrectedWithoutASplitBrain) {
   add("former", true, "former:1-900");
   add("primary", true, "former:1-900,primary:1-5");
-  look();
+  poll();
   write("primary", "former:1-900,primary:1-6");
-  look();
+  poll();
   EXPECT_EQ(seen_("leader_claim", "member", "primary"), 1);
   EXPECT_EQ(seen_("leader_claim", "member", "former"), 0);
   EXPECT_EQ(seen_("split_brain_overlaps_total", "kind", "unfenced"), 0);
@@ -216,25 +217,25 @@ TEST_F(MysqlServers, AWrongGuessAtTheFirstProbeIsCorrectedWithoutASplitBrain) {
 TEST_F(MysqlServers, AReplicaThatIsMadeWritableForARestoreIsNoSecondPrimaryUntilItIsFollowed) {
   add("a", true);
   add("b", false, "a:1-9", "a");
-  look();
+  poll();
   add("b", true);
-  look(4);
+  poll(4);
   EXPECT_EQ(seen_("leaders"), 1);
   add("c", false, "a:1-9", "b");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
 TEST_F(MysqlServers, WithoutGtidsADetachedReplicaIsASecondPrimaryOnlyOnceItWrites) {
   add_without_gtids("a", 50);
   add_without_gtids("b", 40, "a");
-  look(1);
+  poll(1);
   add_without_gtids("b", 50);  // it applied more before it was detached
-  look();
+  poll();
   EXPECT_EQ(seen_("leaders"), 1);
   EXPECT_EQ(seen_("replication_link_up", "member", "b"), 0);
   set("b", "binlog_cache_use", 51);
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
@@ -244,19 +245,19 @@ TEST_F(MysqlServers, WithoutGtidsWorkingOffTheRelayLogIsNoWrite) {
     add_without_gtids("b", logged, "a");
     channel("b").receives = logged == 10;
     channel("b").behind = 30s;
-    look(1);
+    poll(1);
     EXPECT_EQ(seen_("leaders"), 1);
   }
 }
 
 TEST_F(MysqlServers, AMemberThatIsNeverPrimaryMayWrite) {
-  replication_ = MysqlReplication({"b"});
+  never_primary_ = {"b"};
   add("a", true);
   add("b", true, "a:1-9,b:1", "a");
-  look();
+  poll();
   channel("b").receives = channel("b").applies = false;
   write("b", "a:1-9,b:1-5");
-  look();
+  poll();
   EXPECT_EQ(seen_("leaders"), 1);
   EXPECT_FALSE(seen_("split_brain_diverged_transactions", "member", "b"));
   EXPECT_EQ(seen_("replication_link_up", "member", "b"), 0);
@@ -265,20 +266,20 @@ TEST_F(MysqlServers, AMemberThatIsNeverPrimaryMayWrite) {
 TEST_F(MysqlServers, ADualPrimaryPairIsSplitOnceBothWriteAndNeitherReceives) {
   add("a", true, "a:1-9,b:1-2", "b");
   add("b", true, "a:1-9,b:1-2", "a");
-  look();
+  poll();
   EXPECT_FALSE(seen_("leaders"));
   channel("a").receives = channel("b").receives = false;
   write("a", "a:1-12,b:1-2");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain").value_or(0), 0);
   write("b", "a:1-9,b:1-4");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
   EXPECT_EQ(seen_("split_brain_diverged_transactions", "member", "a"), 3);
   EXPECT_EQ(seen_("split_brain_diverged_transactions", "member", "b"), 2);
   add("a", true, "a:1-12,b:1-4", "b");
   add("b", true, "a:1-12,b:1-4", "a");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced").value_or(0), 0);
   EXPECT_FALSE(seen_("leader_absent_seconds"));
 }
@@ -286,17 +287,17 @@ TEST_F(MysqlServers, ADualPrimaryPairIsSplitOnceBothWriteAndNeitherReceives) {
 TEST_F(MysqlServers, APrimaryMayAlsoReplicateFromOutsideTheTarget) {
   add("a", true, "a:1-9,x:1-5", "x");
   add("b", false, "a:1-9,x:1-5", "a");
-  look();
+  poll();
   write("a", "a:1-9,x:1-6");
-  look();
+  poll();
   EXPECT_EQ(seen_("leader_claim", "member", "a"), 0) << "so far it only relays";
   write("a", "a:1-10,x:1-6");
-  look();
+  poll();
   EXPECT_EQ(seen_("leader_claim", "member", "a"), 1);
   EXPECT_EQ(seen_("replication_lag_entries", "member", "b"), 2);
   channel("a").applies = false;
   add("b", true, "a:1-9,x:1-5,b:1");
-  look();
+  poll();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
   EXPECT_EQ(seen_("replication_link_up", "member", "a"), 0);
 }
@@ -304,9 +305,9 @@ TEST_F(MysqlServers, APrimaryMayAlsoReplicateFromOutsideTheTarget) {
 TEST_F(MysqlServers, APrimaryWithALeftoverChannelLeadsOnceItWrites) {
   add("b", true, "a:1-9,b:1", "a");
   channel("b").receives = channel("b").applies = false;
-  look();
+  poll();
   write("b", "a:1-9,b:1-2");
-  look();
+  poll();
   EXPECT_EQ(seen_("leader_claim", "member", "b"), 1);
   EXPECT_FALSE(seen_("replication_link_up"));
 }
@@ -315,13 +316,13 @@ TEST_F(MysqlServers, TheFurthestReplicaIsKnownBeyondTheLastAnswerOfThePrimary) {
   add("a", true);
   add("b", false, "a:1-9", "a");
   add("c", false, "a:1-9", "a");
-  look();
+  poll();
   servers_.erase("a");
-  silent_ = {"a"};
+  timed_out_ = {"a"};
   write("b", "a:1-11");
   write("c", "a:1-12");
   channel("b").receives = channel("c").receives = false;
-  look();
+  poll();
   EXPECT_EQ(seen_("replication_furthest_ahead", "member", "b"), 0);
   EXPECT_EQ(seen_("replication_furthest_ahead", "member", "c"), 1);
   EXPECT_FALSE(seen_("replication_lag_seconds"));
@@ -333,15 +334,15 @@ TEST_F(MysqlServers, SemiSynchronousCommitsHangOnlyIfNoneIsAcknowledged) {
     set("a", std::string("rpl_semi_sync_source_") + variable, 1);
   for (int acknowledged = 0; acknowledged < 3; ++acknowledged) {
     set("a", "rpl_semi_sync_source_yes_tx", acknowledged);
-    look(1);
+    poll(1);
     EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
   }
-  look(1);
+  poll(1);
   EXPECT_EQ(seen_("mysql_commits_hanging"), 1);
   EXPECT_EQ(seen_("mysql_semi_sync_active"), 1);
   set("a", "rpl_semi_sync_source_wait_sessions", 0);
   set("a", "rpl_semi_sync_source_status", 0);
-  look(1);
+  poll(1);
   EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
   EXPECT_EQ(seen_("mysql_semi_sync_active"), 0);
 }
@@ -349,27 +350,27 @@ TEST_F(MysqlServers, SemiSynchronousCommitsHangOnlyIfNoneIsAcknowledged) {
 TEST_F(MysqlServers, CommitsHangIfTheBinaryLogDoesNotGrow) {
   for (int last = 10; last < 13; ++last) {
     add("a", true, "a:1-" + std::to_string(last)).committing = 2;
-    look(1);
+    poll(1);
     EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
   }
-  look(1);
+  poll(1);
   EXPECT_EQ(seen_("mysql_commits_hanging"), 2);
 }
 
 TEST_F(MysqlServers, WithoutGtidsALongReplicatedTransactionIsNoHangingCommit) {
   add_without_gtids("b", 40, "a");
   servers_["b"].committing = 1;
-  look();
+  poll();
   EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
   servers_["b"].channels.reset();
-  look();
+  poll();
   EXPECT_EQ(seen_("mysql_commits_hanging"), 0);
 }
 
 TEST_F(MysqlServers, TheVerdictsInARecordingAreReplaced) {
   add("a", true);
   add("b", true, "a:1-9", "a");
-  look();
+  poll();
   auto recorded = *seen_.last().facts;
   for (auto& claim : recorded.claims) claim.claim = Claim::leader;
   Judged again;

@@ -1,4 +1,4 @@
-#include "probes/systems/mysql/mysql_said.hpp"
+#include "probes/systems/mysql/mysql_state.hpp"
 
 #include <fmt/format.h>
 #include "daemon/base/text.hpp"
@@ -36,11 +36,11 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
           .log_position = by_position ? applied : std::nullopt};
 }
 
-std::string MysqlSaid::origin() const {
+std::string MysqlState::origin() const {
   return sanitize(values[is_mariadb() ? "server_id" : "server_uuid"]);
 }
 
-std::string MysqlSaid::identity() const {
+std::string MysqlState::identity() const {
   return fmt::format("{:016x}",
                      stable_hash(fmt::format("{} {} {} {} {} {}", origin(), values["aurora_server_id"],
                                              values["wsrep_node_name"], values["hostname"], values["port"],

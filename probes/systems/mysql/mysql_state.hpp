@@ -8,18 +8,18 @@ namespace qw::probes {
 /// One row of SHOW REPLICA STATUS.
 ReplicationChannel read_mysql_channel(const wire::SqlRow& row);
 
-/// What one server said.
-struct MysqlSaid {
+/// What one server reported in a poll.
+struct MysqlState {
   wire::SqlRow values;  ///< global variables and status, by their names in lower case
-  std::optional<wire::Gtids> gtids = std::nullopt;  ///< nothing: it keeps none
-  /// Nothing for each of these: a right is missing.
+  std::optional<wire::Gtids> gtids = std::nullopt;  ///< nothing: the server has no GTIDs
+  /// These three are absent if a privilege is missing.
   std::optional<std::vector<ReplicationChannel>> channels = std::nullopt;
   std::optional<wire::SqlRows> group = std::nullopt;
   std::optional<Nanoseconds> aurora_lag = std::nullopt;
   std::optional<std::uint64_t> committing =
       std::nullopt;  ///< transactions that have a GTID but are not committed
   std::optional<std::uint64_t> log_position = std::nullopt;  ///< the end of its binary log
-  Facts besides = {};                                        ///< its round trip, its clock and warnings
+  Facts other_facts = {};                                    ///< its round trip, its clock and warnings
 
   bool is_on(std::string_view name) const {
     return !values[name].empty() && values[name] != "OFF" && values[name] != "0";
@@ -37,11 +37,11 @@ struct MysqlSaid {
     return channels &&
            std::ranges::any_of(*channels, [](const auto& one) { return one.log_position.has_value(); });
   }
-  /// What its transactions bear.
+  /// The server's ID in the GTIDs of its transactions.
   std::string origin() const;
-  /// What no other server has: the nodes of Galera share a server_id, and those of Aurora a server_uuid.
+  /// Unique among servers, although Galera nodes share a server_id and Aurora nodes a server_uuid.
   std::string identity() const;
 };
-using MysqlAnswer = Answer<MysqlSaid>;
+using MysqlAnswer = Answer<MysqlState>;
 
 }  // namespace qw::probes
