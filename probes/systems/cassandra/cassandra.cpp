@@ -1,6 +1,6 @@
-// Measures whether the nodes of Cassandra agree on the schema and on who lives, and how old reads at ONE are.
-// Asks every node itself for its own tables (permissions: kCassandra.asks). Only `staleness` writes.
-// Cannot see whether data differs between replicas, but for its own row.
+// Measures whether Cassandra nodes agree on the schema and on which nodes are up, and how stale reads at ONE
+// are. Queries each node's local tables (permissions: kCassandra.asks). Only `staleness` writes. Cannot see
+// whether data differs between replicas, except for its own row.
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
@@ -22,30 +22,27 @@ struct CassandraOptions {
   std::string clock_profile = "cassandra";
 };
 
-class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
+class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> {
  public:
-  Cassandra(const Clock& clock, std::deque<CassandraConnection> members, const CassandraOptions& options)
-      : MemberProbe(clock, std::move(members)),
+  Cassandra(const ProbeContext& context, std::deque<CassandraConnection> members,
+            const CassandraOptions& options)
+      : MemberProbe(context.clock, std::move(members)),
         clock_profile_(options.clock_profile),
         same_(options.access),
-        staleness_(options.table) {}
-
-  void inherit(Probe& before) override {
-    if (auto* const other = dynamic_cast<Cassandra*>(&before)) staleness_ = other->staleness_;
-  }
+        staleness_(context.memory.keep<CassandraStaleness>(options.table, options.table)) {}
 
  private:
-  using Said = Answer<CassandraSaid>;
+  using NodeAnswer = Answer<CassandraState>;
 
-  Task<Result<Said>> query_member(CassandraConnection& node, bool /*is_confirmation*/,
-                                  SteadyTime deadline) override {
+  Task<Result<NodeAnswer>> query_member(CassandraConnection& node, bool /*is_confirmation*/,
+                                        SteadyTime deadline) override {
     const auto local = co_await node.query(
         "SELECT host_id, schema_version, release_version FROM system.local WHERE key = 'local'", deadline);
     if (!local || !local->rows) co_return std::unexpected(local ? local->rows.error() : local.error());
     if (local->rows->empty()) co_return fail(ErrorKind::protocol, "system.local is empty");
-    Said answer{node.name(), local->asked, {local->rows->front()}};
-    auto& said = answer.state;
-    if (said.local["release_version"].starts_with("3."))
+    NodeAnswer answer{node.name(), local->asked, {local->rows->front()}};
+    auto& state = answer.state;
+    if (state.local["release_version"].starts_with("3."))
       co_return fail(ErrorKind::rejected,
                      "the node reports version 3: Cassandra 3 and managed services such as Amazon Keyspaces "
                      "are not supported because they do not expose each node's view of the cluster");
@@ -56,44 +53,44 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
         deadline);
     if (!gossip) co_return std::unexpected(gossip.error());
     if (peers->rows && gossip->rows) {
-      said.peers = *peers->rows;
-      said.gossip = std::move(*gossip->rows);
+      state.peers = *peers->rows;
+      state.gossip = std::move(*gossip->rows);
     } else {
       const auto reason = cql_gap_reason(peers->rows ? gossip->rows.error() : peers->rows.error());
       const std::string text =
           "cannot read which peers this node considers down: this requires Cassandra 4.1 and GRANT SELECT ON "
           "system_views.gossip_info";
       // Older versions have no such table, and nothing can be configured about that.
-      said.besides.warnings.push_back(reason == GapReason::missing
-                                          ? hint(text, node.name())
-                                          : gap(GapPart::membership, reason, text, node.name()));
+      state.other_facts.warnings.push_back(reason == GapReason::missing
+                                               ? hint(text, node.name())
+                                               : gap(GapPart::membership, reason, text, node.name()));
     }
     const auto time = co_await node.query(
         "SELECT currentTimestamp() AS millis FROM system.local WHERE key = 'local'", deadline);
     if (time && time->rows && !time->rows->empty())
       time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
-                       std::chrono::milliseconds(1), said.besides);
-    if (const auto one = balancers_.observe(node, std::string(said.local["host_id"])); !one)
+                       std::chrono::milliseconds(1), state.other_facts);
+    if (const auto one = balancers_.observe(node, std::string(state.local["host_id"])); !one)
       co_return std::unexpected(one.error());
     co_return answer;
   }
 
-  Facts read(std::span<const Said> answers) override {
+  Facts read(std::span<const NodeAnswer> answers) override {
     Facts facts;
     facts.traits.clock_profile = clock_profile_;
     for (const auto& answer : answers) {
       same_.observe(answer.member, answer.state.local["host_id"]);
-      facts.append(Facts(answer.state.besides));
+      facts.append(Facts(answer.state.other_facts));
     }
     add_cassandra_ring(answers, facts);
     return facts;
   }
 
-  bool queries_cluster() const override { return staleness_.is_on(); }
-  Task<void> query_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
+  bool queries_cluster() const override { return staleness_->is_on(); }
+  Task<void> query_cluster(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
     std::vector<CassandraConnection*> nodes;
     for (const auto& answer : answers) nodes.push_back(&client_of(answer));
-    return staleness_.ask(std::move(nodes), into, half_way(deadline), deadline);
+    return staleness_->poll(std::move(nodes), into, half_way(deadline), deadline);
   }
 
   void finish(Facts& facts, bool /*is_confirmation*/) override { same_.join(facts); }
@@ -101,7 +98,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraSaid> {
   std::string clock_profile_;
   SameServer same_;
   Balancers balancers_;
-  CassandraStaleness staleness_;
+  std::shared_ptr<CassandraStaleness> staleness_;
 };
 
 ProbeMaker read_cassandra(config::Fields& fields) {
@@ -129,7 +126,7 @@ ProbeMaker read_cassandra(config::Fields& fields) {
     std::deque<CassandraConnection> members;
     for (const auto& address : options.access.members)
       members.emplace_back(context, address, *tls, options.login);
-    return std::make_unique<Cassandra>(context.clock, std::move(members), options);
+    return std::make_unique<Cassandra>(context, std::move(members), options);
   };
   return with_certificates(options.access.tls, make);
 }

@@ -21,12 +21,6 @@ Task<Result<CqlReply>> exchange_frames(net::Stream& stream, Secret frame, const 
   co_return CqlReply{head->opcode, wire::cql::read_body(*head, *body, password)};
 }
 
-/// A node also reports "bad credentials" (0x0100) when too few replicas of system_auth are available.
-bool is_wrong_cql_login(const Error& error) {
-  return error.message().ends_with("(0x0100)") &&
-         !error.message().contains("Unable to perform authentication");
-}
-
 }  // namespace
 
 CassandraConnection::CassandraConnection(const ProbeContext& context, net::HostPort to,
@@ -43,21 +37,22 @@ Task<Result<std::unique_ptr<net::Stream>>> CassandraConnection::open(SteadyTime 
   auto reply = co_await exchange_frames(**stream, Secret(wire::cql::write_startup()), password, deadline);
   if (reply && reply->opcode == wire::cql::Opcode::authenticate) {
     if (login_.username.empty())
-      co_return fail(ErrorKind::rejected,
-                     "the node requires authentication: set 'username' and 'password_file'");
+      co_return fail_at(
+          ErrorStep::login,
+          Error(ErrorKind::rejected, "the node requires authentication: set 'username' and 'password_file'"));
     reply = co_await exchange_frames(
         **stream, Secret(wire::cql::write_login(login_.username, password.reveal())), password, deadline);
   }
   if (!reply || !reply->rows) {
-    const auto& error = reply ? reply->rows.error() : reply.error();
-    is_wrong_cql_login(error) ? connector_.login_rejected(error) : connector_.failed(error);
+    const auto error = (reply ? reply->rows.error() : reply.error()).at(ErrorStep::login);
+    error.code() == wire::cql::kBadCredentials ? connector_.login_rejected(error) : connector_.failed(error);
     co_return std::unexpected(error);
   }
   connector_.succeeded();
   co_return stream;
 }
 
-/// The stream is put back only after a whole answer.
+/// The stream is put back only after a complete reply.
 Task<Result<SqlAnswer>> CassandraConnection::query(std::string statement, SteadyTime deadline,
                                                    wire::cql::Consistency consistency) {
   Result<std::unique_ptr<net::Stream>> stream = std::exchange(stream_, nullptr);

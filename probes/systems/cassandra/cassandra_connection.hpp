@@ -7,7 +7,7 @@
 
 namespace qw::probes {
 
-/// One kept connection to one node. A driver would spread statements over all nodes (truth rule 2).
+/// One persistent connection to one node. A driver would spread statements over all nodes (truth rule 2).
 class CassandraConnection {
  public:
   CassandraConnection(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls,

@@ -1,18 +1,13 @@
 #pragma once
 #include "daemon/model/warnings.hpp"
+#include "probes/systems/cassandra/wire/cql.hpp"
 
 namespace qw::probes {
 
-/// The reason for a gap that a refused statement leaves, by the CQL error code that ends the message.
+/// The reason for the gap that a refused statement leaves.
 inline GapReason cql_gap_reason(const Error& refusal) {
-  if (refusal.message().ends_with("(0x2100)")) return GapReason::permission;  // Unauthorized
-  if (refusal.message().ends_with("(0x2200)")) return GapReason::missing;     // Invalid: no such table
-  return GapReason::unavailable;
-}
-
-/// Unavailable: the coordinator considers too few replicas alive for the consistency level.
-inline bool is_cql_unavailable(const Error& refusal) {
-  return refusal.message().ends_with("(0x1000)");
+  if (refusal.code() == wire::cql::kUnauthorized) return GapReason::permission;
+  return refusal.code() == wire::cql::kInvalid ? GapReason::missing : GapReason::unavailable;
 }
 
 }  // namespace qw::probes

@@ -38,13 +38,13 @@ namespace {
 /// Cassandra's own detector takes 18 to 21 s with its default threshold.
 constexpr Nanoseconds kConvictedAfter = std::chrono::seconds(20);
 
-std::string_view release_line(const CassandraSaid& said) {
-  const auto version = said.local["release_version"];
+std::string_view release_line(const CassandraState& state) {
+  const auto version = state.local["release_version"];
   return version.substr(0, version.find('.', version.find('.') + 1));
 }
 
-/// Rows of `peers` are copies, and of dead nodes old ones: they prove nothing.
-void add_schemas(std::span<const Answer<CassandraSaid>> answers, Facts& into) {
+/// Uses each node's own schema version, because the copies in system.peers_v2 may be outdated.
+void add_schemas(std::span<const Answer<CassandraState>> answers, Facts& into) {
   std::map<std::string_view, std::map<std::string_view, std::set<std::string_view>>>
       hosts;  // by release and schema
   for (const auto& one : answers)
@@ -67,21 +67,21 @@ std::string gossip_address(std::string_view address, std::string_view port) {
   return sanitize(fmt::format("{}:{}", address, port));
 }
 
-void add_gossip_view(const Answer<CassandraSaid>& answer, Facts& into) {
-  const auto& said = answer.state;
+void add_gossip_view(const Answer<CassandraState>& answer, Facts& into) {
+  const auto& state = answer.state;
   auto& view = into.views.emplace_back(ClusterView{.member = answer.member,
-                                                   .asked = answer.asked,
+                                                   .asked = answer.times,
                                                    .source = "cassandra",
-                                                   .node = sanitize(said.local["host_id"]),
+                                                   .node = sanitize(state.local["host_id"]),
                                                    .sharded = true});
-  if (!said.gossip) return;
+  if (!state.gossip) return;
   view.lists_peers = true;
   view.heartbeat_timeout = kConvictedAfter;
   std::map<std::string, std::string> peers;  // host IDs, by address
-  for (const auto& row : said.peers)
+  for (const auto& row : state.peers)
     peers[gossip_address(row["peer"], row["peer_port"])] = sanitize(row["host_id"]);
   std::set<std::string> hosts{view.node};
-  for (const auto& row : *said.gossip) {
+  for (const auto& row : *state.gossip) {
     const auto status = row["status_with_port"];
     PeerView peer{.node = {},
                   .state = status.starts_with("shutdown") ? PeerState::dead : PeerState::unknown,
@@ -100,7 +100,7 @@ void add_gossip_view(const Answer<CassandraSaid>& answer, Facts& into) {
 
 }  // namespace
 
-void add_cassandra_ring(std::span<const Answer<CassandraSaid>> answers, Facts& into) {
+void add_cassandra_ring(std::span<const Answer<CassandraState>> answers, Facts& into) {
   if (answers.empty()) return;
   add_schemas(answers, into);
   for (const auto& one : answers) add_gossip_view(one, into);

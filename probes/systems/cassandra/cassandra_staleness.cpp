@@ -21,8 +21,8 @@ const MetricFamily kCassandraQuorumWrite{
 
 CassandraStaleness::CassandraStaleness(std::string table) : table_(std::move(table)), row_(random_name()) {}
 
-Task<void> CassandraStaleness::ask(std::vector<CassandraConnection*> nodes, Facts& into, SteadyTime half_way,
-                                   SteadyTime deadline) {
+Task<void> CassandraStaleness::poll(std::vector<CassandraConnection*> nodes, Facts& into, SteadyTime half_way,
+                                    SteadyTime deadline) {
   if (number_++ == 0) {
     // Shows a missing table or permission without writing, so that a restart does not resolve that alert.
     co_await read(*nodes.front(), into, deadline);
@@ -40,7 +40,7 @@ Task<void> CassandraStaleness::ask(std::vector<CassandraConnection*> nodes, Fact
 Task<void> CassandraStaleness::write(const std::vector<CassandraConnection*>& nodes, Facts& into,
                                      SteadyTime deadline) {
   constexpr std::size_t kMostWrites = 1024;
-  // The number is the write's time too, so that no node's clock decides which write wins.
+  // The number is also the write's timestamp, so that no node's clock decides which write wins.
   const auto statement = fmt::format(
       "INSERT INTO {0} (id, n) VALUES ('{1}', {2}) USING TTL 86400 AND TIMESTAMP {2}", table_, row_, number_);
   for (std::size_t tried = 1;; ++tried) {
@@ -56,7 +56,7 @@ Task<void> CassandraStaleness::write(const std::vector<CassandraConnection*>& no
     }
     ++failures_;
     const auto& error = written ? written->rows.error() : written.error();
-    const bool unavailable = written && is_cql_unavailable(error);
+    const bool unavailable = written && error.code() == wire::cql::kUnavailable;
     const auto view = std::ranges::find(into.views, node.name(), &ClusterView::member);
     if (view != into.views.end()) view->lacks_replicas = unavailable;
     if (unavailable && tried < nodes.size()) continue;
@@ -68,18 +68,19 @@ Task<void> CassandraStaleness::write(const std::vector<CassandraConnection*>& no
 }
 
 Task<bool> CassandraStaleness::read(CassandraConnection& node, Facts& into, SteadyTime deadline) const {
-  const auto told =
+  const auto response =
       co_await node.query(fmt::format("SELECT n FROM {} WHERE id = '{}'", table_, row_), deadline);
-  if (told && !told->rows)
-    into.warnings.push_back(gap(GapPart::staleness, cql_gap_reason(told->rows.error()),
-                                "cannot read the 'staleness' row: " + told->rows.error().message(),
+  if (response && !response->rows)
+    into.warnings.push_back(gap(GapPart::staleness, cql_gap_reason(response->rows.error()),
+                                "cannot read the 'staleness' row: " + response->rows.error().message(),
                                 node.name()));
-  if (!told || !told->rows || acknowledged_.empty()) co_return false;
-  const auto missed =
-      acknowledged_.upper_bound(told->rows->empty() ? 0 : parse_uint64(told->rows->front()["n"]).value_or(0));
+  if (!response || !response->rows || acknowledged_.empty()) co_return false;
+  const auto missed = acknowledged_.upper_bound(
+      response->rows->empty() ? 0 : parse_uint64(response->rows->front()["n"]).value_or(0));
   Readings(into)
       .of("member", node.name())
-      .add(kCassandraStale, missed == acknowledged_.end() ? 0 : seconds(told->asked.sent - missed->second));
+      .add(kCassandraStale,
+           missed == acknowledged_.end() ? 0 : seconds(response->asked.sent - missed->second));
   co_return true;
 }
 

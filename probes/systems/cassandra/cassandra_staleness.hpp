@@ -13,9 +13,9 @@ class CassandraStaleness {
   explicit CassandraStaleness(std::string table);
 
   bool is_on() const { return !table_.empty(); }
-  /// The first look only reads: `once` is not to write.
-  Task<void> ask(std::vector<CassandraConnection*> nodes, Facts& into, SteadyTime half_way,
-                 SteadyTime deadline);
+  /// The first poll only reads, so that `once` never writes.
+  Task<void> poll(std::vector<CassandraConnection*> nodes, Facts& into, SteadyTime half_way,
+                  SteadyTime deadline);
 
  private:
   Task<void> write(const std::vector<CassandraConnection*>& nodes, Facts& into, SteadyTime deadline);

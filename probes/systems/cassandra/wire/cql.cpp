@@ -97,8 +97,11 @@ Result<SqlRows> read_body(const Head& head, std::string_view body, const Secret&
   BigEndian in(body, false, kMostCells);
   for (int warnings = head.warns ? in.uint16() : 0; warnings > 0; --warnings) in.skip_text();
   if (head.opcode == Opcode::error) {
-    const auto code = in.int32();
-    return fail(ErrorKind::rejected, fmt::format("{} ({:#06x})", mask_secrets(in.text(), password), code));
+    const auto code = fmt::format("{:#06x}", in.int32());
+    const auto text = in.text();
+    const bool outage = code == kBadCredentials && text.contains("Unable to perform authentication");
+    return fail(ErrorKind::rejected, fmt::format("{} ({})", mask_secrets(text, password), code),
+                outage ? kAuthenticationUnavailable : std::string_view(code));
   }
   if (head.opcode != Opcode::result || in.int32() != kRows) return SqlRows();
   auto rows = read_rows(in);

@@ -19,7 +19,15 @@ enum class Opcode : std::uint8_t {
 };
 enum class Consistency : std::uint8_t { one = 1, quorum = 4 };
 
-/// Whole frames.
+/// Values of Error::code().
+inline constexpr std::string_view kBadCredentials = "0x0100";
+/// A node also reports "bad credentials" when too few replicas of system_auth are available.
+inline constexpr std::string_view kAuthenticationUnavailable = "0x0100-unavailable";
+inline constexpr std::string_view kUnavailable = "0x1000";  ///< too few replicas for the consistency level
+inline constexpr std::string_view kUnauthorized = "0x2100";
+inline constexpr std::string_view kInvalid = "0x2200";  ///< for example, the table does not exist
+
+/// These return complete frames.
 std::string write_startup();
 std::string write_login(std::string_view username, std::string_view password);
 std::string write_query(std::string_view statement, Consistency consistency);
@@ -33,8 +41,8 @@ struct Head {
 /// Errors: protocol; too_large beyond 1 MiB.
 Result<Head> read_head(std::string_view head);
 
-/// Numbers, uuids and addresses come as text; other columns as their bytes. No rows where the reply has none.
-/// Errors: rejected, with the server's words; protocol.
+/// Numbers, UUIDs and addresses are converted to text; other columns keep their bytes. A reply of another
+/// type has no rows. Errors: rejected, with the server's message and code; protocol.
 Result<SqlRows> read_body(const Head& head, std::string_view body, const Secret& password = {});
 
 }  // namespace qw::wire::cql

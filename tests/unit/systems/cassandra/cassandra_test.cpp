@@ -11,30 +11,30 @@ class CassandraNodes : public ::testing::Test {
     answers_.push_back(
         {name, {}, {{{{"host_id", name}, {"schema_version", schema}, {"release_version", release}}}}});
   }
-  /// As the first node knows it; no status: its gossip has forgotten it.
+  /// Adds a peer of the first node. Without a status, the peer is missing from that node's gossip state.
   void peer(const std::string& address, const std::string& host, const std::string& status, bool beats) {
     answers_.front().state.peers.push_back({{{"peer", address}, {"host_id", host}}});
     if (!status.empty())
       gossip_.push_back(
           {{{"address", address}, {"status_with_port", status}, {"heartbeat", beats ? "1" : ""}}});
   }
-  void look(int rounds = 5) {
+  void poll(int rounds = 5) {
     for (int i = 0; i < rounds; ++i) {
       for (auto& row : gossip_) row.values["heartbeat"] += row["heartbeat"].empty() ? "" : "0";
       answers_.front().state.gossip = gossip_;
-      answers_.front().asked = seen_.asked();
+      answers_.front().times = seen_.asked();
       Facts facts;
       add_cassandra_ring(answers_, facts);
       for (auto& view : facts.views) view.lacks_replicas = lacks_replicas_;
-      for (const auto& name : silent_)
+      for (const auto& name : unreachable_)
         facts.unanswered.push_back({name, seen_.asked(), Error(ErrorKind::timeout, "timed out")});
       seen_.round(facts);
     }
   }
 
-  std::vector<Answer<CassandraSaid>> answers_;
+  std::vector<Answer<CassandraState>> answers_;
   wire::SqlRows gossip_;
-  std::vector<std::string> silent_;
+  std::vector<std::string> unreachable_;
   bool lacks_replicas_ = false;
   Judged seen_;
 };
@@ -43,11 +43,11 @@ TEST_F(CassandraNodes, SchemasAreComparedWithinARelease) {
   add("a", "s", "4.1.9");
   add("b", "s", "4.1.10");
   add("c", "t");
-  look();
+  poll();
   EXPECT_EQ(seen_("cassandra_schema_odd"), 0);
   EXPECT_EQ(seen_("cassandra_releases"), 2);
   add("d", "u", "4.1.10");
-  look();
+  poll();
   EXPECT_EQ(seen_("cassandra_schema_odd"), 1);
   EXPECT_EQ(seen_("cassandra_schema_odd", "member", "d"), 1);
 }
@@ -59,7 +59,7 @@ TEST_F(CassandraNodes, GhostsAndOldAddressesAreNoDeadNodes) {
   peer("new", "b", "NORMAL", true);
   peer("replaced", "x", "", false);
   peer("left", "y", "LEFT,1", false);
-  look();
+  poll();
   EXPECT_EQ(seen_("members_down"), 0);
   EXPECT_EQ(seen_("members_unseen"), 0);
   EXPECT_EQ(seen_("cassandra_ghost_peers"), 3);
@@ -69,9 +69,9 @@ TEST_F(CassandraNodes, AReplacementHasFailedOnceItsHeartbeatStandsStill) {
   add("a");
   peer("streams", "x", "hibernate,true", true);
   peer("died", "y", "hibernate,true", false);
-  look(2);
+  poll(2);
   EXPECT_FALSE(seen_("members_down"));
-  look();
+  poll();
   EXPECT_EQ(seen_("cassandra_failed_replacements"), 1);
   EXPECT_EQ(seen_("members_down"), 1);
 }
@@ -80,38 +80,38 @@ TEST_F(CassandraNodes, LosingTwoOfThreeNodesLosesTheQuorum) {
   add("a");
   peer("second", "b", "NORMAL", true);
   peer("third", "c", "NORMAL", false);
-  look();
+  poll();
   EXPECT_EQ(seen_("quorum_failures_tolerated"), 0);
   gossip_.front().values["heartbeat"].clear();
-  look(6);
+  poll(6);
   EXPECT_EQ(seen_("quorum_failures_tolerated"), -1);
   EXPECT_EQ(seen_("quorum_members"), 3);
 }
 
-TEST_F(CassandraNodes, UnreachableMembersCountUntilTheHeartbeatsAreJudged) {
+TEST_F(CassandraNodes, UnreachableMembersCountUntilTheHeartbeatsAreEvaluated) {
   add("a");
-  silent_ = {"b", "c"};
-  for (const auto& host : silent_) peer(host, host, "NORMAL", true);
-  look(1);
+  unreachable_ = {"b", "c"};
+  for (const auto& host : unreachable_) peer(host, host, "NORMAL", true);
+  poll(1);
   EXPECT_EQ(seen_("quorum_failures_tolerated"), -1);
-  look(1);
+  poll(1);
   EXPECT_EQ(seen_("quorum_failures_tolerated"), 1);
 }
 
 TEST_F(CassandraNodes, ALargeRingWithAMajorityLosesItsQuorumOnlyByARefusedWrite) {
   add("a");
   for (const std::string host : {"b", "c", "d", "e", "f"}) peer(host, host, "NORMAL", host < "e");
-  look();
+  poll();
   EXPECT_FALSE(seen_("quorum_failures_tolerated"));
   lacks_replicas_ = true;
-  look(1);
+  poll(1);
   EXPECT_EQ(seen_("quorum_failures_tolerated"), -1);
 }
 
 TEST_F(CassandraNodes, ARefusedWriteIsNoOutageWhileAllNodesAreUp) {
   add("a");
   lacks_replicas_ = true;
-  look();
+  poll();
   EXPECT_EQ(seen_("quorum_failures_tolerated"), 0);
 }
 
