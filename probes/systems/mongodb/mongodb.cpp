@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <set>
-#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,54 +26,54 @@ namespace {
 class Mongodb final : public Probe {
  public:
   Mongodb(const ProbeContext& context, MongoOptions options, std::shared_ptr<net::TlsContext> tls)
-      : context_(context), options_(std::move(options)), tls_(std::move(tls)), same_(options_.access) {
+      : context_(context),
+        options_(std::move(options)),
+        tls_(std::move(tls)),
+        kept_(context.memory.keep<Kept>()),
+        same_(options_.access, context.memory) {
     for (const auto& address : options_.access.members) add_server(address).configured = true;
+    update_servers();
   }
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
-    const bool first_look = question.only.empty();
+    const bool first_poll = question.only.empty();
     const auto last_start = deadline - (deadline - context_.clock.steady()) / 4;
     Replies replies;
     std::vector<Warning> warnings;
     // Routers name the shards' members, and those name the hidden ones. Later rounds need only one pass.
     for (int pass = 0; pass < 3; ++pass) {
       co_await poll_remaining(question, replies, deadline);
-      if (!first_look || !sharded_) break;
-      warnings = follow_shards(replies.reports);
+      if (!first_poll || !kept_->sharded) break;
+      kept_->shards.observe(replies.reports);
+      warnings = update_servers();
       if (context_.clock.steady() > last_start) break;
     }
     // Clients cannot reach the shards without a router, so the target is down.
     const auto is_configured = [this](const auto& one) { return is_configured_member(one.member); };
-    if (first_look && std::ranges::none_of(replies.reports, is_configured)) {
+    if (first_poll && std::ranges::none_of(replies.reports, is_configured)) {
       replies.reports.clear();
       std::erase_if(replies.unanswered, std::not_fn(is_configured));
     }
 
-    auto facts = facts_.read(replies.reports);
+    std::set<std::string> names;
+    for (const auto& [name, server] : servers_) names.insert(name);
+    kept_->facts.keep_only(names);
+    auto facts = kept_->facts.read(replies.reports);
     facts.traits.clock_profile = options_.clock_profile;
     facts.warnings.insert(facts.warnings.end(), warnings.begin(), warnings.end());
-    if (first_look && !sharded_ && !options_.access.found && replies.unanswered.empty())
+    if (first_poll && !kept_->sharded && !options_.access.found && replies.unanswered.empty())
       add_unlisted_mongo_members(replies.reports, facts.warnings);
     facts.unanswered = std::move(replies.unanswered);
     same_.join(facts);
     co_return facts;
   }
 
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Mongodb*>(&before);
-    if (other == nullptr) return;
-    same_.inherit(other->same_);
-    facts_ = other->facts_;
-    shards_ = other->shards_;
-    sharded_ = other->sharded_;
-    follow_shards({});
-    for (auto& [name, server] : servers_) {
-      if (const auto old = other->servers_.find(name); old != other->servers_.end())
-        server.member->inherit(*old->second.member);
-    }
-  }
-
  private:
+  struct Kept {
+    bool sharded = false;  ///< a router has replied
+    MongoShards shards;
+    MongoFacts facts;
+  };
   struct Server {
     std::unique_ptr<MongoMember> member = nullptr;
     bool configured = false;  ///< false: found through a router
@@ -87,7 +86,7 @@ class Mongodb final : public Probe {
   };
   struct Polled {
     Server* server;
-    RequestTimes asked;
+    RequestTimes times;
     Result<MongoReport> report;
   };
 
@@ -122,38 +121,38 @@ class Mongodb final : public Probe {
     }
     if (tasks.empty()) co_return;
     auto results = co_await async::all(std::move(tasks));
-    sharded_ |=
+    kept_->sharded |=
         std::ranges::any_of(results, [](const Polled& one) { return one.report && one.report->is_router(); });
-    for (auto& [server, asked, report] : results) {
+    for (auto& [server, times, report] : results) {
       if (!report) {
-        replies.unanswered.push_back({server->member->name(), asked, report.error(), server->set});
+        replies.unanswered.push_back(
+            {server->member->name(), times, report.error().at(ErrorStep::request), server->set});
         continue;
       }
-      if (sharded_ && server->set.empty()) server->set = report->hello.set;
+      if (kept_->sharded && server->set.empty()) server->set = report->hello.set;
       report->scope = server->set;
       same_.observe(report->member, report->hello.process);
       replies.reports.push_back(std::move(*report));
     }
   }
 
-  /// Adds and removes the servers that are not configured.
-  std::vector<Warning> follow_shards(std::span<const MongoReport> reports) {
-    shards_.observe(reports);
-    auto found = shards_.list();
-    std::set<std::string> wanted;
-    for (const auto& address : options_.access.members) wanted.insert(address.print());
-    const auto configured = wanted;
+  /// Adds and removes the servers that are not configured. Does not change kept state.
+  std::vector<Warning> update_servers() {
+    auto found = kept_->shards.list();
+    std::set<std::string> selected;
+    for (const auto& address : options_.access.members) selected.insert(address.print());
+    const auto configured = selected;
     for (const auto& member : found.members) {
       const auto name = member.address.print();
       const auto is_alias = [&](const std::string& other) {
-        return other != name && facts_.is_called(other, name);
+        return other != name && kept_->facts.is_called(other, name);
       };
       if (std::ranges::any_of(configured, is_alias)) continue;
       add_server(member.address).set = member.set;
-      wanted.insert(name);
+      selected.insert(name);
     }
-    std::erase_if(servers_, [&](const auto& entry) { return !wanted.contains(entry.first); });
-    facts_.keep_only(wanted);
+    if (std::erase_if(servers_, [&](const auto& entry) { return !selected.contains(entry.first); }) > 0)
+      context_.memory.prune();
     return std::move(found.warnings);
   }
 
@@ -161,9 +160,7 @@ class Mongodb final : public Probe {
   MongoOptions options_;
   std::shared_ptr<net::TlsContext> tls_;
   std::map<std::string, Server> servers_;
-  bool sharded_ = false;  ///< a router has replied
-  MongoShards shards_;
-  MongoFacts facts_;
+  std::shared_ptr<Kept> kept_;
   SameServer same_;
   Balancers balancers_;
 };

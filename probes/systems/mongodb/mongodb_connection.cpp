@@ -70,11 +70,12 @@ Task<Result<MongoReply>> MongoConnection::hello(SteadyTime deadline) {
   if (reply && reply->error && reply->error->code == Code::unsupported && std::exchange(has_hello_, false))
     reply = co_await run(hello_command(), deadline);
   if (!reply && is_new && !uses_tls_ && reply.error().kind() == ErrorKind::refused)
-    co_return fail(ErrorKind::refused, reply.error().message() + ": if the server requires TLS, set 'tls'");
+    co_return std::unexpected(
+        reply.error().reworded(reply.error().message() + ": if the server requires TLS, set 'tls'"));
   if (!reply || !reply->error) co_return reply;
   if (reply->error->code == Code::shutting_down)
-    co_return fail(ErrorKind::refused, "the server is shutting down");
-  co_return fail(ErrorKind::rejected, "hello failed: " + reply->error->message);
+    co_return fail(ErrorKind::refused, "the server is shutting down", reply->error->name);
+  co_return fail(ErrorKind::rejected, "hello failed: " + reply->error->message, reply->error->name);
 }
 
 Task<Result<MongoReply>> MongoConnection::run(Builder command, SteadyTime deadline, std::string database) {
@@ -84,7 +85,7 @@ Task<Result<MongoReply>> MongoConnection::run(Builder command, SteadyTime deadli
   const auto id = ++requests_;
   const auto request = wire::mongodb::write_message(id, std::move(command), database);
   MongoReply reply;
-  reply.asked.sent = context_.clock.steady();
+  reply.times.sent = context_.clock.steady();
   reply.wall_sent = context_.clock.wall();
   const auto written = co_await stream->write(request, deadline);
   if (!written) co_return std::unexpected(written.error());
@@ -94,7 +95,7 @@ Task<Result<MongoReply>> MongoConnection::run(Builder command, SteadyTime deadli
   if (!size) co_return std::unexpected(size.error());
   auto body = co_await net::read_exactly(*stream, *size, deadline);
   if (!body) co_return std::unexpected(body.error());
-  reply.asked.received = context_.clock.steady();
+  reply.times.received = context_.clock.steady();
   reply.wall_received = context_.clock.wall();
 
   reply.bytes = std::make_unique<const std::string>(std::move(*body));
@@ -111,7 +112,7 @@ Task<Result<MongoReply>> MongoConnection::run_login_step(Builder command, std::s
   auto reply = co_await run(std::move(command), deadline, std::move(database));
   if (!reply || !reply->error) co_return reply;
   co_return fail(reply->error->code == Code::shutting_down ? ErrorKind::refused : ErrorKind::rejected,
-                 reply->error->message);
+                 reply->error->message, reply->error->name);
 }
 
 Task<Result<void>> MongoConnection::log_in(const MongoAccount& account, SteadyTime deadline) {
@@ -136,13 +137,13 @@ Task<Result<void>> MongoConnection::log_in(const MongoAccount& account, SteadyTi
   const auto challenge = co_await run_login_step(std::move(start), source, deadline);
   if (!challenge) co_return std::unexpected(challenge.error());
 
-  const auto proof = std::make_shared<Result<std::string>>();
-  auto derive = context_.work([scram, proof, text = std::string(challenge->document.binary("payload"))] {
-    *proof = scram->finish(text);
-  });
-  co_await std::move(derive);
-  if (!*proof) co_return std::unexpected(proof->error());
-  auto last = co_await run_login_step(continue_login(*challenge, **proof), source, deadline);
+  auto finish = [scram, text = std::string(challenge->document.binary("payload"))] {
+    return scram->finish(text);
+  };
+  auto derive = async::run(context_.pool, std::move(finish), {.timeout = deadline - context_.clock.steady()});
+  const auto proof = co_await std::move(derive);
+  if (!proof) co_return std::unexpected(proof.error());
+  auto last = co_await run_login_step(continue_login(*challenge, *proof), source, deadline);
   if (!last) co_return std::unexpected(last.error());
   if (const auto verified = scram->verify(last->document.binary("payload")); !verified) {
     close();

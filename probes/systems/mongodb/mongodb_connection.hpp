@@ -21,7 +21,7 @@ struct MongoReply {
   wire::bson::Document document = {};  ///< a view of `bytes`
   /// The command failed, but the connection is still usable.
   std::optional<wire::mongodb::CommandError> error = std::nullopt;
-  RequestTimes asked = {};
+  RequestTimes times = {};
   WallTime wall_sent = {}, wall_received = {};
 };
 

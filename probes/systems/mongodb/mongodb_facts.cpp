@@ -77,7 +77,7 @@ bool share_a_set(const wire::mongodb::Hello& a, const wire::mongodb::Hello& b) {
       a.listed, [&](const std::string& host) { return host != a.me && host != b.me && lists_host(b, host); });
 }
 
-/// The replica set's ID, which needs a login. Without one, the lists of hosts tell replica sets apart.
+/// The replica set's ID, which needs a login. Without one, the lists of hosts distinguish replica sets.
 std::string lineage_of_set(const MongoReport& report, const MongoPeers& peers) {
   const auto has_id = [](const MongoReport& one) { return one.config && !one.config->id.empty(); };
   if (has_id(report)) return report.config->id;
@@ -106,7 +106,7 @@ const MongoRow* healthy_row(const wire::mongodb::Status& status, const std::stri
 }
 
 bool has_vote(const MongoReport& report) {
-  // `hello` does not say, and members vote by default, even hidden ones.
+  // `hello` does not report votes, and members vote by default, even hidden ones.
   if (!report.config) return true;
   return std::ranges::any_of(report.config->members,
                              [&](const auto& one) { return one.host == report.hello.me && one.votes; });
@@ -118,7 +118,7 @@ LeadershipClaim claim_of_member(const MongoReport& report, const MongoPeers& pee
   LeadershipClaim claim;
   claim.member = report.member;
   claim.scope = report.scope;
-  claim.asked = status ? report.status_asked : report.hello_asked;
+  claim.asked = status ? report.status_times : report.hello_times;
   claim.tenure.lineage = lineage_of_set(report, peers);
   claim.votes = has_vote(report);
   claim.may_lead = !hello.passive && !hello.arbiter;
@@ -149,18 +149,18 @@ void add_set_membership(const MongoReport& report, const MongoPeers& peers, cons
   Membership out{
       .member = claim.member, .asked = claim.asked, .lineage = claim.tenure.lineage, .scope = claim.scope};
   if (!report.config) {
-    // `hello` does not say whether members with priority 0 vote, and does not list hidden ones.
+    // `hello` does not report whether members with priority 0 vote, and does not list hidden ones.
     const bool complete = report.hello.passives == 0 &&
                           std::ranges::none_of(peers, [](const auto* one) { return one->hello.passive; });
     out.voters = complete ? static_cast<unsigned>(report.hello.listed.size()) : 0;
   } else {
-    unsigned heard = 0;
+    unsigned reachable = 0;
     for (const auto& member : report.config->members) {
       ++(member.votes ? out.voters : out.learners);
       const auto* const row = report.status ? healthy_row(*report.status, member.host) : nullptr;
-      if (member.votes && row != nullptr && can_vote_in(row->state)) ++heard;
+      if (member.votes && row != nullptr && can_vote_in(row->state)) ++reachable;
     }
-    if (report.status) out.heard_from = heard;
+    if (report.status) out.heard_from = reachable;
   }
   if (out.voters > 0) into.memberships.push_back(std::move(out));
 }
@@ -249,21 +249,21 @@ void add_outsider(const MongoReport& report, std::string reason, Facts& into) {
   auto& claim = into.claims.emplace_back();
   claim.member = report.member;
   claim.scope = report.scope;
-  claim.asked = report.hello_asked;
+  claim.asked = report.hello_times;
   claim.votes = false;
   claim.refuses_clients = true;
   Readings(into).of("member", report.member).add(kMemberServing, 0, std::move(reason));
 }
 
 void add_hello_timing(const MongoReport& report, Facts& into) {
-  const auto& asked = report.hello_asked;
+  const auto& times = report.hello_times;
   into.round_trips.push_back({.member = report.member,
                               .method = "mongodb",
-                              .asked = asked,
-                              .value = asked.received - asked.sent,
+                              .asked = times,
+                              .value = times.received - times.sent,
                               .error = std::nullopt});
   if (report.hello.time)
-    into.clocks.push_back({report.member, "mongodb_time", asked, report.wall_sent, report.wall_received,
+    into.clocks.push_back({report.member, "mongodb_time", times, report.wall_sent, report.wall_received,
                            *report.hello.time, std::chrono::milliseconds(1)});
 }
 
@@ -288,6 +288,7 @@ Facts MongoFacts::read(std::span<const MongoReport> reports) {
   facts.traits.election_timeout = election_timeout;
   facts.traits.leader_reports_cause = true;
   for (const auto& report : reports) {
+    facts.responded.push_back({report.member});
     add_hello_timing(report, facts);
     const auto& peers = scopes[report.scope];
     if (report.is_member()) {

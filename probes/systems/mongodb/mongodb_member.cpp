@@ -19,7 +19,7 @@ Error error_of_command(const wire::mongodb::CommandError& error) {
   const auto kind = error.code == Code::unauthorized  ? ErrorKind::rejected
                     : error.code == Code::unsupported ? ErrorKind::config
                                                       : ErrorKind::refused;
-  return {kind, error.message};
+  return {kind, error.message, error.name};
 }
 
 /// The whole of serverStatus is 150 KB. Versions that ignore `none` omit the large sections that are named.
@@ -37,7 +37,8 @@ MongoMember::MongoMember(const ProbeContext& context, const net::HostPort& addre
     : clock_(context.clock),
       name_(address.print()),
       account_(std::move(account)),
-      connection_(context, address, std::move(tls)) {}
+      connection_(context, address, std::move(tls)),
+      rollbacks_(context.memory.keep<MongoRollbacks>(name_)) {}
 
 template <class Parse>
 auto MongoMember::parse(Command& command, const std::optional<MongoReply>& reply, Parse read) {
@@ -58,7 +59,7 @@ Task<Result<MongoReport>> MongoMember::poll(SteadyTime deadline) {
   if (!hello) co_return std::unexpected(hello.error().within("hello"));
   MongoReport report{.member = name_,
                      .hello = std::move(*hello),
-                     .hello_asked = reply->asked,
+                     .hello_times = reply->times,
                      .wall_sent = reply->wall_sent,
                      .wall_received = reply->wall_received};
   // After a restart, the server may have other data and other users.
@@ -78,7 +79,7 @@ Task<void> MongoMember::log_in(SteadyTime deadline) {
     co_return;
   const auto done = co_await connection_.log_in(account_, deadline);
   if (!done) {
-    login_error_ = done.error();
+    login_error_ = done.error().at(ErrorStep::login);
     const auto kind = done.error().kind();
     if (kind != ErrorKind::timeout && kind != ErrorKind::refused)
       logins_.failed(done.error(), clock_.steady());
@@ -129,13 +130,13 @@ Task<void> MongoMember::poll_set_member(MongoReport& report, SteadyTime deadline
   report.status = parse(status_command_, reply, wire::mongodb::read_status);
   explain(status_command_, report);
   if (report.status) {
-    report.status_asked = reply->asked;
+    report.status_times = reply->times;
     co_await poll_config(report, deadline);
     explain(config_command_, report);
     co_await poll_oplog(report, deadline);
     explain(oplog_command_, report);
     report.oplog_window = oplog_window_;
-    report.rollbacks = rollbacks_.count();
+    report.rollbacks = rollbacks_->count();
   }
   if (config_ && config_->version >= report.hello.set_version) report.config = config_;
 }
@@ -164,7 +165,7 @@ Task<void> MongoMember::poll_oplog(const MongoReport& report, SteadyTime deadlin
   const auto oplog = parse(oplog_command_, reply, wire::mongodb::read_oplog);
   oplog_window_ = oplog ? oplog->window : std::nullopt;
   if (!oplog) co_return;
-  if (oplog->rollback_id) rollbacks_.observe(process_, *oplog->rollback_id);
+  if (oplog->rollback_id) rollbacks_->observe(process_, *oplog->rollback_id);
   oplog_term_ = term;
   next_oplog_ = clock_.steady() + kOplogInterval;
 }

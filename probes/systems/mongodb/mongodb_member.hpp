@@ -22,7 +22,6 @@ class MongoMember {
   /// Fails only if `hello` does. Any later failure becomes a warning in the report.
   Task<Result<MongoReport>> poll(SteadyTime deadline);
   void close() { connection_.close(); }
-  void inherit(const MongoMember& before) { rollbacks_ = before.rollbacks_; }
 
  private:
   /// A command that the server may refuse. It logs each refusal, so the command then backs off.
@@ -61,7 +60,7 @@ class MongoMember {
   std::uint64_t config_generation_ = 0;  ///< of the connection on which it was read
   std::optional<Nanoseconds> oplog_window_;
   std::optional<std::uint64_t> oplog_term_;  ///< in which it was read
-  MongoRollbacks rollbacks_;
+  std::shared_ptr<MongoRollbacks> rollbacks_;
   std::optional<wire::mongodb::ShardMap> shards_;
   SteadyTime next_oplog_, next_shards_;
 };

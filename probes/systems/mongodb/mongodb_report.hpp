@@ -14,12 +14,12 @@ struct MongoReport {
   std::string member;
   std::string scope = {};  ///< its replica set, if the target is a sharded cluster
   wire::mongodb::Hello hello = {};
-  RequestTimes hello_asked = {};
+  RequestTimes hello_times = {};
   WallTime wall_sent = {}, wall_received = {};  ///< of `hello`
 
   /// Everything below needs a login if the server has access control.
   std::optional<wire::mongodb::Status> status = std::nullopt;
-  RequestTimes status_asked = {};
+  RequestTimes status_times = {};
   std::optional<wire::mongodb::Config> config = std::nullopt;
   std::optional<Nanoseconds> oplog_window = std::nullopt;
   std::optional<std::uint64_t> rollbacks = std::nullopt;  ///< since the probe started

@@ -78,7 +78,9 @@ std::optional<CommandError> read_error(const bson::Document& reply) {
   auto message = sanitize(reply.text("errmsg"));
   if (message.empty()) message = "the server reported a failure without a reason";
   if (code) message += fmt::format(" (code {})", *code);
-  return CommandError{classify_code(code.value_or(0)), std::move(message)};
+  std::string name(reply.text("codeName"));
+  if (name.empty() && code) name = std::to_string(*code);
+  return CommandError{classify_code(code.value_or(0)), std::move(message), std::move(name)};
 }
 
 }  // namespace qw::wire::mongodb

@@ -34,6 +34,7 @@ enum class Code : std::uint8_t {
 struct CommandError {
   Code code = Code::other;
   std::string message;
+  std::string name;  ///< for Error::code(): the codeName, or else the number
 };
 /// Nothing if the command succeeded.
 std::optional<CommandError> read_error(const bson::Document& reply);

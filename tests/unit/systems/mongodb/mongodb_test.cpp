@@ -69,10 +69,10 @@ class MongodbSet : public ::testing::Test {
   /// One probe round, 5 s after the last.
   void round() {
     now_ += 5000;
-    signals::Look look(now_, now_ + 2);
-    for (auto& report : reports_) report.hello_asked = report.status_asked = signals::asked(now_, now_ + 2);
-    facts_ = look.facts() = reader_.read(reports_);
-    story_.round({look});
+    signals::Look poll(now_, now_ + 2);
+    for (auto& report : reports_) report.hello_times = report.status_times = signals::asked(now_, now_ + 2);
+    facts_ = poll.facts() = reader_.read(reports_);
+    story_.round({poll});
   }
   std::optional<double> lag(const std::string& member) const {
     return story_.value("replication_lag_seconds{member=" + member + "}");
@@ -238,6 +238,7 @@ TEST(Mongodb, RoutersClaimNothing) {
   const auto facts = MongoFacts().read(routers);
   EXPECT_TRUE(facts.claims.empty());
   EXPECT_EQ(facts.round_trips.size(), 2U);
+  EXPECT_EQ(facts.responded.size(), 2U);
 }
 
 TEST(Mongodb, ShardsAreLimitedAndForgotten) {
