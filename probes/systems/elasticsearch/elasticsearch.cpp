@@ -38,21 +38,16 @@ struct Options {
 
 class Cluster final : public MemberProbe<HttpMember, Status> {
  public:
-  Cluster(const Clock& clock, std::deque<HttpMember> members, const Options& options)
-      : MemberProbe(clock, std::move(members)),
+  Cluster(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
+      : MemberProbe(context.clock, std::move(members)),
         clock_profile_(options.clock_profile),
-        same_(options.access),
+        same_(options.access, context.memory),
+        nodes_(options.access.member_names(), context.memory),
         positions_(options.shard_interval) {}
 
-  void inherit(Probe& before) override {
-    const auto* const other = dynamic_cast<const Cluster*>(&before);
-    if (other == nullptr) return;
-    nodes_ = other->nodes_;
-    same_.inherit(other->same_);
-  }
-
  private:
-  /// The cluster state does not say which node sent it, so the second request is needed for the claim too.
+  /// The cluster state does not identify the node that sent it, so the second request is needed for the claim
+  /// too.
   Task<Result<Answer<Status>>> query_member(HttpMember& member, bool /*is_confirmation*/,
                                             SteadyTime deadline) override {
     auto state = co_await request(member, wire::elasticsearch::kStatePath, &wire::elasticsearch::parse_state,
@@ -61,17 +56,17 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     auto node =
         co_await request(member, wire::elasticsearch::kNodePath, &wire::elasticsearch::parse_node, deadline);
     if (!node) co_return std::unexpected(node.error());
-    Status status{.state = std::move(state->value), .node = node->value, .clock = std::nullopt};
+    Status status{.cluster = std::move(state->value), .node = node->value, .clock = std::nullopt};
     if (node->value.time) {
       status.clock = ClockReading{.member = member.name(),
                                   .source = "elasticsearch",
-                                  .asked = node->asked,
+                                  .asked = node->times,
                                   .local_sent = node->wall_sent,
                                   .local_received = node->wall_received,
                                   .remote = *node->value.time,
                                   .resolution = std::chrono::milliseconds(1)};
     }
-    co_return Answer<Status>{member.name(), state->asked, std::move(status)};
+    co_return Answer<Status>{member.name(), state->times, std::move(status)};
   }
 
   Facts read(Statuses answers) override {
@@ -86,10 +81,10 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   Task<void> query_cluster(Statuses answers, Facts& into, SteadyTime deadline) override {
     nodes_.add_cluster_facts(answers, into);
     const auto* const best = Nodes::find_best_informed(answers);
-    if (best == nullptr || !best->state.state.recovered) co_return;
+    if (best == nullptr || !best->state.cluster.recovered) co_return;
     co_await health_.poll(client_of(*best), *best, deadline);
     health_.add_readings(into);
-    const auto data_nodes = find_data_nodes(answers, best->state.state.cluster_uuid);
+    const auto data_nodes = find_data_nodes(answers, best->state.cluster.cluster_uuid);
     co_await positions_.poll(data_nodes, clock().steady(), deadline);
     positions_.add_facts(data_nodes, into);
   }
@@ -100,8 +95,8 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     std::set<std::string> seen;
     for (const auto& answer : answers) {
       const auto& status = answer.state;
-      if (status.node.holds_data && !status.state.master.empty() &&
-          status.state.cluster_uuid == cluster_uuid && !nodes_.is_balancer(answer.member) &&
+      if (status.node.holds_data && !status.cluster.master.empty() &&
+          status.cluster.cluster_uuid == cluster_uuid && !nodes_.is_balancer(answer.member) &&
           seen.insert(status.node.id).second)
         found.push_back(&client_of(answer));
     }
@@ -143,7 +138,7 @@ ProbeMaker read_options(config::Fields& fields) {
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, token_of(options));
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Cluster>(context.clock, std::move(*members), options);
+    return std::make_unique<Cluster>(context, std::move(*members), options);
   };
   return with_certificates(options.access.tls, make);
 }

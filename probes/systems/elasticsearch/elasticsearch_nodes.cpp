@@ -22,10 +22,8 @@ using wire::elasticsearch::State;
 
 /// An address may also move to another node once, as the address of a Pod does.
 constexpr auto kBalancerMemory = std::chrono::minutes(10);
-/// The list of members may keep changing.
-constexpr std::size_t kMaxAddresses = 1024;
 
-/// With the default settings, a silent master fails three checks of 11 s, and its successor's first
+/// With the default settings, an unreachable master fails three checks of 11 s, and its successor's first
 /// publication waits another 30 s for it.
 Traits cluster_traits() {
   return {.fencing = Fencing::fenced,
@@ -39,15 +37,15 @@ Traits cluster_traits() {
 /// A master applies a cluster state last, so its followers know of its election up to 30 s before it does.
 bool is_elected_unknowingly(const Status& status, Statuses answers) {
   return std::ranges::any_of(answers, [&status](const Answer<Status>& other) {
-    return other.state.state.master == status.node.id && other.state.state.term > status.state.term;
+    return other.state.cluster.master == status.node.id && other.state.cluster.term > status.cluster.term;
   });
 }
 
 void add_membership(const Answer<Status>& answer, Facts& facts) {
-  const auto& state = answer.state.state;
+  const auto& state = answer.state.cluster;
   if (state.voters.empty()) return;
   Membership membership{.member = answer.member,
-                        .asked = answer.asked,
+                        .asked = answer.times,
                         .lineage = state.cluster_uuid,
                         .voters = static_cast<unsigned>(state.voters.size())};
   if (!state.master.empty()) {
@@ -65,7 +63,7 @@ void add_position(const LeadershipClaim& claim, const State& state, Facts& facts
 }
 
 void add_write_blocks(const Answer<Status>& answer, Facts& facts) {
-  const auto& state = answer.state.state;
+  const auto& state = answer.state.cluster;
   if (state.master.empty()) return;
   const auto member = Readings(facts).of("member", answer.member);
   member.of("alarm", "read_only").add(kAlarmActive, state.read_only);
@@ -88,8 +86,10 @@ void add_exclusions(const State& state, Statuses answers, Facts& facts) {
 
 }  // namespace
 
+Nodes::Nodes(const std::vector<std::string>& members, const ProbeMemory& memory)
+    : addresses_(memory.keep_each<Address>(members)) {}
+
 Facts Nodes::read(Statuses answers) {
-  if (addresses_.size() > kMaxAddresses) addresses_.clear();
   for (const auto& answer : answers) learn(answer);
   Facts facts;
   facts.traits = cluster_traits();
@@ -97,7 +97,7 @@ Facts Nodes::read(Statuses answers) {
     facts.claims.push_back(make_claim(answer, answers));
     add_membership(answer, facts);
     if (is_balancer(answer.member)) continue;
-    add_position(facts.claims.back(), answer.state.state, facts);
+    add_position(facts.claims.back(), answer.state.cluster, facts);
     if (answer.state.clock) facts.clocks.push_back(*answer.state.clock);
   }
   return facts;
@@ -114,7 +114,7 @@ void Nodes::add_cluster_facts(Statuses answers, Facts& facts) const {
   }
   const auto* const best = find_best_informed(answers);
   if (best == nullptr) return;
-  const auto& state = best->state.state;
+  const auto& state = best->state.cluster;
   add_exclusions(state, answers, facts);
   if (!state.recovered) {
     facts.warnings.push_back(
@@ -139,27 +139,26 @@ void Nodes::add_cluster_facts(Statuses answers, Facts& facts) const {
 }
 
 bool Nodes::is_balancer(const std::string& member) const {
-  const auto address = addresses_.find(member);
-  return address != addresses_.end() && address->second.switched.has_value();
+  return addresses_.at(member)->switched.has_value();
 }
 
 const Answer<Status>* Nodes::find_best_informed(Statuses answers) {
   const auto rank = [](const Answer<Status>& answer) {
-    const auto& state = answer.state.state;
+    const auto& state = answer.state.cluster;
     return std::tuple(!state.master.empty(), state.term, state.master == answer.state.node.id, state.version);
   };
   const auto best = std::ranges::max_element(answers, {}, rank);
-  return best == answers.end() || best->state.state.master.empty() ? nullptr : &*best;
+  return best == answers.end() || best->state.cluster.master.empty() ? nullptr : &*best;
 }
 
 void Nodes::learn(const Answer<Status>& answer) {
-  const auto& state = answer.state.state;
+  const auto& state = answer.state.cluster;
   const auto& id = answer.state.node.id;
-  auto& address = addresses_[answer.member];
-  // A node that replaces another one at the same address cannot be in the cluster together with it.
+  auto& address = *addresses_.at(answer.member);
+  // A node that replaces another one at the same address is never in the cluster at the same time.
   if (address.node != id && state.nodes.contains(address.node) && state.nodes.contains(id))
-    address.switched = answer.asked.sent;
-  if (address.switched && answer.asked.sent - *address.switched > kBalancerMemory) address.switched.reset();
+    address.switched = answer.times.sent;
+  if (address.switched && answer.times.sent - *address.switched > kBalancerMemory) address.switched.reset();
   address.node = id;
   if (state.cluster_uuid.empty()) return;
   if (address.cluster_uuid != state.cluster_uuid) address.highest_term = 0;
@@ -170,23 +169,23 @@ void Nodes::learn(const Answer<Status>& answer) {
 /// Its member name if it has answered a probe, or else its node name.
 std::string Nodes::master_name(const State& state) const {
   for (const auto& [member, address] : addresses_) {
-    if (address.node == state.master && !address.switched) return member;
+    if (address->node == state.master && !address->switched) return member;
   }
   const auto node = state.nodes.find(state.master);
   return node == state.nodes.end() || node->second.empty() ? state.master : node->second;
 }
 
 LeadershipClaim Nodes::make_claim(const Answer<Status>& answer, Statuses answers) const {
-  const auto& state = answer.state.state;
+  const auto& state = answer.state.cluster;
   const auto& node = answer.state.node;
   const bool balancer = is_balancer(answer.member);
   LeadershipClaim claim;
   claim.member = answer.member;
-  claim.asked = answer.asked;
+  claim.asked = answer.times;
   if (balancer) {
     claim.votes = claim.may_lead = false;
     // A node that is behind is not a term that has decreased.
-    if (state.term < addresses_.at(answer.member).highest_term) return claim;
+    if (state.term < addresses_.at(answer.member)->highest_term) return claim;
   } else {
     // A node that has just started has no voting configuration yet.
     claim.votes = state.voters.empty() ? node.master_eligible : state.voters.contains(node.id);

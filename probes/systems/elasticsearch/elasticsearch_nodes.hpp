@@ -1,9 +1,9 @@
 #pragma once
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "probes/common/members/member_probe.hpp"
 #include "probes/systems/elasticsearch/wire/elasticsearch_reply.hpp"
@@ -12,7 +12,7 @@ namespace qw::probes::elasticsearch {
 
 /// What one member reports in every round.
 struct Status {
-  wire::elasticsearch::State state;
+  wire::elasticsearch::State cluster;
   wire::elasticsearch::Node node;
   std::optional<ClockReading> clock;
 };
@@ -22,6 +22,8 @@ using Statuses = std::span<const Answer<Status>>;
 /// nodes refer to each other by ID.
 class Nodes {
  public:
+  explicit Nodes(const std::vector<std::string>& members, const ProbeMemory& memory = {});
+
   Facts read(Statuses answers);
   /// Adds the write blocks and the hints, from a round in which all members were probed.
   void add_cluster_facts(Statuses answers, Facts& facts) const;
@@ -41,7 +43,7 @@ class Nodes {
   std::string master_name(const wire::elasticsearch::State& state) const;
   LeadershipClaim make_claim(const Answer<Status>& answer, Statuses answers) const;
 
-  std::map<std::string, Address> addresses_;  ///< by member
+  ProbeMemory::ByMember<Address> addresses_;
 };
 
 }  // namespace qw::probes::elasticsearch

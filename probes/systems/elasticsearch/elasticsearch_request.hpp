@@ -11,7 +11,7 @@ namespace qw::probes::elasticsearch {
 template <class T>
 struct Reply {
   T value;
-  RequestTimes asked;
+  RequestTimes times;
   WallTime wall_sent;
   WallTime wall_received;
 };

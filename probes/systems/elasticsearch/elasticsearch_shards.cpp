@@ -59,9 +59,9 @@ std::optional<std::vector<ShardReplica>> find_behind(
 }  // namespace
 
 Task<void> ShardHealth::poll(HttpMember& member, const Answer<Status>& status, SteadyTime deadline) {
-  const auto& state = status.state.state;
+  const auto& state = status.state.cluster;
   const Version version{state.cluster_uuid, state.term, state.version};
-  if (error_ ? status.asked.sent < retry_ : version_ == version) co_return;
+  if (error_ ? status.times.sent < retry_ : version_ == version) co_return;
   auto health = co_await request(member, wire::elasticsearch::kHealthPath, &wire::elasticsearch::parse_health,
                                  deadline);
   error_.reset();
@@ -78,7 +78,7 @@ Task<void> ShardHealth::poll(HttpMember& member, const Answer<Status>& status, S
     if (red) red_ = std::move(red->value);
     if (!red) error_ = red.error();
   }
-  retry_ = status.asked.sent;
+  retry_ = status.times.sent;
   if (error_ && error_->kind() == ErrorKind::rejected) retry_ += kRejectedPause;
 }
 
@@ -137,7 +137,7 @@ Task<void> ShardPositions::poll(std::vector<HttpMember*> data_nodes, SteadyTime 
                           "over 1,000 replica shards are behind, and only the first 1,000 are measured",
                           member));
     }
-    replicas_.push_back({.member = member, .asked = replies[i]->asked, .behind = std::move(*behind)});
+    replicas_.push_back({.member = member, .asked = replies[i]->times, .behind = std::move(*behind)});
   }
 }
 

@@ -225,7 +225,7 @@ TEST(Elasticsearch, VotersComeFromTheVotingConfigurationAndNotFromRoles) {
   EXPECT_FALSE(of_member(cluster, kClaim, 4));
 }
 
-TEST(Elasticsearch, ADataNodeAloneHearsFromTheMaster) {
+TEST(Elasticsearch, ADataNodeAloneReportsTheMaster) {
   TextCluster one(kElasticsearch, {node({.id = 'd', .nodes = "abcd", .roles = R"("data")"})});
   EXPECT_EQ(one.value(kAbsent), 0);
   EXPECT_EQ(one.value("quorumwatch_shards_leaderless"), 0);
@@ -269,6 +269,25 @@ TEST(Elasticsearch, AReplacedNodeIsNoLoadBalancer) {
                    node({.id = 'd', .nodes = "abd", .voters = "abd"})});
   EXPECT_EQ(cluster.warnings(), "");
   EXPECT_EQ(cluster.value(kTolerated), 1);
+}
+
+TEST(Elasticsearch, TheMastersAddressIsKeptUntilItLeaves) {
+  TextCluster cluster(kElasticsearch, healthy());
+  cluster.set_members({0, 1});
+  change(cluster, {Words(), node({.id = 'b'})});
+  EXPECT_EQ(cluster.round().facts->claims.at(0).follows, cluster.name(0));
+  cluster.set_members({1});
+  cluster.look_again();
+  EXPECT_EQ(cluster.round().facts->claims.at(0).follows, "node-a");
+}
+
+TEST(Elasticsearch, ARefusedRequestHasItsStatus) {
+  auto members = healthy();
+  members[2][get(es::kStatePath)] = http(captured("es8-forbidden"), "403 Forbidden");
+  const TextCluster cluster(kElasticsearch, members);
+  const auto& error = cluster.round().facts->unanswered.at(0).error;
+  EXPECT_EQ(error.step(), ErrorStep::request);
+  EXPECT_EQ(error.code(), "HTTP_403");
 }
 
 TEST(Elasticsearch, TwoAddressesOfTheMasterAreOneLeader) {
