@@ -1,9 +1,10 @@
-// Measures whether the nodes of CockroachDB serve and see each other, their clocks, and ranges that nobody
-// serves. Asks every node for /health and /_status/vars (no permission needed). Cannot see which nodes belong
-// to the cluster: crdb_internal is closed in new versions.
+// Measures whether CockroachDB nodes are ready and see each other, their clock offsets, and unavailable
+// ranges. Requests /health and /_status/vars from every node (no permission needed). Cannot see which nodes
+// belong to the cluster, because new versions restrict crdb_internal.
 #include <fmt/format.h>
 #include <cmath>
 #include <set>
+#include "daemon/base/error_codes.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
@@ -56,39 +57,37 @@ struct CockroachOptions {
   Nanoseconds max_offset = std::chrono::milliseconds(500);
 };
 
-struct CockroachSaid {
+struct CockroachState {
   wire::CockroachVars vars;
   bool ready = false;
   std::string identity() const { return vars.node_id ? fmt::to_string(*vars.node_id) : ""; }
 };
 
-class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
+class Cockroach final : public MemberProbe<HttpMember, CockroachState> {
  public:
   Cockroach(const Clock& clock, std::deque<HttpMember> members, const CockroachOptions& options)
       : MemberProbe(clock, std::move(members)), options_(options), same_(options.access) {}
 
  private:
-  using Said = Answer<CockroachSaid>;
+  using NodeAnswer = Answer<CockroachState>;
 
-  Task<Result<Said>> query_member(HttpMember& member, bool /*is_confirmation*/,
-                                  SteadyTime deadline) override {
+  Task<Result<NodeAnswer>> query_member(HttpMember& member, bool /*is_confirmation*/,
+                                        SteadyTime deadline) override {
     const auto vars = co_await member.get("/_status/vars", &wire::parse_cockroach_vars, deadline);
-    if (!vars) {
-      const bool redirected = vars.error().message().contains("HTTP status 307");
-      co_return std::unexpected(
-          redirected ? Error(ErrorKind::rejected, "the node redirects to HTTPS: set 'tls'") : vars.error());
-    }
+    if (!vars && codes::http_status(vars.error()) == 307U)
+      co_return fail(ErrorKind::rejected, "the node redirects to HTTPS: set 'tls'", vars.error().code());
+    if (!vars) co_return std::unexpected(vars.error());
     const auto health = co_await member.exchange(net::HttpRequest("GET", "/health?ready=1"), deadline);
     if (!health) co_return std::unexpected(health.error());
     if (health->status != 200 && health->status < 500)
       co_return std::unexpected(member.refusal_in(*health).within("/health"));
-    Said answer{member.name(), vars->asked, {vars->value, health->status == 200}};
+    NodeAnswer answer{member.name(), vars->times, {vars->value, health->status == 200}};
     if (const auto one = balancers_.observe(member, answer.state.identity()); !one)
       co_return std::unexpected(one.error());
     co_return answer;
   }
 
-  Facts read(std::span<const Said> answers) override {
+  Facts read(std::span<const NodeAnswer> answers) override {
     Facts facts;
     double most = 0;
     for (const auto& answer : answers) {
@@ -97,29 +96,29 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
     }
     std::set<std::string> nodes;
     for (const auto& member : options_.access.members) nodes.emplace(same_.representative(member.print()));
-    const bool all_live = std::ranges::all_of(answers, [&](const Said& one) {
+    const bool all_live = std::ranges::all_of(answers, [&](const NodeAnswer& one) {
       return one.state.vars.live_nodes >= std::max(most, static_cast<double>(nodes.size()));
     });
-    for (const auto& [member, asked, said] : answers) {
-      const auto& vars = said.vars;
+    for (const auto& [member, times, state] : answers) {
+      const auto& vars = state.vars;
       const auto out = Readings(facts).of("member", member);
       facts.views.push_back(
           {.member = member,
-           .asked = asked,
+           .asked = times,
            .source = "cockroachdb",
-           .node = said.identity(),
+           .node = state.identity(),
            .alive = static_cast<unsigned>(std::clamp(vars.live_nodes.value_or(0), 0.0, kMostLiveNodes)),
            .nodes = static_cast<unsigned>(nodes.size()),
            .needs_majority = true,
-           .serving = said.ready,
+           .serving = state.ready,
            .reason = most == 0 ? "no node reports any live node: the liveness range is unavailable"
                                : "the node is draining, is starting or cannot reach a quorum"});
       out.add(kCockroachLive, vars.live_nodes);
       if (vars.clock_offset_nanoseconds)
         out.add(kCockroachOffset,
                 std::abs(*vars.clock_offset_nanoseconds) / 1e9 / seconds(options_.max_offset));
-      // ranges_unavailable is 0 where the node that would count a range is gone. While none is gone, a
-      // tripped breaker proves nothing: a leftover replica of a merged range trips it too.
+      // ranges_unavailable is 0 if the node that would count the range is down. While all nodes are live, a
+      // tripped breaker proves nothing, because a leftover replica of a merged range trips it too.
       out.add(kCockroachUnavailable, std::max({vars.unavailable, all_live ? std::nullopt : vars.tripped,
                                                std::min(vars.slow_leases, std::optional(1.0))}));
       out.add(kCockroachTripped, vars.tripped);
@@ -131,7 +130,7 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachSaid> {
 
   void finish(Facts& facts, bool /*is_confirmation*/) override {
     same_.join(facts);
-    // A Date cannot prove what its limit asks for; the offsets that the nodes measure can.
+    // The Date header is too coarse for `max_offset`, so the offsets that the nodes measure are used.
     facts.clocks.clear();
   }
 
@@ -152,7 +151,7 @@ ProbeMaker read_cockroachdb(config::Fields& fields) {
     if (!members) return std::unexpected(members.error());
     return std::make_unique<Cockroach>(context.clock, std::move(*members), options);
   };
-  // The signer of its Helm chart renews so late.
+  // The signer in CockroachDB's Helm chart renews certificates this late.
   return with_certificates(options.access.tls, make, {.renew_before = std::chrono::days(7)});
 }
 

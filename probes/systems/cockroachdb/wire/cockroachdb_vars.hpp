@@ -5,13 +5,12 @@
 
 namespace qw::wire {
 
-/// What one node of CockroachDB says at /_status/vars, summed over its stores; nothing: its version does not
-/// tell.
+/// One node's metrics from /_status/vars, summed over its stores. A metric that the version lacks is absent.
 struct CockroachVars {
   std::optional<double> node_id, live_nodes, clock_offset_nanoseconds;
-  /// Of the ranges that it answers for.
+  /// Counts of the ranges that the node is responsible for.
   std::optional<double> unavailable, under_replicated, without_lease;
-  /// Requests that have long waited for a lease, and replicas that have given up on theirs.
+  /// Requests that have waited long for a lease, and replicas whose circuit breaker is tripped.
   std::optional<double> slow_leases, tripped;
 };
 /// Errors: protocol.

@@ -32,7 +32,7 @@ TEST(Cockroachdb, ANodeThatDrainsIsNeitherDeadNorCutOff) {
       14326 / 5e8);
 }
 
-TEST(Cockroachdb, TellsASplitOfTheGossipAndADeadNode) {
+TEST(Cockroachdb, DistinguishesAGossipSplitFromADeadNode) {
   const TextCluster four(kCockroachdb, {roach(1, 1), roach(2, 3), roach(3, 3), {}});
   EXPECT_EQ(four.value("quorumwatch_members_unseen", "member", four.name(0)), 2);
   EXPECT_EQ(four.value("quorumwatch_members_down", "member", four.name(1)), 1);
@@ -65,6 +65,16 @@ TEST(Cockroachdb, ThePublicServiceIsABalancerAndAReplacedNodeIsNone) {
   one.member(0) = roach(1, 3);
   one.look_again();
   EXPECT_THAT(one.round().reason, HasSubstr("load balancer"));
+}
+
+TEST(Cockroachdb, ARedirectMeansThatTheNodeRequiresTls) {
+  Words secure;
+  secure["GET /_status/vars HTTP/1.1"] = http("", "307 Temporary Redirect");
+  const TextCluster one(kCockroachdb, std::vector<Words>(1, secure));
+  const auto& error = one.round().facts->unanswered.at(0).error;
+  EXPECT_THAT(error.message(), HasSubstr("set 'tls'"));
+  EXPECT_EQ(error.step(), ErrorStep::request);
+  EXPECT_EQ(error.code(), "HTTP_307");
 }
 
 }  // namespace
