@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""Says which files of a folder may be compiled as one, which saves most of a build from nothing: headers and templates are then read once.
+"""Groups the source files of a directory for a unity build, in which headers and templates are parsed once per group.
 
     unity_groups.py FILE...        full paths; prints "FILE;GROUP;FILE;GROUP..." for qw_unity()
 
-Two files go together only where no name that one keeps to itself is a word of the other. So all means what it means in a file
-alone, and a new name never breaks a build. It relies on clang-format: what a namespace declares begins in the first column, and its end says what ends.
+Two files share a group only if no private name of either occurs in the other, so grouping never changes what a name means.
+This relies on clang-format: declarations in a namespace start in the first column, and a comment marks the namespace's end.
 """
 import functools
 import os
@@ -92,7 +92,7 @@ class Group:
 def main(paths: list[str]) -> None:
     groups: list[Group] = []
     for path in sorted(os.path.relpath(path) for path in paths):
-        # <linux/tcp.h> and <netinet/tcp.h> do not go together.
+        # <linux/tcp.h> and <netinet/tcp.h> conflict.
         if "#include <linux/" in text_of(path):
             continue
         group = next((one for one in groups if one.takes(path)), None)

@@ -59,8 +59,8 @@ def leader(shown: stage.Shown) -> str:
     if not demo.nodes_of(shown, "consul"):
         raise demo.Trouble("this demo runs without Consul: start it with deploy/demo/run --consul")
     for name in demo.nodes_of(shown, "consul"):
-        said = demo.fetch(_url(shown, name) + "/v1/agent/self")
-        if said and json.loads(said)["Stats"]["raft"]["state"] == "Leader":
+        response = demo.fetch(_url(shown, name) + "/v1/agent/self")
+        if response and json.loads(response)["Stats"]["raft"]["state"] == "Leader":
             return name
     raise demo.Trouble("Consul has no leader; run deploy/demo/heal, then try again")
 
@@ -82,7 +82,7 @@ def lost_watch(shown: stage.Shown) -> str:
     (_SWITCHES / "consul-lost-watch").touch()
 
     def two_lead() -> bool:
-        leaders = [said for url in _instances(shown) if (said := json.loads(demo.fetch(url) or "{}")).get("leader", {}).get("isLeader")]
+        leaders = [response for url in _instances(shown) if (response := json.loads(demo.fetch(url) or "{}")).get("leader", {}).get("isLeader")]
         if len(leaders) == 1 and leaders[0]["session"] == _holder(shown):
             urllib.request.urlopen(urllib.request.Request(f"{server}/v1/session/destroy/{leaders[0]['session']}", method="PUT"), timeout=10).close()
         return len(leaders) == 2
@@ -107,8 +107,8 @@ def heal() -> list[str]:
 
 
 def _holder(shown: stage.Shown) -> str | None:
-    said = demo.fetch(f"{_url(shown, leader(shown))}/v1/kv/{LOCK}")
-    return said and json.loads(said)[0].get("Session")
+    response = demo.fetch(f"{_url(shown, leader(shown))}/v1/kv/{LOCK}")
+    return response and json.loads(response)[0].get("Session")
 
 
 def _instances(shown: stage.Shown) -> list[str]:

@@ -13,8 +13,8 @@ mongodb-1 mongodb-2 mongodb-3           with --mongodb: a MongoDB primary, secon
 def start() -> None:
     try:
         demo.lab("up", "mongodb", "--members", "2", "--arbiters", "1")
-    except demo.NotToBeHad as trouble:
-        stage.step(f"NO MONGODB in this demo: {trouble}")
+    except demo.NotToBeHad as error:
+        stage.step(f"NO MONGODB in this demo: {error}")
     stage.write(os.path.join(demo.FOLDER, "mongodb.password"), "lab")
 
 

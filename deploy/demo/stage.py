@@ -25,7 +25,7 @@ def own_lab(with_build: bool, packages: str = "demo") -> Iterator[None]:
     """What is started within is removed at its end, or by Ctrl-C."""
     if os.geteuid() != 0:
         raise demo.Trouble("must be run as root to install packages and create network namespaces")
-    take_folder()
+    claim_directory()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, _stop)
     try:
@@ -46,8 +46,8 @@ def _stop(*_: object) -> NoReturn:
     raise _Stop()
 
 
-def take_folder() -> None:
-    """Another terminal's demo is not ended under its user's hands, and no folder is emptied that a demo did not make."""
+def claim_directory() -> None:
+    """Refuses to stop a demo that runs in another terminal, or to empty a directory that no demo created."""
     try:
         demo.lab("show")
     except demo.Trouble:
@@ -61,7 +61,7 @@ def take_folder() -> None:
 
 
 def build(packages: str) -> None:
-    """Servers are fetched while the compiler works. Where Kafka's jars cannot be had, its part says so."""
+    """Servers are fetched during the build. If Kafka's jars are unavailable, kafka_part reports it."""
     step("installing packages")
     must(["tests/packages", "build", packages])
     step("building the daemon (about 9 minutes on two cores the first time)")
@@ -78,18 +78,18 @@ def must(command: list[str]) -> None:
 
 
 def compile_all(command: list[str]) -> None:
-    """Says each 10 s how far it is and how long it will take; what the compiler says is shown if it fails."""
-    started = told = time.monotonic()
-    said: collections.deque[str] = collections.deque(maxlen=60)
+    """Prints the progress and the remaining time every 10 s, and the compiler's output if the build fails."""
+    started = last_report = time.monotonic()
+    output: collections.deque[str] = collections.deque(maxlen=60)
     ninja = subprocess.Popen(command, cwd=demo.ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     try:
         for line in ninja.stdout or ():
-            said.append(line)
+            output.append(line)
             at = re.match(r"\[(\d+)/(\d+)\]", line)
-            if at and time.monotonic() - told >= 10:
-                told = time.monotonic()
+            if at and time.monotonic() - last_report >= 10:
+                last_report = time.monotonic()
                 done, of = int(at[1]), int(at[2])
-                left = (told - started) / done * (of - done) / 60
+                left = (last_report - started) / done * (of - done) / 60
                 step(f"built {done} of {of} files" + (f", about {left:.0f} min to go" if left > 1.5 else ""))
     except _Stop:
         ninja.terminate()
@@ -97,15 +97,15 @@ def compile_all(command: list[str]) -> None:
     finally:
         ninja.wait()
     if ninja.returncode != 0:
-        raise demo.Trouble(f"{' '.join(command)} failed:\n{''.join(said)}")
+        raise demo.Trouble(f"{' '.join(command)} failed:\n{''.join(output)}")
 
 
 def start_if_there(system: str) -> None:
-    """The demo goes on without a server that cannot be fetched, and says so."""
+    """If a server cannot be fetched, the demo prints a notice and continues without it."""
     try:
         demo.lab("up", system)
-    except demo.NotToBeHad as trouble:
-        step(f"NO {system.upper()} in this demo: {trouble}")
+    except demo.NotToBeHad as error:
+        step(f"NO {system.upper()} in this demo: {error}")
 
 
 def start_daemon(configuration: str, *lab_options: str) -> None:

@@ -13,8 +13,8 @@ def start() -> None:
     try:
         # With the lab's shorter tick, JVMs that share two processors with all of this lose each other.
         demo.lab("up", "zookeeper", "--tick", "1000")
-    except demo.NotToBeHad as trouble:
-        print(f"demo: NO ZOOKEEPER in this demo: {trouble}", flush=True)
+    except demo.NotToBeHad as error:
+        print(f"demo: NO ZOOKEEPER in this demo: {error}", flush=True)
 
 
 def target(shown: stage.Shown) -> str:
@@ -33,9 +33,9 @@ def addresses(shown: stage.Shown) -> list[str]:
 
 def kill(shown: stage.Shown) -> str:
     for name, node in demo.nodes_of(shown, "zookeeper").items():
-        said = subprocess.run(["curl", "-sS", "-m", "2", f"telnet://{node['address']}:{node['port']}"], input="srvr", capture_output=True,
+        response = subprocess.run(["curl", "-sS", "-m", "2", f"telnet://{node['address']}:{node['port']}"], input="srvr", capture_output=True,
                               text=True, check=False)
-        if "Mode: leader" in said.stdout:
+        if "Mode: leader" in response.stdout:
             demo.lab("kill", name)
             return f"{name}, the ZooKeeper leader, was killed. The other two members elect a new leader within 1 s."
     raise demo.Trouble("ZooKeeper has no leader; run deploy/demo/heal, then try again")

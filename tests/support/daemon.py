@@ -32,8 +32,8 @@ class Daemon:
         return sum(map(float, re.findall(rf"^{name}(?:{{[^\n]*}})? (\S+)$", self.get("/metrics"), re.M)))
 
     def values(self, query):
-        asked = urllib.parse.urlencode({"query": re.sub(r"\bq_", "quorumwatch_", query)})
-        return sorted(float(one["value"][1]) for one in json.loads(self.get("/api/v1/query?" + asked))["data"]["result"])
+        parameters = urllib.parse.urlencode({"query": re.sub(r"\bq_", "quorumwatch_", query)})
+        return sorted(float(one["value"][1]) for one in json.loads(self.get("/api/v1/query?" + parameters))["data"]["result"])
 
     def page(self):
         body = re.sub(r"(?s)<(style|script).*?</\1>", "", self.get("/"))

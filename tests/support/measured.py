@@ -1,4 +1,4 @@
-"""A program under measurement: what it takes of this machine, told by the kernel, so that others on the machine matter little."""
+"""Measures a program's resource use from the kernel's counters, which other processes hardly affect."""
 import base64
 import contextlib
 import json
@@ -14,7 +14,7 @@ import urllib.request
 from support.labs import lab
 from support.paths import ROOT
 
-# What a Prometheus asks with.
+# The headers of a Prometheus scrape.
 AS_PROMETHEUS = {"Accept": "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5", "Accept-Encoding": "gzip"}
 
 

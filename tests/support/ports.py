@@ -1,4 +1,4 @@
-"""Ports for servers that cannot be told to choose their own."""
+"""Ports for servers that cannot choose their own."""
 import socket
 
 

@@ -50,7 +50,7 @@ need() {
   [ "$failed" -eq "$before" ] || finish
 }
 
-# might NAME COMMAND...: a test that says with 77 that it cannot be had here, which only CI must have.
+# might NAME COMMAND...: a test that exits with 77 if it is unavailable, which is a failure only in CI.
 might() {
   local code=0
   stage "$@" || code=$?
@@ -71,12 +71,12 @@ absent() {
   fi
 }
 
-# tests NAME FOLDER CTEST-ARGUMENTS...: a stage whose tests are counted one by one.
+# tests NAME DIRECTORY CTEST-ARGUMENTS...: a stage whose tests are counted one by one.
 tests() {
-  local name=$1 folder=$2 report p f s
+  local name=$1 directory=$2 report p f s
   shift 2
   report=$reports/${name//[^a-z0-9.]/-}.xml
-  stage "$name" short_ctest --test-dir "$folder" --output-junit "$report" --output-on-failure --no-tests=error "$@"
+  stage "$name" short_ctest --test-dir "$directory" --output-junit "$report" --output-on-failure --no-tests=error "$@"
   if read -r p f s < <(tests/support/junit "$report") && [ $((p + f + s)) -gt 0 ]; then
     [ "${CI:-}" != true ] || f=$((f + s)) s=0
     passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))

@@ -217,7 +217,7 @@ class Column(Watching):
 
 
 class QueueColumn(Column):
-    """A system that tests/support/lab/queue-client speaks to. Its queue is `jobs`."""
+    """A system that tests/support/lab/queue-client supports. Its queue is `jobs`."""
 
     def client(self, *words):
         subprocess.run([QUEUE_CLIENT, self.system, self.addresses()[0], "jobs", *words], check=True, timeout=PATIENCE)

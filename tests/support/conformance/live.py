@@ -199,8 +199,8 @@ class Play:
             self.await_steady_state()
         fresh = self.start_daemon("fresh")
         fresh.rounds(self.rounds_for(seconds))
-        self.eventually(lambda: any(self.scenario.wanted(alert, self.cell) for alert in self.watched.active("firing"))
-                        and any(scenarios.is_wanted_without_state(alert, self.cell) for alert in fresh.active("firing")),
+        self.eventually(lambda: any(self.scenario.reports_fault(alert, self.cell) for alert in self.watched.active("firing"))
+                        and any(scenarios.reports_fault_without_state(alert, self.cell) for alert in fresh.active("firing")),
                         lambda: f"the expected alert; active: {list(self.watched.active())}, without stored state: {list(fresh.active())}")
         if restart:
             self.restart_daemon()
@@ -212,7 +212,7 @@ class Play:
         self.daemons["fresh"].stop()
         self.watched.stop()
         self.watched.start()
-        # A restored alert is kept for its `for:` period, whatever the data says.
+        # A restored alert is kept for its `for:` period, regardless of the data.
         self.watched.rounds(self.rounds_for(FAULT_SECONDS))
         after = self.watched.active("firing")
         if not (self.cell.needs_history and after):

@@ -10,9 +10,9 @@ from support.conformance import replaying
 class Scenario:
     title: str
     expected: str
-    wanted: Callable | None = None  # (alert, cell): whether this alert reports the fault; None for routine work
+    reports_fault: Callable | None = None  # (alert, cell): whether this alert reports the fault; None for routine work
     may_page: bool = False
-    silent: bool = False  # not even a warning is pending
+    no_alerts: bool = False  # not even a warning is pending
     slowdown: int = 10  # of the steady phase, when it is replayed
 
 
@@ -43,8 +43,8 @@ def _reports_blindness(alert, _):
 
 _NO_PAGE = "No page, unless its replication lag reaches the critical threshold (10 minutes)."
 SCENARIOS = {
-    "idle": Scenario("The cluster is healthy and idle.", "No alert is pending.", silent=True),
-    "load": Scenario("The cluster is healthy and under load.", "No alert is pending.", silent=True),
+    "idle": Scenario("The cluster is healthy and idle.", "No alert is pending.", no_alerts=True),
+    "load": Scenario("The cluster is healthy and under load.", "No alert is pending.", no_alerts=True),
     "rolling_restart": Scenario("All members are restarted, one at a time.", "No page."),
     "failover": Scenario("Leadership is handed over as planned.", "No page."),
     "replaced": Scenario("One member is replaced by one with an empty disk.", "No page."),
@@ -66,8 +66,8 @@ ON_TIME_SECONDS = 10 * 60
 CRITICAL_LAG_SECONDS = 10 * 60
 
 
-def is_wanted_without_state(alert, cell):
-    return cell.needs_history or SCENARIOS[cell.scenario].wanted(alert, cell)
+def reports_fault_without_state(alert, cell):
+    return cell.needs_history or SCENARIOS[cell.scenario].reports_fault(alert, cell)
 
 
 def problems(cell):
@@ -75,14 +75,14 @@ def problems(cell):
     scenario = SCENARIOS[cell.scenario]
     watched = replaying.in_simulated_time(cell, cell.watched, scenario.slowdown)
     found = _false_alerts(cell, watched.alerts)
-    if scenario.silent:
+    if scenario.no_alerts:
         pending = replaying.in_simulated_time(cell, cell.watched, scenario.slowdown, replaying.WITHOUT_DELAYS)
         found += [f"{alert} is pending" for alert in pending.firing_at(cell.repaired)]
-    if scenario.wanted:
+    if scenario.reports_fault:
         fresh = replaying.in_simulated_time(cell, cell.fresh, scenario.slowdown)
         found += _missed_alerts(cell, watched)
         found += [f"without stored state, {problem}" for problem in _false_alerts(cell, fresh.alerts)]
-        if not any(is_wanted_without_state(alert, cell) for alert in fresh.firing_at(cell.repaired)):
+        if not any(reports_fault_without_state(alert, cell) for alert in fresh.firing_at(cell.repaired)):
             found.append(f"without stored state, the expected alert is missing; fired: {fresh.alerts}")
     return found
 
@@ -94,23 +94,23 @@ def _is_true_lag(alert, cell):
 def _false_alerts(cell, alerts):
     scenario = SCENARIOS[cell.scenario]
     return [f"{alert} fired" for alert in alerts
-            if scenario.silent or (alert.severity == "critical" and not scenario.may_page and not _is_true_lag(alert, cell))
+            if scenario.no_alerts or (alert.severity == "critical" and not scenario.may_page and not _is_true_lag(alert, cell))
             or (alert.name == "SplitBrain" and not cell.split_brain)]
 
 
 def _missed_alerts(cell, watched):
     before, after = watched.firing_at(cell.restarted), watched.firing_at(cell.repaired)
-    wanted = [alert for alert in watched.alerts if SCENARIOS[cell.scenario].wanted(alert, cell)]
+    matching = [alert for alert in watched.alerts if SCENARIOS[cell.scenario].reports_fault(alert, cell)]
     found = [f"{alert} resolved after the restart of the daemon" for alert in before if alert not in after and not (cell.needs_history and after)]
-    if not set(wanted) & set(before):
+    if not set(matching) & set(before):
         found.append(f"the expected alert is missing; fired: {watched.alerts}")
     elif cell.scenario == "flaky":
         # A Kafka node is two members: a broker and a controller.
-        if len(wanted) > len(set(re.findall(r"member=\S+", " ".join(alert.labels for alert in wanted)))):
-            found.append(f"more than one warning fired: {wanted}")
-        if (delay := wanted[0].start - watched.time_of(cell.broken)) > ON_TIME_SECONDS:
-            found.append(f"{wanted[0]} fired only after {delay:.0f} s")
-    named = any(_has_subject(alert, cell) for alert in wanted)
+        if len(matching) > len(set(re.findall(r"member=\S+", " ".join(alert.labels for alert in matching)))):
+            found.append(f"more than one warning fired: {matching}")
+        if (delay := matching[0].start - watched.time_of(cell.broken)) > ON_TIME_SECONDS:
+            found.append(f"{matching[0]} fired only after {delay:.0f} s")
+    named = any(_has_subject(alert, cell) for alert in matching)
     if cell.message and not named and not any(re.search(cell.message, text) for text in cell.messages()):
         found.append(f"no message matches '{cell.message}': {cell.messages()}")
     return found

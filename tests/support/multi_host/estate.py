@@ -41,8 +41,8 @@ def configuration(address, host):
 class Estate:
     """Each machine runs etcd, Redis with a Sentinel, PostgreSQL, ZooKeeper and chronyd. node-1 leads etcd, Redis and PostgreSQL."""
 
-    def __init__(self, folder, build, program):
-        self._folder, self._build, self._program = pathlib.Path(folder), build, program
+    def __init__(self, directory, build, program):
+        self._directory, self._build, self._program = pathlib.Path(directory), build, program
         self._stopped = threading.Event()
         self.address = {}
 
@@ -64,7 +64,7 @@ class Estate:
         self.lab("down")
 
     def lab(self, *words):
-        return lab(str(self._folder / "lab"), *words, build=self._build)
+        return lab(str(self._directory / "lab"), *words, build=self._build)
 
     def get(self, host, port, path):
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -82,11 +82,11 @@ class Estate:
 
     def once(self, host):
         namespace = self.lab("show")["hosts"][host]["namespace"]
-        return subprocess.run(["ip", "netns", "exec", namespace, self._program, "once", f"--config.file={self._folder / host}.yml"],
+        return subprocess.run(["ip", "netns", "exec", namespace, self._program, "once", f"--config.file={self._directory / host}.yml"],
                               capture_output=True, text=True, check=False).stdout
 
     def recording(self, host):
-        return subprocess.run([self._program, "record", f"--storage.path={self._folder / host}"], capture_output=True, check=True).stdout
+        return subprocess.run([self._program, "record", f"--storage.path={self._directory / host}"], capture_output=True, check=True).stdout
 
     def power_off(self, machine, in_order=False):
         running = self._servers(machine, "running")
@@ -98,13 +98,13 @@ class Estate:
 
     def power_on(self, machine):
         self.lab("heal", machine)
-        (self._folder / "lab/data" / machine.replace("node", "chrony") / "chronyd.pid").unlink(missing_ok=True)
+        (self._directory / "lab/data" / machine.replace("node", "chrony") / "chronyd.pid").unlink(missing_ok=True)
         if dead := self._servers(machine, "dead"):
             self.lab("start", *sorted(dead, key=lambda name: not name.startswith("postgres")))
 
     def set_clock(self, machine, seconds_ahead):
         """Of Redis and chronyd. etcd, ZooKeeper and the kernel's packet timestamps keep the true time."""
-        with open(self._folder / f"clock{machine.removeprefix('node')}", "r+b") as file:
+        with open(self._directory / f"clock{machine.removeprefix('node')}", "r+b") as file:
             file.write(struct.pack("q", seconds_ahead))
         self.lab("clock", machine.replace("node", "chrony"), "--offset", str(seconds_ahead))
 
@@ -136,12 +136,12 @@ class Estate:
                                 "src", self.address[one]], check=True)
 
     def _start_servers(self):
-        subprocess.run(["clang-19", "-shared", "-fPIC", "-o", self._folder / "wrong_clock.so", _HERE / "wrong_clock.c"], check=True)
+        subprocess.run(["clang-19", "-shared", "-fPIC", "-o", self._directory / "wrong_clock.so", _HERE / "wrong_clock.c"], check=True)
         for machine in MACHINES:
-            (self._folder / f"clock{machine.removeprefix('node')}").write_bytes(bytes(8))
+            (self._directory / f"clock{machine.removeprefix('node')}").write_bytes(bytes(8))
         # The first argument is the configuration file, in a directory such as redis-2 or sentinel-2.
-        redis = self._folder / "redis-server"
-        redis.write_text(f'#!/bin/sh\nnode=${{1%/*}}\nQW_CLOCK_AHEAD={self._folder}/clock-${{node##*-}} LD_PRELOAD={self._folder}/wrong_clock.so '
+        redis = self._directory / "redis-server"
+        redis.write_text(f'#!/bin/sh\nnode=${{1%/*}}\nQW_CLOCK_AHEAD={self._directory}/clock-${{node##*-}} LD_PRELOAD={self._directory}/wrong_clock.so '
                          'exec redis-server "$@"\n')
         redis.chmod(0o755)
         for system in (["etcd"], ["redis", "--down-after", "5000", "--binary", str(redis)], ["chrony", "--nodes", "3"],
@@ -153,11 +153,11 @@ class Estate:
     def _move_etcd_leader(self):
         with contextlib.suppress(ask.NotReady):
             status = {machine: ask.post(self.address[machine], 2379, "/v3/maintenance/status", None, None) for machine in MACHINES}
-            wanted = status["node-1"]["header"]["member_id"]
+            target_id = status["node-1"]["header"]["member_id"]
             for machine, one in status.items():
-                if one.get("leader") == one["header"]["member_id"] != wanted:
-                    ask.post(self.address[machine], 2379, "/v3/maintenance/transfer-leadership", {"targetID": wanted}, None)
-            return status["node-1"].get("leader") == wanted
+                if one.get("leader") == one["header"]["member_id"] != target_id:
+                    ask.post(self.address[machine], 2379, "/v3/maintenance/transfer-leadership", {"targetID": target_id}, None)
+            return status["node-1"].get("leader") == target_id
         return False
 
     def _write(self):
@@ -169,15 +169,15 @@ class Estate:
                     server.recv(1024)
 
     def _start_alertmanager(self, layout):
-        port, config = LAYOUTS[layout][1], self._folder / "alertmanager.yml"
+        port, config = LAYOUTS[layout][1], self._directory / "alertmanager.yml"
         config.write_text("route: {receiver: nobody}\nreceivers: [{name: nobody}]\n")
         self.lab("run", "--at", "pager", f"alertmanager-{layout}", "--", "prometheus-alertmanager", f"--config.file={config}",
-                 f"--storage.path={self._folder / layout}", f"--web.listen-address=:{port}", "--cluster.listen-address=")
+                 f"--storage.path={self._directory / layout}", f"--web.listen-address=:{port}", "--cluster.listen-address=")
         until(lambda: self._responds("pager", port, "/-/ready"), _PATIENCE, "Alertmanager")
 
     def _start_daemon(self, host, layout):
         config = configuration(self.address, host) | {"alertmanagers": [{"url": f"http://{self.address['pager']}:{LAYOUTS[layout][1]}"}]}
-        (self._folder / host).mkdir()
-        (self._folder / f"{host}.yml").write_text(json.dumps(config))
-        self.lab("run", "--at", host, f"quorumwatch-{host}", "--", self._program, "run", f"--config.file={self._folder / host}.yml",
-                 "--web.listen-address=0.0.0.0:10979", f"--storage.path={self._folder / host}")
+        (self._directory / host).mkdir()
+        (self._directory / f"{host}.yml").write_text(json.dumps(config))
+        self.lab("run", "--at", host, f"quorumwatch-{host}", "--", self._program, "run", f"--config.file={self._directory / host}.yml",
+                 "--web.listen-address=0.0.0.0:10979", f"--storage.path={self._directory / host}")

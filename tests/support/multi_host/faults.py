@@ -5,7 +5,7 @@ import time
 
 from support.multi_host.estate import MACHINES
 
-# They tell of a test machine that is short of CPU.
+# These alerts mean that the test machine is short of CPU.
 _NOISE = {"Watchdog", "LoopLag", "RoundsMissed", "RoundTripSlow", "ElectionMarginLow", "HeartbeatMarginLow"}
 
 
@@ -15,7 +15,7 @@ class Fault:
     seconds: int  # until the repair
     single: list
     every_node: list
-    summary: str = ""  # what the single daemon says is the cause; an alert must carry it
+    summary: str = ""  # the cause that the single daemon reports; an alert must carry it
     # Alerts that depend on how the clusters happen to react.
     possible: tuple = ()
 

@@ -9,7 +9,7 @@ import tarfile
 from support.multi_host.estate import MACHINES
 from support.paths import ROOT
 
-_FOLDER = pathlib.Path(ROOT, "tests/replay/multi_host")
+_DIRECTORY = pathlib.Path(ROOT, "tests/replay/multi_host")
 # Every lab has its own subnet.
 ADDRESS = {machine: f"10.0.0.{number}" for number, machine in enumerate(MACHINES, 1)}
 # How many of these facts are kept for each member in a round. Loss is counted in `train` lines, which all stay.
@@ -50,9 +50,9 @@ def _thinned(recording):
         yield _coarse(word, line)
 
 
-def save(fault, packed_by_host, address, folder=_FOLDER):
+def save(fault, packed_by_host, address, directory=_DIRECTORY):
     subnet = address[MACHINES[0]].rpartition(".")[0] + "."
-    with tarfile.open(pathlib.Path(folder, f"{fault}.tar.xz"), "w:xz") as archive:
+    with tarfile.open(pathlib.Path(directory, f"{fault}.tar.xz"), "w:xz") as archive:
         for host, packed in packed_by_host.items():
             text = ("\n".join(_thinned(gzip.decompress(packed).decode().replace(subnet, "10.0.0."))) + "\n").encode()
             entry = tarfile.TarInfo(f"{host}.rec")
@@ -61,5 +61,5 @@ def save(fault, packed_by_host, address, folder=_FOLDER):
 
 
 def load(fault, host):
-    with tarfile.open(_FOLDER / f"{fault}.tar.xz") as archive:
+    with tarfile.open(_DIRECTORY / f"{fault}.tar.xz") as archive:
         return archive.extractfile(f"{host}.rec").read()

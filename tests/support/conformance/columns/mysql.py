@@ -26,9 +26,9 @@ class _Mysql(Column):
     def set_privilege(self, statement):
         """A global privilege applies from the next login."""
         self.sql(self.names[0], statement)
-        wanted = self.sql(self.names[0], "SHOW GRANTS FOR quorumwatch")
+        expected = self.sql(self.names[0], "SHOW GRANTS FOR quorumwatch")
         for name in self.names:
-            wait(lambda name=name: self.sql(name, "SHOW GRANTS FOR quorumwatch") == wanted, "the privilege to replicate")
+            wait(lambda name=name: self.sql(name, "SHOW GRANTS FOR quorumwatch") == expected, "the privilege to replicate")
             self.sql(name, "KILL USER quorumwatch")
 
     def revoke(self):

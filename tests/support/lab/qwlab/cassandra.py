@@ -40,10 +40,10 @@ def cql(address, statement, consistency=ONE):
     def exchange(opcode, body):
         connection.sendall(struct.pack(">BBhBi", 4, 0, 0, opcode, len(body)) + body)
         *_, answer, size = struct.unpack(">BBhBi", replies.read(9))
-        said = replies.read(size)
+        payload = replies.read(size)
         if answer == 0:
-            raise ask.NotReady(said[6:].decode(errors="replace"))
-        return answer, said
+            raise ask.NotReady(payload[6:].decode(errors="replace"))
+        return answer, payload
 
     def sized(text):
         return struct.pack(">i", len(text)) + text
@@ -71,7 +71,7 @@ def up(keeper, options):
 
 
 def _process(keeper, options, name):
-    folder, hosts = Path(keeper.data_folder(name)), keeper.network.hosts
+    directory, hosts = Path(keeper.data_folder(name)), keeper.network.hosts
     address = hosts[name]["address"]
     settings = {
         "cluster_name": "lab", "num_tokens": 1, "auto_bootstrap": bool(options.replace), "partitioner": "org.apache.cassandra.dht.Murmur3Partitioner",
@@ -80,17 +80,17 @@ def _process(keeper, options, name):
         "commitlog_sync": "periodic", "commitlog_sync_period_in_ms": 10000, "commitlog_segment_size_in_mb": 8}
     if options.auth:
         settings |= {"authenticator": "PasswordAuthenticator", "authorizer": "CassandraAuthorizer"}
-    (folder / "cassandra.yaml").write_text(json.dumps(settings))
-    (folder / "logback.xml").write_text('<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %level %msg%n'
+    (directory / "cassandra.yaml").write_text(json.dumps(settings))
+    (directory / "logback.xml").write_text('<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %level %msg%n'
                                         '</pattern></encoder></appender><root level="WARN"><appender-ref ref="out"/></root></configuration>')
-    properties = {"config": (folder / "cassandra.yaml").as_uri(), "storagedir": folder, "skip_wait_for_gossip_to_settle": 0, "superuser_setup_delay_ms": 0,
+    properties = {"config": (directory / "cassandra.yaml").as_uri(), "storagedir": directory, "skip_wait_for_gossip_to_settle": 0, "superuser_setup_delay_ms": 0,
                   "ring_delay_ms": 5000 if options.replace else 1000, "broadcast_interval_ms": 2000, "auth_bcrypt_gensalt_log2_rounds": 4}
     if options.replace:
         properties["replace_address_first_boot"] = hosts[options.replace]["address"]
     command = ["java", "-Xmx384m", *jvm.FLAGS, f"-javaagent:{next(Path(options.jars).glob('jamm-*.jar'))}",
                *(f"--add-opens={module}/{package}=ALL-UNNAMED" for module, packages in _OPENED.items() for package in packages.split()),
                *(f"-Dcassandra.{key}={value}" for key, value in properties.items()), "-Dcassandra-foreground=yes",
-               "-cp", f"{folder}:{options.jars}/*", "org.apache.cassandra.service.CassandraDaemon"]
+               "-cp", f"{directory}:{options.jars}/*", "org.apache.cassandra.service.CassandraDaemon"]
     process = keeper.process(name, "cassandra", name, command)
     process.facts = {"address": address, "port": PORT}
     return process

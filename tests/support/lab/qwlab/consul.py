@@ -13,9 +13,9 @@ TOKEN = "6fbe1b2c-0000-4000-8000-6c61626c6162"
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="voting servers (default 3)")
     parser.add_argument("--multiplier", type=int, default=1, help="raft_multiplier: 1 is quick, 5 Consul's default")
-    parser.add_argument("--acl", action="store_true", help=f"nobody may do anything without a token; {TOKEN} may all")
+    parser.add_argument("--acl", action="store_true", help=f"every request needs a token; {TOKEN} has all permissions")
     parser.add_argument("--clients", type=int, default=0, help="agents that are no servers")
-    parser.add_argument("--on-line", action="store_true", help="in the namespaces of `up nodes`, speaking to each other over its delay line")
+    parser.add_argument("--on-line", action="store_true", help="in the namespaces of `up nodes`, connected over its delay line")
     parser.add_argument("--binary", default=os.environ.get("QW_CONSUL_BINARY"), help="default: $QW_CONSUL_BINARY, or Consul 1.7")
 
 
@@ -48,9 +48,9 @@ def up(keeper, options):
 def _process(keeper, options, name, homes, serves):
     hosts = {other: keeper.network.hosts[home] for other, home in homes.items()}
     addresses = {other: host.get("line", host["address"]) for other, host in hosts.items()}
-    folder = keeper.data_folder(name)
+    directory = keeper.data_folder(name)
     settings = {
-        "node_name": name, "data_dir": folder, "bind_addr": addresses[name], "client_addr": hosts[name]["address"],
+        "node_name": name, "data_dir": directory, "bind_addr": addresses[name], "client_addr": hosts[name]["address"],
         "retry_join": [address for other, address in addresses.items() if other != name], "retry_interval": "1s",
         "server": serves, "disable_update_check": True, "log_level": "warn", "performance": {"raft_multiplier": options.multiplier},
         "ports": {"dns": -1, "grpc": -1, "https": -1}, "connect": {"enabled": False}}
@@ -59,7 +59,7 @@ def _process(keeper, options, name, homes, serves):
     if options.acl:
         settings["primary_datacenter"] = "dc1"
         settings["acl"] = {"enabled": True, "default_policy": "deny", "tokens": {"master": TOKEN, "agent": TOKEN}}
-    path = os.path.join(folder, "consul.json")
+    path = os.path.join(directory, "consul.json")
     with open(path, "w", encoding="utf-8") as file:
         json.dump(settings, file)
     process = keeper.process(name, "consul", homes[name], [options.binary, "agent", "-config-file", path])

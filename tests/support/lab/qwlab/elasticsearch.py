@@ -27,13 +27,13 @@ def prepare(options):
     if os.path.isdir(options.home):
         return
     os.makedirs(conda.CACHE, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=conda.CACHE) as folder:
+    with tempfile.TemporaryDirectory(dir=conda.CACHE) as directory:
         artifact = f"org.elasticsearch.distribution.integ-test-zip:elasticsearch:{options.version}:zip"
-        done = subprocess.run(["timeout", "300", "mvn", "-B", "-q", "dependency:unpack", f"-Dartifact={artifact}", f"-DoutputDirectory={folder}"],
-                              cwd=folder, capture_output=True, check=False)
+        done = subprocess.run(["timeout", "300", "mvn", "-B", "-q", "dependency:unpack", f"-Dartifact={artifact}", f"-DoutputDirectory={directory}"],
+                              cwd=directory, capture_output=True, check=False)
         if done.returncode != 0:
             raise NotToBeHad(f"mvn could not fetch {artifact}")
-        home = Path(folder, f"elasticsearch-{options.version}")
+        home = Path(directory, f"elasticsearch-{options.version}")
         _add_plugin(home, options.version)
         home.rename(options.home)
 
@@ -59,22 +59,22 @@ def request(address, certificates, method, path, body=None):
 def up(keeper, options):
     name, = keeper.fresh_names("elasticsearch", 1)
     address, certificates = keeper.network.add_host(name), keeper.make_certificates()
-    folder = Path(keeper.data_folder(name))
-    config = folder / "config"
+    directory = Path(keeper.data_folder(name))
+    config = directory / "config"
     config.mkdir()
-    (folder / "tmp").mkdir()
+    (directory / "tmp").mkdir()
     for file in certificates["server"].values():
         shutil.copy(file, config)
-    settings = {"node.name": name, "network.host": address, "discovery.type": "single-node", "path.data": f"{folder}/data", "path.logs": f"{folder}/logs",
+    settings = {"node.name": name, "network.host": address, "discovery.type": "single-node", "path.data": f"{directory}/data", "path.logs": f"{directory}/logs",
                 "telemetry.metrics.enabled": False, "telemetry.tracing.enabled": False,
                 "xpack.security.enabled": True, "xpack.security.autoconfiguration.enabled": False,
                 "xpack.security.http.ssl": {"enabled": True, "certificate": "server.crt", "key": "server.key"}}
-    flags = ["-Xms384m", "-Xmx384m", f"-Djava.io.tmpdir={folder}/tmp", *jvm.FLAGS]
+    flags = ["-Xms384m", "-Xmx384m", f"-Djava.io.tmpdir={directory}/tmp", *jvm.FLAGS]
     for file, text in {"elasticsearch.yml": json.dumps(opensearch.SETTINGS | settings), "log4j2.properties": opensearch.LOGGING, "jvm.options": "\n".join(flags),
                        "users": f"admin:{_HASH}\n", "users_roles": "superuser:admin\n"}.items():
         (config / file).write_text(text)
     # The launcher stays as the server's parent.
-    command = [*ALL_OR_NONE, *opensearch.NOT_AS_ROOT, "env", f"ES_PATH_CONF={config}", f"ES_TMPDIR={folder}/tmp", "CLI_JAVA_OPTS=-XX:TieredStopAtLevel=1",
+    command = [*ALL_OR_NONE, *opensearch.NOT_AS_ROOT, "env", f"ES_PATH_CONF={config}", f"ES_TMPDIR={directory}/tmp", "CLI_JAVA_OPTS=-XX:TieredStopAtLevel=1",
                f"ES_JAVA_HOME={Path(shutil.which('java')).resolve().parent.parent}", "bash", f"{options.home}/bin/elasticsearch"]
     process = keeper.process(name, "elasticsearch", name, command)
     process.facts = {"address": address, "port": opensearch.PORT}

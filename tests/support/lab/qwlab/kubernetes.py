@@ -25,13 +25,13 @@ def up(keeper, options):
     context, pair = ask.tls_context(certificates), certificates["server"]
     tls = [f"--tls-cert-file={pair['cert']}", f"--tls-private-key-file={pair['key']}"]
     (name,) = keeper.fresh_names("apiserver", 1)
-    address, folder = keeper.network.add_host(name), keeper.data_folder(name)
-    tokens = _write(folder, "tokens.csv", f"{TOKEN},admin,admin,system:masters\n")
-    config = _write(folder, "kubeconfig", json.dumps({
+    address, directory = keeper.network.add_host(name), keeper.data_folder(name)
+    tokens = _write(directory, "tokens.csv", f"{TOKEN},admin,admin,system:masters\n")
+    config = _write(directory, "kubeconfig", json.dumps({
         "apiVersion": "v1", "kind": "Config", "current-context": "lab",
         "clusters": [{"name": "lab", "cluster": {"server": f"https://{address}:{PORT}", "certificate-authority": certificates["ca"]}}],
         "users": [{"name": "admin", "user": {"token": TOKEN}}], "contexts": [{"name": "lab", "context": {"cluster": "lab", "user": "admin"}}]}))
-    _start(keeper, f"{name}-etcd", "program", name, ["etcd", "--data-dir", os.path.join(folder, "etcd")], {})
+    _start(keeper, f"{name}-etcd", "program", name, ["etcd", "--data-dir", os.path.join(directory, "etcd")], {})
     _start(keeper, name, "kubernetes", name, [
         os.path.join(options.programs, "kube-apiserver"), "--etcd-servers=http://127.0.0.1:2379", f"--advertise-address={address}", *tls,
         f"--service-account-key-file={pair['cert']}", f"--service-account-signing-key-file={pair['key']}",
@@ -63,8 +63,8 @@ def _start(keeper, name, system, host, command, facts):
     keeper.start(process)
 
 
-def _write(folder, name, text):
-    path = os.path.join(folder, name)
+def _write(directory, name, text):
+    path = os.path.join(directory, name)
     with open(path, "w", encoding="utf-8") as file:
         file.write(text)
     return path

@@ -70,9 +70,9 @@ def up(keeper, options):
     return names
 
 
-def _small(options, folder):
+def _small(options, directory):
     # A server that starts deletes all temporary tables in its tmpdir, including those of another lab's server.
-    return ["--no-defaults", "--user=root", f"--datadir={folder}/data", f"--tmpdir={folder}", "--innodb-buffer-pool-size=32M",
+    return ["--no-defaults", "--user=root", f"--datadir={directory}/data", f"--tmpdir={directory}", "--innodb-buffer-pool-size=32M",
             "--innodb-flush-log-at-trx-commit=0", "--innodb-redo-log-capacity=8M" if options.version else "--innodb-log-file-size=8M"]
 
 
@@ -82,26 +82,26 @@ def _install(keeper, options, names):
     small = _small(options, first)
     install = [options.binary, *small, "--initialize-insecure"] if options.version else ["mariadb-install-db", *small, "--skip-test-db", "--skip-name-resolve"]
     run(install)
-    for folder in others:
-        shutil.copytree(first / "data", folder / "data", ignore=shutil.ignore_patterns("auto.cnf"))  # It holds MySQL's server_uuid.
+    for directory in others:
+        shutil.copytree(first / "data", directory / "data", ignore=shutil.ignore_patterns("auto.cnf"))  # It holds MySQL's server_uuid.
 
 
 def _process(keeper, options, name, addresses):
-    folder, address = Path(keeper.data_folder(name)), keeper.network.hosts[name]["address"]
-    (folder / "init.sql").write_text("SET sql_log_bin = 0;\nCREATE USER IF NOT EXISTS lab IDENTIFIED BY 'lab';\nGRANT ALL ON *.* TO lab WITH GRANT OPTION;\n")
-    command = [options.binary, *_small(options, folder), f"--socket={folder}/socket", f"--server-id={address.rpartition('.')[2]}", "--skip-name-resolve",
-               f"--init-file={folder}/init.sql", f"--report-host={address}", *_replication(options, address, addresses)]
+    directory, address = Path(keeper.data_folder(name)), keeper.network.hosts[name]["address"]
+    (directory / "init.sql").write_text("SET sql_log_bin = 0;\nCREATE USER IF NOT EXISTS lab IDENTIFIED BY 'lab';\nGRANT ALL ON *.* TO lab WITH GRANT OPTION;\n")
+    command = [options.binary, *_small(options, directory), f"--socket={directory}/socket", f"--server-id={address.rpartition('.')[2]}", "--skip-name-resolve",
+               f"--init-file={directory}/init.sql", f"--report-host={address}", *_replication(options, address, addresses)]
     if options.tls:
         server = keeper.make_certificates()["server"]
         # A copy, because a Galera node does not run as root.
-        command += [f"--ssl-{part}={shutil.copy(server[part], folder)}" for part in ("cert", "key")]
+        command += [f"--ssl-{part}={shutil.copy(server[part], directory)}" for part in ("cert", "key")]
     # Galera's copy runs rsync, which as root would turn into nobody, and which waits for a name server that the lab does not have.
     if options.galera:
-        subprocess.run(["chown", "-R", "mysql:", folder], check=True)
+        subprocess.run(["chown", "-R", "mysql:", directory], check=True)
         os.chmod(keeper.folder, 0o755)
         command = [*ALL_OR_NONE, "env", "RES_OPTIONS=attempts:0", "sh", "-c", '"$@"; exit', "-", *(word.replace("--user=root", "--user=mysql") for word in command)]
     process = keeper.process(name, "mysql", name, command)
-    process.facts = {"address": address, "port": PORT, "socket": f"{folder}/socket"}
+    process.facts = {"address": address, "port": PORT, "socket": f"{directory}/socket"}
     return process
 
 

@@ -17,12 +17,12 @@ def up(keeper, options):
     names = keeper.fresh_names("nats", options.members)
     addresses = {name: keeper.network.add_host(name) for name in names}
     for name, address in addresses.items():
-        folder = Path(keeper.data_folder(name))
-        settings = {"server_name": name, "listen": f"{address}:4222", "http": f"{address}:{PORT}", "jetstream": {"store_dir": str(folder)}}
+        directory = Path(keeper.data_folder(name))
+        settings = {"server_name": name, "listen": f"{address}:4222", "http": f"{address}:{PORT}", "jetstream": {"store_dir": str(directory)}}
         if len(names) > 1:
             settings["cluster"] = {"name": "lab", "listen": f"{address}:6222", "routes": [f"nats://{other}:6222" for other in addresses.values()]}
-        (folder / "nats.conf").write_text("".join(f"{key}: {json.dumps(value)}\n" for key, value in settings.items()))
-        process = keeper.process(name, "nats", name, [options.binary, "-c", str(folder / "nats.conf")])
+        (directory / "nats.conf").write_text("".join(f"{key}: {json.dumps(value)}\n" for key, value in settings.items()))
+        process = keeper.process(name, "nats", name, [options.binary, "-c", str(directory / "nats.conf")])
         process.facts = {"address": address, "port": PORT}
         keeper.start(process)
     for name, address in addresses.items():

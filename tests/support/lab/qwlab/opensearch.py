@@ -51,8 +51,8 @@ def up(keeper, options):
             settings["cluster.initial_cluster_manager_nodes"] = eligible
         if options.data_nodes:
             settings["node.roles"] = ["cluster_manager" if name in eligible else "data"]
-        folder, prefix = Path(keeper.data_folder(name)), Path(options.prefix)
-        process = keeper.process(name, "opensearch", name, _command(prefix, folder, settings, f"-XX:SharedArchiveFile={prefix}/lab.jsa"))
+        directory, prefix = Path(keeper.data_folder(name)), Path(options.prefix)
+        process = keeper.process(name, "opensearch", name, _command(prefix, directory, settings, f"-XX:SharedArchiveFile={prefix}/lab.jsa"))
         process.facts = {"address": address, "port": PORT}
         keeper.start(process)
     for name, address in addresses.items():
@@ -77,14 +77,14 @@ def _route_transport(namespace, address):
     run(["ip", "netns", "exec", namespace, "nft", rules])
 
 
-def _command(prefix, folder, settings, archive):
+def _command(prefix, directory, settings, archive):
     """Writes the node's configuration. bin/opensearch would start three more JVMs first."""
-    (folder / "config").mkdir(exist_ok=True)
-    (folder / "config/opensearch.yml").write_text(json.dumps(SETTINGS | settings | {"path.data": f"{folder}/data", "path.logs": f"{folder}/logs"}))
-    (folder / "config/log4j2.properties").write_text(LOGGING)
+    (directory / "config").mkdir(exist_ok=True)
+    (directory / "config/opensearch.yml").write_text(json.dumps(SETTINGS | settings | {"path.data": f"{directory}/data", "path.logs": f"{directory}/logs"}))
+    (directory / "config/log4j2.properties").write_text(LOGGING)
     home = prefix / "libexec/opensearch"
     return [*NOT_AS_ROOT, f"{prefix}/lib/jvm/bin/java", "-Xmx256m", *jvm.FLAGS, archive,
-            "-Dlog4j2.disable.jmx=true", f"-Djava.io.tmpdir={folder}", f"-Dopensearch.path.home={prefix}/lab", f"-Dopensearch.path.conf={folder}/config",
+            "-Dlog4j2.disable.jmx=true", f"-Djava.io.tmpdir={directory}", f"-Dopensearch.path.home={prefix}/lab", f"-Dopensearch.path.conf={directory}/config",
             "-Dopensearch.distribution.type=tar", "-cp", f"{home}/lib/*:{home}/agent/*", "org.opensearch.bootstrap.OpenSearch"]
 
 
@@ -93,8 +93,8 @@ def _make_home(prefix):
     for part in ("modules", "plugins", "lib", "bin"):
         (prefix / "lab" / part).mkdir(parents=True)
     shutil.copytree(prefix / "libexec/opensearch/modules/transport-netty4", prefix / "lab/modules/transport-netty4")
-    with tempfile.TemporaryDirectory() as folder, open(f"{folder}/log", "wb") as log:
-        command = _command(prefix, Path(folder), {"discovery.type": "single-node"}, f"-XX:ArchiveClassesAtExit={prefix}/lab.jsa")
+    with tempfile.TemporaryDirectory() as directory, open(f"{directory}/log", "wb") as log:
+        command = _command(prefix, Path(directory), {"discovery.type": "single-node"}, f"-XX:ArchiveClassesAtExit={prefix}/lab.jsa")
         with subprocess.Popen(["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-", *command], stdout=log, stderr=log) as node:
             deadline = time.monotonic() + 300
             while node.poll() is None and time.monotonic() < deadline and b"recovered [0] indices" not in Path(log.name).read_bytes():

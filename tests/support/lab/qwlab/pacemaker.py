@@ -16,10 +16,10 @@ def up(keeper, options):
     names = keeper.fresh_names("pacemaker", options.members)
     addresses = {name: keeper.network.add_host(name) for name in names}
     for name in names:
-        folder = Path(keeper.data_folder(name))
-        (folder / "corosync.conf").write_text(_corosync(addresses))
-        (folder / "cib.xml").write_text(_cib(names, options.fencing))
-        process = keeper.process(name, "pacemaker", name, [*ALL_OR_NONE, "--uts", _NODE, str(folder)])
+        directory = Path(keeper.data_folder(name))
+        (directory / "corosync.conf").write_text(_corosync(addresses))
+        (directory / "cib.xml").write_text(_cib(names, options.fencing))
+        process = keeper.process(name, "pacemaker", name, [*ALL_OR_NONE, "--uts", _NODE, str(directory)])
         process.family = True
         keeper.start(process)
         pid = process.shown()["pid"]

@@ -25,7 +25,7 @@ def up(keeper, options):
     names = keeper.fresh_names("rabbitmq", options.members)
     addresses = {name: keeper.network.add_host(name) for name in names}
     first = addresses[names[0]]
-    # The first is up before the others ask it to let them in.
+    # The first node must be up before the others join it.
     for group, count in ((names[:1], 1), (names[1:], len(names))):
         for name in group:
             keeper.start(_process(keeper, options, name, first))
@@ -35,17 +35,17 @@ def up(keeper, options):
 
 
 def _process(keeper, options, name, first):
-    folder, address = Path(keeper.data_folder(name)), keeper.network.hosts[name]["address"]
-    (folder / ".erlang.cookie").write_text("lab")
-    (folder / ".erlang.cookie").chmod(0o400)
-    (folder / "plugins").write_text("[" + ",".join(["rabbitmq_management", *options.plugin]) + "].\n")
-    (folder / "rabbitmq.conf").write_text("\n".join([
+    directory, address = Path(keeper.data_folder(name)), keeper.network.hosts[name]["address"]
+    (directory / ".erlang.cookie").write_text("lab")
+    (directory / ".erlang.cookie").chmod(0o400)
+    (directory / "plugins").write_text("[" + ",".join(["rabbitmq_management", *options.plugin]) + "].\n")
+    (directory / "rabbitmq.conf").write_text("\n".join([
         "loopback_users = none", "cluster_formation.peer_discovery_backend = classic_config",
         *(f"cluster_formation.classic_config.nodes.{number} = rabbit@{peer}" for number, peer in enumerate({first, address}, 1)), *options.set]) + "\n")
-    settings = {"USE_LONGNAME": "true", "NODENAME": f"rabbit@{address}", "MNESIA_BASE": folder / "mnesia", "LOG_BASE": folder, "LOGS": "-",
-                "CONFIG_FILE": folder / "rabbitmq.conf", "ENABLED_PLUGINS_FILE": folder / "plugins", "CONF_ENV_FILE": "/dev/null",
+    settings = {"USE_LONGNAME": "true", "NODENAME": f"rabbit@{address}", "MNESIA_BASE": directory / "mnesia", "LOG_BASE": directory, "LOGS": "-",
+                "CONFIG_FILE": directory / "rabbitmq.conf", "ENABLED_PLUGINS_FILE": directory / "plugins", "CONF_ENV_FILE": "/dev/null",
                 "SERVER_ADDITIONAL_ERL_ARGS": "+S 1:1 -kernel net_ticktime 8"}
-    command = [*ALL_OR_NONE, "env", f"HOME={folder}", f"PATH={os.path.dirname(options.binary)}:/usr/bin:/bin",
+    command = [*ALL_OR_NONE, "env", f"HOME={directory}", f"PATH={os.path.dirname(options.binary)}:/usr/bin:/bin",
                *(f"RABBITMQ_{key}={value}" for key, value in settings.items()), options.binary]
     process = keeper.process(name, "rabbitmq", name, command)
     process.family = True

@@ -38,19 +38,19 @@ def up(keeper, options):
 
 
 def _process(keeper, options, name, number, servers):
-    folder, address = keeper.data_folder(name), keeper.network.hosts[name]["address"]
-    with open(os.path.join(folder, "myid"), "w", encoding="ascii") as file:
+    directory, address = keeper.data_folder(name), keeper.network.hosts[name]["address"]
+    with open(os.path.join(directory, "myid"), "w", encoding="ascii") as file:
         file.write(f"{number}\n")
-    path = os.path.join(folder, "zoo.cfg")
+    path = os.path.join(directory, "zoo.cfg")
     with open(path, "w", encoding="utf-8") as file:
-        file.write("\n".join([f"tickTime={options.tick}", "initLimit=20", "syncLimit=5", f"dataDir={folder}", f"clientPort={PORT}",
+        file.write("\n".join([f"tickTime={options.tick}", "initLimit=20", "syncLimit=5", f"dataDir={directory}", f"clientPort={PORT}",
                               f"clientPortAddress={address}", f"4lw.commands.whitelist={options.words}", "admin.enableServer=false",
                               *servers, *options.set]) + "\n")
     command = ["java", "-Xmx96m", *kafka.jvm_flags(options.jars),
                "-Dzookeeper.forceSync=no", f"-Dzookeeper.leaderServes={'no' if options.leader_serves_no else 'yes'}",
                "org.apache.zookeeper.server.quorum.QuorumPeerMain", path]
     process = keeper.process(name, "zookeeper", name, command)
-    process.facts = {"address": address, "port": PORT, "data": folder}
+    process.facts = {"address": address, "port": PORT, "data": directory}
     return process
 
 
