@@ -54,6 +54,7 @@ class Host final : public Probe {
   Task<Result<Facts>> ask(Question /*question*/, SteadyTime deadline) override {
     Facts facts;
     facts.local_clocks.push_back(read_local_clocks());
+    facts.responded.push_back({std::string(kMember)});
     read_clock(facts);
     co_await ask_chrony(facts, deadline);
     co_await look_at_sockets(facts, deadline);

@@ -33,17 +33,6 @@ class ClocksProbe final : public Probe {
               std::string profile)
       : members_(std::move(members)), names_(std::move(names)), profile_(std::move(profile)) {}
 
-  /// Members that stay know when to ask.
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<ClocksProbe*>(&before);
-    if (!other) return;
-    for (std::size_t i = 0; i < names_.size(); ++i) {
-      const auto known = std::ranges::find(other->names_, names_[i]);
-      if (known != other->names_.end())
-        members_[i] = std::move(other->members_[static_cast<std::size_t>(known - other->names_.begin())]);
-    }
-  }
-
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
     Facts facts;
     facts.traits.clock_profile = profile_;
@@ -53,7 +42,14 @@ class ClocksProbe final : public Probe {
       if (question.includes(names_[i])) tasks.push_back(members_[i]->ask(deadline));
     }
     auto answers = co_await async::all(std::move(tasks));
-    for (auto& answer : answers) facts.append(std::move(answer));
+    for (auto& answer : answers) {
+      if (!answer.clocks.empty()) {
+        facts.responded.push_back({answer.clocks.front().member});
+      } else if (!answer.clock_states.empty()) {
+        facts.responded.push_back({answer.clock_states.front().member});
+      }
+      facts.append(std::move(answer));
+    }
     co_return facts;
   }
 
@@ -140,6 +136,7 @@ ProbeMaker read(config::Fields& fields) {
 
 Facts ClockMember::unanswered(RequestTimes asked, Error error) const {
   Facts facts;
+  if (error.kind() != ErrorKind::internal) error = error.at(ErrorStep::request);
   facts.unanswered.push_back({.member = name_, .asked = asked, .error = std::move(error)});
   return facts;
 }

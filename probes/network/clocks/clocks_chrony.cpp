@@ -37,7 +37,9 @@ Nanoseconds nanoseconds(double value) {
 class ChronyMember final : public ClockMember {
  public:
   ChronyMember(const ProbeContext& context, ClockAddress address)
-      : ClockMember(std::move(address.name)), context_(context), at_{.name = std::move(address.at)} {}
+      : ClockMember(std::move(address.name)),
+        context_(context),
+        at_(context.memory.keep<ClockPlace>(address.at.print(), ClockPlace{.name = address.at})) {}
 
   /// The tracking is what counts; a chronyd that does not tell its sources is well all the same.
   Task<Facts> ask(SteadyTime deadline) override {
@@ -70,7 +72,7 @@ class ChronyMember final : public ClockMember {
     question.is_answer = [command, sequence](net::Bytes bytes) {
       return wire::answers_chrony_request(bytes, command, sequence);
     };
-    auto answer = co_await ask_clock(context_, at_, std::move(question), deadline);
+    auto answer = co_await ask_clock(context_, *at_, std::move(question), deadline);
     if (!answer) co_return std::unexpected(answer.error());
     co_return std::move(answer->bytes);
   }
@@ -106,7 +108,7 @@ class ChronyMember final : public ClockMember {
   }
 
   ProbeContext context_;
-  ClockPlace at_;
+  std::shared_ptr<ClockPlace> at_;
 };
 
 }  // namespace

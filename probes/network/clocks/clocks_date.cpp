@@ -28,6 +28,11 @@ net::HttpClient::Options small() {
   return options;
 }
 
+struct DateState {
+  DateAim aim;
+  bool asked_before = false;
+};
+
 class DateMember final : public ClockMember {
  public:
   DateMember(const ProbeContext& context, ClockAddress address, std::shared_ptr<net::TlsContext> tls,
@@ -36,17 +41,18 @@ class DateMember final : public ClockMember {
         clock_(context.clock),
         path_(std::move(address.path)),
         kept_(kept),
-        client_(context.net, context.clock, std::move(address.at), std::move(tls), small()) {}
+        client_(context.net, context.clock, std::move(address.at), std::move(tls), small()),
+        state_(context.memory.keep<DateState>(name())) {}
 
   Task<Facts> ask(SteadyTime deadline) override {
     Facts facts;
     // The first question of all finds out about where the second turns and how long an answer takes.
-    if (!asked_before_) {
+    if (!state_->asked_before) {
       auto first = co_await ask_once(deadline);
-      asked_before_ = note(std::move(first), facts);
-      if (!asked_before_) co_return facts;
+      state_->asked_before = note(std::move(first), facts);
+      if (!state_->asked_before) co_return facts;
     }
-    for (const auto at : aim_.plan(clock_.steady(), deadline)) {
+    for (const auto at : state_->aim.plan(clock_.steady(), deadline)) {
       const bool slept = co_await async::sleep_until(at);
       if (!slept) co_return facts;
       auto seen = co_await ask_once(deadline);
@@ -105,7 +111,7 @@ class DateMember final : public ClockMember {
                          .local_received = reply.wall_received,
                          .remote = *date,
                          .resolution = kResolution + kept_ + age};
-    if (age == Nanoseconds{}) aim_.saw(reading);
+    if (age == Nanoseconds{}) state_->aim.saw(reading);
     facts.clocks.push_back(std::move(reading));
     return true;
   }
@@ -114,8 +120,7 @@ class DateMember final : public ClockMember {
   std::string path_;
   Nanoseconds kept_;
   net::LimitedHttpClient client_;
-  DateAim aim_;
-  bool asked_before_ = false;
+  std::shared_ptr<DateState> state_;
 };
 
 }  // namespace

@@ -12,55 +12,65 @@
 namespace qw::probes {
 namespace {
 
+struct NtpState {
+  NtpPace pace;
+  std::optional<Facts> last;     ///< what the last answer said
+  std::optional<Error> failure;  ///< why there is none
+};
+
 class NtpMember final : public ClockMember {
  public:
   NtpMember(const ProbeContext& context, ClockAddress address)
-      : ClockMember(std::move(address.name)), context_(context), at_{.name = std::move(address.at)} {}
+      : ClockMember(std::move(address.name)),
+        context_(context),
+        at_(context.memory.keep<ClockPlace>(address.at.print(), ClockPlace{.name = address.at})),
+        kept_(context.memory.keep<NtpState>(name())) {}
 
   /// Most rounds come before the server may be asked again: what it said last serves until then.
   Task<Facts> ask(SteadyTime deadline) override {
     const auto started = context_.clock.steady();
-    if (!pace_.due(started)) co_return said_last(started);
+    if (!kept_->pace.due(started)) co_return said_last(started);
     const std::uint64_t nonce = random_number();
     net::UdpQuestion question;
     question.bytes = wire::make_ntp_request(nonce);
     question.is_answer = [nonce](net::Bytes bytes) { return wire::answers_ntp_request(bytes, nonce); };
-    auto answer = co_await ask_clock(context_, at_, std::move(question), deadline, pace_.tries());
+    auto answer = co_await ask_clock(context_, *at_, std::move(question), deadline, kept_->pace.tries());
     const RequestTimes asked{started, context_.clock.steady()};
     if (!answer) {
-      pace_.missed(asked.received);
+      kept_->pace.missed(asked.received);
       co_return fails(asked, answer.error());
     }
     const auto reply = wire::parse_ntp_reply(answer->bytes, answer->flight.received);
     if (reply) {
-      pace_.answered(asked.received);
-      failure_.reset();
-      last_ = read(*reply, answer->flight);
-      co_return *last_;
+      kept_->pace.answered(asked.received);
+      kept_->failure.reset();
+      kept_->last = read(*reply, answer->flight);
+      co_return *kept_->last;
     }
     const auto kiss = wire::read_ntp_kiss(answer->bytes);
     // It is there and has its time, but wants to say it less often.
     if (kiss == "RATE") {
-      pace_.slow_down(asked.received);
-      if (last_) co_return said_last(asked.received);
+      kept_->pace.slow_down(asked.received);
+      if (kept_->last) co_return said_last(asked.received);
     } else if (!kiss.empty()) {
-      pace_.go_away(asked.received);
+      kept_->pace.go_away(asked.received);
     } else {
-      pace_.missed(asked.received);
+      kept_->pace.missed(asked.received);
     }
     co_return fails(asked, reply.error());
   }
 
  private:
   Facts fails(RequestTimes asked, const Error& error) {
-    failure_ = error;
-    last_.reset();
+    kept_->failure = error;
+    kept_->last.reset();
     return unanswered(asked, error);
   }
 
   Facts said_last(SteadyTime now) const {
-    if (!last_) return unanswered({now, now}, failure_.value_or(Error(ErrorKind::timeout, "not probed yet")));
-    Facts facts = *last_;
+    if (!kept_->last)
+      return unanswered({now, now}, kept_->failure.value_or(Error(ErrorKind::timeout, "not probed yet")));
+    Facts facts = *kept_->last;
     for (auto& reading : facts.clocks) against_clock_of_now(reading);
     return facts;
   }
@@ -111,10 +121,8 @@ class NtpMember final : public ClockMember {
   }
 
   ProbeContext context_;
-  ClockPlace at_;
-  NtpPace pace_;
-  std::optional<Facts> last_;     ///< what the last answer said
-  std::optional<Error> failure_;  ///< why there is none
+  std::shared_ptr<ClockPlace> at_;
+  std::shared_ptr<NtpState> kept_;
 };
 
 }  // namespace

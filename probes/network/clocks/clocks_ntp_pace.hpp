@@ -1,39 +1,39 @@
 #pragma once
-#include <algorithm>
 #include <chrono>
 
+#include "daemon/base/backoff.hpp"
 #include "daemon/base/time.hpp"
 
 namespace qw::probes {
 
-/// When an NTP server may be asked again, whatever the target's interval. An ntpd with `restrict ... limited`
-/// bears one question in 8 s on average and drops all of who asks more, for as long as he goes on; public
-/// servers want fewer. Pure: no clock, no I/O.
+/// Limits the query rate to an NTP server, whatever the target's interval. An ntpd with `restrict ...
+/// limited` allows one query per 8 s on average and ignores a client for as long as it sends more. Public
+/// servers expect fewer queries.
 class NtpPace {
  public:
   bool due(SteadyTime now) const { return now >= next_; }
-  /// How many packets may be tried at once: a lost one is sent again, but to who is silent one is enough.
-  int tries() const { return silent_ ? 1 : 3; }
+  /// A lost packet is sent again, unless the server was already unreachable.
+  int tries() const { return unreachable_ ? 1 : 3; }
 
   void answered(SteadyTime now) {
-    silent_ = false;
+    unreachable_ = false;
     pause_ = kFirstPause;
     next_ = now + pace_;
   }
-  /// One look may have met a lost packet: the next round asks again, and then no faster than otherwise.
+  /// The first failure may be a lost packet, so the next round retries. After that, the normal rate applies.
   void missed(SteadyTime now) {
-    next_ = silent_ ? now + pace_ : now;
-    silent_ = true;
+    next_ = unreachable_ ? now + pace_ : now;
+    unreachable_ = true;
   }
-  /// "RATE": whoever is told so slows down for good (RFC 5905 7.4).
+  /// After a RATE kiss code, a client must reduce its rate permanently (RFC 5905, 7.4).
   void slow_down(SteadyTime now) {
-    pace_ = std::min(2 * pace_, kLongestPace);
+    pace_ = doubled(pace_, kFirstPace, kLongestPace);
     next_ = now + pace_;
   }
-  /// "DENY", "RSTR": whoever is told to go away goes.
+  /// After a DENY or RSTR kiss code.
   void go_away(SteadyTime now) {
     next_ = now + pause_;
-    pause_ = std::min(2 * pause_, kLongestPause);
+    pause_ = doubled(pause_, kFirstPause, kLongestPause);
   }
 
  private:
@@ -42,7 +42,7 @@ class NtpPace {
   SteadyTime next_;
   Nanoseconds pace_ = kFirstPace;
   Nanoseconds pause_ = kFirstPause;
-  bool silent_ = false;
+  bool unreachable_ = false;
 };
 
 }  // namespace qw::probes

@@ -13,11 +13,11 @@
 
 #include "daemon/base/log.hpp"
 #include "probes/common/members/own_clock.hpp"
+#include "probes/network/nodes/departed_peers.hpp"
 #include "probes/network/nodes/icmp.hpp"
 #include "probes/network/nodes/nodes_look.hpp"
 #include "probes/network/nodes/nodes_options.hpp"
 #include "probes/network/nodes/packet_pinger.hpp"
-#include "probes/network/nodes/peers_silent.hpp"
 #include "probes/network/nodes/stamp.hpp"
 #include "probes/network/nodes/tcp.hpp"
 #include "probes/probe.hpp"
@@ -44,20 +44,20 @@ constexpr const MetricFamily* kFamilies[]{&kPeers, &kProbed, &kZonePairs};
 /// Of the time, for the names.
 constexpr int kResolvePercent = 25;
 
+struct NodesState {
+  explicit NodesState(std::size_t methods) : told(methods) {}
+  std::vector<std::string> told;  ///< by method: why it cannot be used
+  std::vector<NodesWay> ways;
+  DepartedPeers departed;
+};
+
 class Nodes final : public Probe {
  public:
-  Nodes(const ProbeContext& context, NodesOptions options) : context_(context), options_(std::move(options)) {
+  Nodes(const ProbeContext& context, NodesOptions options)
+      : context_(context),
+        options_(std::move(options)),
+        kept_(context.memory.keep<NodesState>({}, options_.methods.size())) {
     for (const auto& method : options_.methods) pingers_.push_back(make_pinger(method));
-    told_.resize(pingers_.size());
-  }
-
-  /// Which method each peer answers.
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Nodes*>(&before);
-    if (!other) return;
-    ways_ = std::move(other->ways_);
-    told_ = std::move(other->told_);
-    silent_ = std::move(other->silent_);
   }
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
@@ -72,10 +72,11 @@ class Nodes final : public Probe {
                                      start + (deadline - start) / 100 * kResolvePercent);
     choose(peers, question, facts);
     co_await send_round(deadline, facts);
-    if (question.only.empty()) silent_.leave_out_gone(facts.unanswered, peers, context_.clock.steady());
-    // The readings describe the mesh's plan. On their own they would make the round count as answered.
-    const auto answered = [](const PacketTrain& train) { return train.received > 0; };
-    if (!facts.unanswered.empty() && std::ranges::none_of(facts.trains, answered)) facts.readings.clear();
+    if (question.only.empty())
+      kept_->departed.leave_out_gone(facts.unanswered, peers, context_.clock.steady());
+    // A node without peers to probe has not failed. A failed round has no readings.
+    if (facts.responded.empty() && facts.unanswered.empty()) facts.responded.emplace_back();
+    if (facts.responded.empty()) facts.readings.clear();
     // Where clocks are compared, this node's own has a vote.
     if (!facts.clocks.empty() && !own_name_.empty())
       facts.clocks.push_back(read_own_clock(own_name_, context_.clock));
@@ -100,7 +101,7 @@ class Nodes final : public Probe {
     facts.readings.push_back({&kPeers, {}, static_cast<double>(plan.peers)});
     facts.readings.push_back({&kProbed, {}, static_cast<double>(plan.probed.size())});
     facts.readings.push_back({&kZonePairs, {}, plan.zone_pairs_covered_ratio()});
-    for (auto& way : ways_) way.probed = false;
+    for (auto& way : kept_->ways) way.probed = false;
     for (const auto index : plan.probed) {
       const auto& peer = peers[index];
       if (!question.includes(peer.name)) continue;
@@ -109,7 +110,7 @@ class Nodes final : public Probe {
       add_ways(peer);
     }
     // A peer that is gone for a round, because its name did not resolve, starts anew.
-    if (question.only.empty()) std::erase_if(ways_, [](const NodesWay& way) { return !way.probed; });
+    if (question.only.empty()) std::erase_if(kept_->ways, [](const NodesWay& way) { return !way.probed; });
   }
 
   /// Worked out anew when somebody came or went.
@@ -129,10 +130,12 @@ class Nodes final : public Probe {
       const auto address = std::ranges::find(peer.addresses, v6, [](const auto& one) { return one.is_v6(); });
       if (address == peer.addresses.end()) continue;
       const net::Endpoint to(*address, port);
-      auto way = std::ranges::find_if(
-          ways_, [&](const NodesWay& one) { return one.node.member == peer.name && one.node.to == to; });
-      if (way == ways_.end()) {
-        way = ways_.insert(way, {.node = {.member = peer.name, .to = to}, .ladder = Ladder(pingers_.size())});
+      auto way = std::ranges::find_if(kept_->ways, [&](const NodesWay& one) {
+        return one.node.member == peer.name && one.node.to == to;
+      });
+      if (way == kept_->ways.end()) {
+        way = kept_->ways.insert(
+            way, {.node = {.member = peer.name, .to = to}, .ladder = Ladder(pingers_.size())});
       }
       way->probed = true;
     }
@@ -140,16 +143,17 @@ class Nodes final : public Probe {
 
   Task<void> send_round(SteadyTime deadline, Facts& facts) {
     std::vector<std::vector<NodeShare>> shares(pingers_.size());
-    for (std::size_t i = 0; i < ways_.size(); ++i) {
-      if (!ways_[i].probed) continue;
-      const auto plan = ways_[i].ladder.plan();
+    for (std::size_t i = 0; i < kept_->ways.size(); ++i) {
+      if (!kept_->ways[i].probed) continue;
+      const auto plan = kept_->ways[i].ladder.plan();
       for (std::size_t m = 0; m < plan.size(); ++m) {
         shares[m].push_back({.way = i, .packets = packets_of(pingers_[m]->method(), plan[m], options_.pace)});
       }
     }
     const SteadyTime start = context_.clock.steady();
     auto looked = co_await look(shares, false, deadline);
-    looked.judge(ways_, context_.last_heard, {.sent = start, .received = context_.clock.steady()}, facts);
+    looked.judge(kept_->ways, context_.last_heard, {.sent = start, .received = context_.clock.steady()},
+                 facts);
     tell_refusals(looked);
   }
 
@@ -159,8 +163,8 @@ class Nodes final : public Probe {
       const auto pinger = std::ranges::find(pingers_, question.method, &Pinger::method);
       if (pinger == pingers_.end()) continue;
       const auto m = static_cast<std::size_t>(pinger - pingers_.begin());
-      for (std::size_t i = 0; i < ways_.size(); ++i) {
-        if (ways_[i].node.member == question.member)
+      for (std::size_t i = 0; i < kept_->ways.size(); ++i) {
+        if (kept_->ways[i].node.member == question.member)
           shares[m].push_back({.way = i, .packets = burst_of(question.method, question.packets)});
       }
     }
@@ -171,7 +175,7 @@ class Nodes final : public Probe {
   /// All methods at the same time.
   Task<NodesLook> look(const std::vector<std::vector<NodeShare>>& shares, bool extra, SteadyTime deadline) {
     std::vector<NodeWay> nodes;
-    for (const auto& way : ways_) nodes.push_back(way.node);
+    for (const auto& way : kept_->ways) nodes.push_back(way.node);
     NodesLook looked;
     std::vector<Task<std::vector<TrainOutcome>>> tasks;
     const SteadyTime start = context_.clock.steady();
@@ -192,10 +196,10 @@ class Nodes final : public Probe {
   std::vector<std::size_t> ways_of(const std::vector<TrainOrder>& orders) const {
     std::vector<std::size_t> out;
     for (const auto& order : orders) {
-      const auto way = std::ranges::find_if(ways_, [&](const NodesWay& one) {
+      const auto way = std::ranges::find_if(kept_->ways, [&](const NodesWay& one) {
         return one.node.member == order.member && one.node.to.address() == order.to.address();
       });
-      out.push_back(static_cast<std::size_t>(way - ways_.begin()));
+      out.push_back(static_cast<std::size_t>(way - kept_->ways.begin()));
     }
     return out;
   }
@@ -211,11 +215,11 @@ class Nodes final : public Probe {
     for (std::size_t m = 0; m < pingers_.size(); ++m) {
       if (looked.outcomes[m].empty()) continue;
       const auto reason = looked.refusal(m);
-      if (!reason.empty() && reason != told_[m]) {
+      if (!reason.empty() && reason != kept_->told[m]) {
         log::warning("node probe method is unavailable",
                      {{"method", std::string(pingers_[m]->method())}, {"reason", reason}});
       }
-      told_[m] = reason;
+      kept_->told[m] = reason;
     }
   }
 
@@ -225,9 +229,7 @@ class Nodes final : public Probe {
   std::string own_name_;                          ///< this node's among the members; empty: not known
   std::optional<MeshPlan> plan_;                  ///< and what follows from both
   std::vector<std::unique_ptr<Pinger>> pingers_;  ///< by method
-  std::vector<std::string> told_;                 ///< by method: why it cannot be used
-  std::vector<NodesWay> ways_;
-  SilentPeers silent_;
+  std::shared_ptr<NodesState> kept_;
 };
 
 ProbeMaker read(config::Fields& fields) {

@@ -8,6 +8,9 @@ namespace qw::probes {
 namespace {
 
 void append(Facts& facts, TrainOutcome&& outcome) {
+  const bool responded = outcome.train.received > 0 || !outcome.trips.empty();
+  if (responded && (facts.responded.empty() || facts.responded.back().member != outcome.train.member))
+    facts.responded.push_back({outcome.train.member});
   if (outcome.train.sent > 0) facts.trains.push_back(std::move(outcome.train));
   std::ranges::move(outcome.trips, std::back_inserter(facts.round_trips));
   std::ranges::move(outcome.clocks, std::back_inserter(facts.clocks));
@@ -18,7 +21,7 @@ void append(Facts& facts, TrainOutcome&& outcome) {
 struct Reached {
   bool answered = false;
   std::string reason;
-  std::optional<ErrorKind> kind;
+  std::optional<Error> first;  ///< of the first method that failed
 };
 
 }  // namespace
@@ -36,7 +39,7 @@ void NodesLook::judge(std::vector<NodesWay>& all, const LastHeard& last_heard, c
     if (std::ranges::any_of(heard, &Ladder::Heard::answered)) {
       member.answered = true;
     } else {
-      explain(i, member.reason, member.kind);
+      explain(i, member.reason, member.first);
     }
     for (std::size_t m = 0; m < methods.size(); ++m) {
       if (reported[m]) report(way, i, m, facts);
@@ -44,9 +47,10 @@ void NodesLook::judge(std::vector<NodesWay>& all, const LastHeard& last_heard, c
   }
   for (auto& [name, member] : members) {
     if (member.answered) continue;
-    facts.unanswered.push_back({.member = std::string(name),
-                                .asked = asked,
-                                .error = Error(member.kind.value_or(ErrorKind::timeout), member.reason)});
+    facts.unanswered.push_back(
+        {.member = std::string(name),
+         .asked = asked,
+         .error = member.first.value_or(Error(ErrorKind::timeout, "")).reworded(member.reason)});
   }
 }
 
@@ -103,14 +107,18 @@ std::vector<Ladder::Heard> NodesLook::hear(std::size_t number) const {
 }
 
 /// "stamp: connection refused; icmp: no answer".
-void NodesLook::explain(std::size_t number, std::string& reason, std::optional<ErrorKind>& kind) const {
+void NodesLook::explain(std::size_t number, std::string& reason, std::optional<Error>& first) const {
   for (std::size_t m = 0; m < methods.size(); ++m) {
     for (std::size_t k = 0; k < outcomes[m].size(); ++k) {
       if (ways[m][k] != number) continue;
       const auto& error = outcomes[m][k].error;
       const auto line = fmt::format("{}: {}", methods[m], error ? error->message() : "no response");
       if (!reason.contains(line)) reason += (reason.empty() ? "" : "; ") + line;
-      if (!kind) kind = error ? error->kind() : ErrorKind::timeout;
+      if (first) continue;
+      first = error.value_or(Error(ErrorKind::timeout, line));
+      // A socket that this process cannot open is not a step of the exchange.
+      if (first->kind() != ErrorKind::rejected && first->kind() != ErrorKind::internal)
+        first = first->at(methods[m] == "tcp_info" ? ErrorStep::connect : ErrorStep::request);
     }
   }
 }

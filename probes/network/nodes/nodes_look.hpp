@@ -40,7 +40,7 @@ struct NodesLook {
  private:
   void name_direction(NodesWay& way, std::size_t number, const LastHeard& last_heard);
   std::vector<Ladder::Heard> hear(std::size_t number) const;
-  void explain(std::size_t number, std::string& reason, std::optional<ErrorKind>& kind) const;
+  void explain(std::size_t number, std::string& reason, std::optional<Error>& first) const;
   void report(const NodesWay& way, std::size_t number, std::size_t method, Facts& facts);
 };
 

@@ -111,7 +111,7 @@ Result<PacketLane*> PacketPinger::Impl::lane(const TrainOrder& order) {
       return lane.get();
     }
     last = last.kind() == ErrorKind::rejected && opened.error().kind() == ErrorKind::rejected
-               ? Error(ErrorKind::rejected, last.message() + ", or: " + opened.error().message())
+               ? last.reworded(last.message() + ", or: " + opened.error().message())
                : opened.error();
   }
   return std::unexpected(last);

@@ -53,6 +53,7 @@ class HostTest : public testing::Test {
 TEST_F(HostTest, TellsOfItsClockAndItsConnections) {
   const auto facts = ask(*make());
   EXPECT_EQ(facts.local_clocks.size(), 1u);
+  EXPECT_EQ(facts.responded.size(), 1u);
   ASSERT_FALSE(facts.clock_states.empty());
   EXPECT_EQ(facts.clock_states[0].member, "localhost");
   EXPECT_EQ(facts.clock_states[0].source, "kernel");

@@ -17,7 +17,7 @@ class Ntpd {
   explicit Ntpd(bool kod) : kod_(kod) {}
 
   /// "", "RATE" or "time".
-  std::string_view ask(Nanoseconds now) {
+  std::string_view query(Nanoseconds now) {
     constexpr int kHead = 8, kLimit = 8 * kHead;
     const auto gap = std::chrono::floor<std::chrono::seconds>(now) - last_;
     last_ = std::chrono::floor<std::chrono::seconds>(now);
@@ -26,9 +26,9 @@ class Ntpd {
       full_ += kHead - 2;
       return "time";
     }
-    const bool tells = kod_ && full_ < kLimit;
+    const bool sends_kiss = kod_ && full_ < kLimit;
     full_ = std::min(full_ + kHead, kLimit + kHead);
-    return tells ? "RATE" : "";
+    return sends_kiss ? "RATE" : "";
   }
 
  private:
@@ -41,37 +41,37 @@ class Ntpd {
 Nanoseconds longest_silence(Ntpd ntpd, int lossy) {
   NtpPace pace;
   const SteadyTime start(1h);
-  Nanoseconds longest{}, heard{};
+  Nanoseconds longest{}, answered_at{};
   int packets = 0;
   for (Nanoseconds at{}; at < 2h; at += 5s) {
     const SteadyTime now = start + at;
     if (pace.due(now)) {
-      std::string_view said;
-      for (int i = 0; i < pace.tries() && said.empty(); ++i) {
-        if (++packets % lossy != 0) said = ntpd.ask(at + i * 1s);
+      std::string_view reply;
+      for (int i = 0; i < pace.tries() && reply.empty(); ++i) {
+        if (++packets % lossy != 0) reply = ntpd.query(at + i * 1s);
       }
-      if (said == "time") {
-        heard = at;
+      if (reply == "time") {
+        answered_at = at;
         pace.answered(now);
-      } else if (said == "RATE") {
+      } else if (reply == "RATE") {
         pace.slow_down(now);
       } else {
         pace.missed(now);
       }
     }
-    longest = std::max(longest, at - heard);
+    longest = std::max(longest, at - answered_at);
   }
   return longest;
 }
 
-TEST(NtpPace, AnNtpdThatLimitsIsNeverSilentForAMinute) {
+TEST(NtpPace, ARateLimitingNtpdRespondsEveryMinute) {
   for (const bool kod : {false, true}) {
     EXPECT_LT(longest_silence(Ntpd(kod), 1000), 1min) << kod;
     EXPECT_LT(longest_silence(Ntpd(kod), 7), 1min) << kod;
   }
 }
 
-TEST(NtpPace, WhoIsToldToSlowDownStaysSlower) {
+TEST(NtpPace, ARateKissReducesTheRatePermanently) {
   NtpPace pace;
   const SteadyTime now(1h);
   pace.answered(now);
@@ -83,7 +83,7 @@ TEST(NtpPace, WhoIsToldToSlowDownStaysSlower) {
   EXPECT_TRUE(pace.due(now + 48s + 32s));
 }
 
-TEST(NtpPace, ASilentServerIsAskedOnceMoreAtOnceAndThenRarely) {
+TEST(NtpPace, AnUnreachableServerIsRetriedOnceAndThenRarely) {
   NtpPace pace;
   const SteadyTime now(1h);
   EXPECT_EQ(pace.tries(), 3);

@@ -42,9 +42,15 @@ class NtpMemberTest : public ::testing::Test {
   void serve(Script script) {
     script_ = std::move(script);
     tasks_.spawn("server", answer());
-    auto address = ClockAddress::parse("ntp://127.0.0.1:" + std::to_string(socket_.local_endpoint().port()));
-    member_ = make_ntp_member(ProbeContext{.net = net_, .clock = clock_}, std::move(*address));
+    replace_member();
   }
+
+  void replace_member() {
+    auto address = ClockAddress::parse("ntp://127.0.0.1:" + std::to_string(socket_.local_endpoint().port()));
+    member_ =
+        make_ntp_member(ProbeContext{.net = net_, .clock = clock_, .memory = memory_}, std::move(*address));
+  }
+  void remove_member() { member_.reset(); }
 
   Facts ask(Nanoseconds limit) {
     Facts facts;
@@ -84,6 +90,7 @@ class NtpMemberTest : public ::testing::Test {
   net::Net net_{io_.get_executor(), resolver_};
   asio::ip::udp::socket socket_{io_, asio::ip::udp::endpoint(asio::ip::address_v4::loopback(), 0)};
   Script script_;
+  ProbeMemory memory_ = ProbeMemory::for_new_target();
   std::unique_ptr<ClockMember> member_;
   async::TaskGroup tasks_{io_.get_executor(),
                           [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }};
@@ -132,7 +139,8 @@ TEST_F(NtpMemberTest, WhoRefusesIsLeftAlone) {
     const auto facts = ask(2s);
     EXPECT_TRUE(facts.clocks.empty());
     ASSERT_EQ(facts.unanswered.size(), 1u);
-    EXPECT_EQ(facts.unanswered[0].error, Error(ErrorKind::rejected, "ntp: kiss-o'-death RATE"));
+    EXPECT_EQ(facts.unanswered[0].error,
+              Error(ErrorKind::rejected, "ntp: kiss-o'-death RATE", "RATE").at(ErrorStep::request));
   }
   EXPECT_EQ(requests_, 1u);
 }
@@ -146,6 +154,18 @@ TEST_F(NtpMemberTest, WhoAnsweredIsNotAskedEachRound) {
   EXPECT_TRUE(holds(second.clocks[0], 3s));
   EXPECT_EQ(second.clocks[0].asked.sent, first.clocks[0].asked.sent);
   EXPECT_EQ(second.clock_states.size(), 1u);
+}
+
+TEST_F(NtpMemberTest, TheRateLimitSurvivesAChangeOfMembersUnlessTheServerDeparts) {
+  serve([](std::size_t, auto request) { return std::vector<Packet>{reply_to(request, 3s)}; });
+  ask(2s);
+  replace_member();
+  EXPECT_EQ(ask(2s).clocks.size(), 1u);
+  EXPECT_EQ(requests_, 1u);
+  remove_member();
+  replace_member();
+  ask(2s);
+  EXPECT_EQ(requests_, 2u);
 }
 
 TEST_F(NtpMemberTest, WhoWantsToBeAskedLessIsStillThere) {

@@ -46,7 +46,7 @@ class NodesTest : public ::testing::Test {
     ProbeMaker maker;
     const auto problems = configure(keys, &maker);
     ASSERT_TRUE(problems.empty()) << problems.front();
-    auto made = maker({.net = net_, .clock = clock_});
+    auto made = maker({.net = net_, .clock = clock_, .memory = memory_});
     ASSERT_TRUE(made);
     probe_ = std::move(*made);
   }
@@ -83,6 +83,7 @@ class NodesTest : public ::testing::Test {
   net::Net net_{loop_.executor(), resolver_};
   std::map<std::string, std::unique_ptr<Reflector>> reflectors_;
   std::uint16_t port_ = 0;
+  ProbeMemory memory_;
   std::unique_ptr<Probe> probe_;
 };
 
@@ -168,7 +169,36 @@ TEST_F(NodesTest, APeerThatNobodyReachesIsNamedWithAllReasons) {
   EXPECT_EQ(facts.unanswered[0].member, "127.0.0.2");
   EXPECT_EQ(facts.unanswered[0].error.message(), "stamp: connection refused; tcp_info: connection refused");
   EXPECT_TRUE(facts.round_trips.empty());
-  EXPECT_TRUE(facts.readings.empty()) << "readings would count as a response of the target";
+  EXPECT_TRUE(facts.readings.empty());
+  EXPECT_TRUE(facts.responded.empty());
+  EXPECT_EQ(facts.unanswered[0].error.step(), ErrorStep::request);
+}
+
+TEST_F(NodesTest, OnlyPeersThatStayKeepTheirMethodAcrossAChangeOfMembers) {
+  memory_ = ProbeMemory::for_new_target();
+  const auto port = reflect("127.0.0.2");
+  reflect("127.0.0.3");
+  asio::io_context other;
+  const asio::ip::tcp::acceptor staying(other, {make_address("127.0.0.2"), 0});
+  const auto tcp_port = staying.local_endpoint().port();
+  const asio::ip::tcp::acceptor departing(other, {make_address("127.0.0.3"), tcp_port});
+  const auto probe = [&](std::string_view members) {
+    make(
+        fmt::format("members: [{}], methods: [stamp, tcp], port: {}, tcp_port: {}, packets: 4, spacing: 2ms, "
+                    "source_ports: 1",
+                    members, port, tcp_port));
+    return ask();
+  };
+  EXPECT_EQ(probe("127.0.0.2, 127.0.0.3").responded.size(), 2U);
+  probe("127.0.0.2");
+  reflectors_.clear();
+  // Lost STAMP packets are reported only for a peer whose reflector is known to have worked.
+  std::vector<std::string> losing;
+  const auto facts = probe("127.0.0.2, 127.0.0.3");
+  for (const auto& train : facts.trains) {
+    if (train.method == "stamp") losing.push_back(train.member);
+  }
+  EXPECT_THAT(losing, ::testing::ElementsAre("127.0.0.2"));
 }
 
 TEST_F(NodesTest, AReflectorThatFallsSilentIsLossAtFirst) {

@@ -74,10 +74,11 @@ TEST(Chrony, UnsynchronisedHasNoLeap) {
 TEST(Chrony, RefusalsSayWhy) {
   const auto wrong_length = parse_chrony_tracking(from_hex(kRecordedWrongLength));
   ASSERT_FALSE(wrong_length);
-  EXPECT_EQ(wrong_length.error(), Error(ErrorKind::rejected, "chrony: status 19: invalid request length"));
+  EXPECT_EQ(wrong_length.error(),
+            Error(ErrorKind::rejected, "chrony: status 19: invalid request length", "19"));
   const auto unauthorised = parse_chrony_source(from_hex(kRecordedNotAuthorised));
   ASSERT_FALSE(unauthorised);
-  EXPECT_EQ(unauthorised.error(), Error(ErrorKind::rejected, "chrony: status 2: not authorised"));
+  EXPECT_EQ(unauthorised.error(), Error(ErrorKind::rejected, "chrony: status 2: not authorised", "2"));
 }
 
 TEST(Chrony, RefusesWhatIsNoReply) {

@@ -54,7 +54,7 @@ TEST(Ntp, AKissOfDeathIsARefusal) {
   for (std::size_t i = 0; i < 4; ++i) bytes[12 + i] = static_cast<std::byte>("RATE"[i]);
   const auto reply = parse_ntp_reply(bytes, kNear);
   ASSERT_FALSE(reply);
-  EXPECT_EQ(reply.error(), Error(ErrorKind::rejected, "ntp: kiss-o'-death RATE"));
+  EXPECT_EQ(reply.error(), Error(ErrorKind::rejected, "ntp: kiss-o'-death RATE", "RATE"));
 }
 
 // ntpd writes INIT and STEP for as long as it has no time: that asks nothing of us.

@@ -66,7 +66,8 @@ Result<Bytes> body_of(Bytes bytes, ChronyCommand command) {
     return fail(ErrorKind::protocol, "chrony: the packet is not a reply");
   const auto status = get_big_endian<std::uint16_t>(bytes, kStatus);
   if (status != 0)
-    return fail(ErrorKind::rejected, fmt::format("chrony: status {}: {}", status, status_text(status)));
+    return fail(ErrorKind::rejected, fmt::format("chrony: status {}: {}", status, status_text(status)),
+                std::to_string(status));
   const auto kind = get_big_endian<std::uint16_t>(bytes, kReplyKind);
   if (kind != shape.reply) {
     return fail(ErrorKind::protocol,

@@ -76,7 +76,7 @@ Result<NtpReply> parse_ntp_reply(Bytes bytes, WallTime near) {
   reply.stratum = get_big_endian<std::uint8_t>(bytes, kStratum);
   if (reply.stratum > 16) return fail(ErrorKind::protocol, fmt::format("ntp: stratum {}", reply.stratum));
   if (const auto code = read_ntp_kiss(bytes); !code.empty())
-    return fail(ErrorKind::rejected, fmt::format("ntp: kiss-o'-death {}", code));
+    return fail(ErrorKind::rejected, fmt::format("ntp: kiss-o'-death {}", code), code);
   reply.follows_itself = names_own_clock(get_big_endian<std::uint32_t>(bytes, kReferenceId));
   reply.leap = read_leap(static_cast<std::uint8_t>(flags >> 6U));
   reply.precision = power_time(static_cast<std::int8_t>(get_big_endian<std::uint8_t>(bytes, kPrecision)));

@@ -1,4 +1,4 @@
-#include "probes/network/nodes/peers_silent.hpp"
+#include "probes/network/nodes/departed_peers.hpp"
 
 #include <gtest/gtest.h>
 
@@ -11,7 +11,7 @@ Peer peer(std::string name, bool listed) {
   return {.name = std::move(name), .addresses = {}, .listed = listed};
 }
 
-std::vector<Unanswered> silent(const std::vector<std::string>& names) {
+std::vector<Unanswered> unreachable(const std::vector<std::string>& names) {
   std::vector<Unanswered> out;
   for (const auto& name : names)
     out.push_back({.member = name, .asked = {}, .error = Error(ErrorKind::timeout, "no answer")});
@@ -19,8 +19,8 @@ std::vector<Unanswered> silent(const std::vector<std::string>& names) {
 }
 
 // A DaemonSet is rolled out, a Pod every 10 s, and DNS lists each old address for 30 s more.
-TEST(SilentPeers, ARollOutIsNoSilence) {
-  SilentPeers peers;
+TEST(DepartedPeers, ARolloutIsNotReported) {
+  DepartedPeers peers;
   for (int at = 0; at < 300; at += 5) {
     std::vector<Peer> listed;
     std::vector<std::string> gone;
@@ -29,25 +29,25 @@ TEST(SilentPeers, ARollOutIsNoSilence) {
       if (pod * 10 + 30 > at) listed.push_back(peer(name, true));
       if (pod * 10 <= at && pod * 10 + 30 > at) gone.push_back(name);
     }
-    auto unanswered = silent(gone);
+    auto unanswered = unreachable(gone);
     peers.leave_out_gone(unanswered, listed, SteadyTime(seconds(1000 + at)));
     EXPECT_TRUE(unanswered.empty()) << at;
   }
 }
 
-TEST(SilentPeers, WhoStaysListedAndSilentIsTold) {
-  SilentPeers peers;
+TEST(DepartedPeers, APeerThatStaysListedAndUnreachableIsReported) {
+  DepartedPeers peers;
   const std::vector<Peer> listed{peer("a", true), peer("b", false)};
-  auto unanswered = silent({"a", "b"});
+  auto unanswered = unreachable({"a", "b"});
   peers.leave_out_gone(unanswered, listed, SteadyTime(seconds(1000)));
   ASSERT_EQ(unanswered.size(), 1U) << "who is configured by his address is meant to be there";
   EXPECT_EQ(unanswered[0].member, "b");
-  unanswered = silent({"a", "b"});
+  unanswered = unreachable({"a", "b"});
   peers.leave_out_gone(unanswered, listed, SteadyTime(seconds(1040)));
   EXPECT_EQ(unanswered.size(), 2U);
-  unanswered = silent({});
+  unanswered = unreachable({});
   peers.leave_out_gone(unanswered, listed, SteadyTime(seconds(1045)));
-  unanswered = silent({"a"});
+  unanswered = unreachable({"a"});
   peers.leave_out_gone(unanswered, listed, SteadyTime(seconds(1050)));
   EXPECT_TRUE(unanswered.empty()) << "it answered in between";
 }

@@ -1,4 +1,4 @@
-#include "probes/network/nodes/peers_silent.hpp"
+#include "probes/network/nodes/departed_peers.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -6,22 +6,22 @@
 namespace qw::probes {
 namespace {
 
-/// kube-dns and kubeadm's CoreDNS let others keep an answer for 30 s.
+/// kube-dns and kubeadm's CoreDNS allow their answers to be cached for 30 s.
 constexpr Nanoseconds kListedAfterwards = std::chrono::seconds(40);
 
 }  // namespace
 
-void SilentPeers::leave_out_gone(std::vector<Unanswered>& unanswered, std::span<const Peer> peers,
-                                 SteadyTime now) {
-  std::map<std::string, SteadyTime> silent;
+void DepartedPeers::leave_out_gone(std::vector<Unanswered>& unanswered, std::span<const Peer> peers,
+                                   SteadyTime now) {
+  std::map<std::string, SteadyTime> unreachable;
   std::erase_if(unanswered, [&](const Unanswered& one) {
     const auto before = since_.find(one.member);
     const auto since = before == since_.end() ? now : before->second;
-    silent.emplace(one.member, since);
+    unreachable.emplace(one.member, since);
     const auto peer = std::ranges::find(peers, one.member, &Peer::name);
     return peer != peers.end() && peer->listed && !peer->error && now - since < kListedAfterwards;
   });
-  since_ = std::move(silent);
+  since_ = std::move(unreachable);
 }
 
 }  // namespace qw::probes

@@ -9,11 +9,11 @@
 
 namespace qw::probes {
 
-/// Tells peers that do not answer from those that are gone already, while DNS still lists them: a Pod that
-/// was replaced. Pure: no clock, no I/O.
-class SilentPeers {
+/// Distinguishes unreachable peers from those that no longer exist but are still in DNS, such as a replaced
+/// Pod.
+class DepartedPeers {
  public:
-  /// Takes out of `unanswered`, which are all of one round, who may only be gone.
+  /// Removes the peers that may have departed from the `unanswered` of one round.
   void leave_out_gone(std::vector<Unanswered>& unanswered, std::span<const Peer> peers, SteadyTime now);
 
  private:
