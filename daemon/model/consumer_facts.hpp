@@ -8,7 +8,7 @@
 
 #include "daemon/model/request_times.hpp"
 
-/// Facts about logs and those who read them. facts.hpp says what a fact is.
+/// Facts about logs and their consumers (see facts.hpp).
 namespace qw {
 
 struct Tuning;
@@ -18,7 +18,7 @@ enum class ConsumerState : std::uint8_t {
   stable,
   rebalancing,
   empty,  ///< it has commits and no member
-  dead,   ///< its coordinator knows it no more
+  dead,   ///< its coordinator no longer knows it
 };
 
 /// How far a consumer group has committed in one partition or queue.
@@ -36,73 +36,68 @@ struct PartitionOwner {
 
 struct GroupTopic {
   std::string topic;
-  std::vector<Commit> commits;         ///< by partition, each once
-  std::vector<std::int32_t> assigned;  ///< partitions that a living member has; sorted
-  std::optional<bool> subscribed =
-      std::nullopt;                         ///< a living member wants to read the topic; nothing: not told
-  std::vector<PartitionOwner> owners = {};  ///< empty if the system does not report them
+  std::vector<Commit> commits;                    ///< by partition, each once
+  std::vector<std::int32_t> assigned;             ///< partitions that are assigned to a live member; sorted
+  std::optional<bool> subscribed = std::nullopt;  ///< a live member subscribes to the topic; unset if unknown
+  std::vector<PartitionOwner> owners = {};        ///< empty if the system does not report them
 };
 
-/// One consumer group, as its coordinator tells it. What the coordinator did not tell is not here: a group
-/// whose commits could not be read is absent, and `unanswered` names the member that should have told them.
+/// One consumer group, as its coordinator reports it. A group whose commits could not be read is absent, and
+/// its coordinator is in `unanswered`.
 struct ConsumerGroup {
   std::string name;
-  RequestTimes asked;       ///< the commits; always before the ends of `TopicLog` (truth rule 6)
+  RequestTimes asked;       ///< of the commits, which are read before the end offsets (truth rule 6)
   std::string coordinator;  ///< the member that answered
   ConsumerState state = ConsumerState::unknown;
-  std::optional<std::uint32_t> members;  ///< living ones; nothing: not told
-  bool reads_on = false;                 ///< its members go on reading while it rebalances
-  /// Of the members and what is assigned to them: another value means that a rebalance has passed. Nothing:
-  /// not told.
+  std::optional<std::uint32_t> members;  ///< live members; unset if unknown
+  bool reads_on = false;                 ///< its members keep reading during a rebalance
+  /// Changes with each rebalance. Unset if unknown.
   std::optional<std::uint64_t> generation;
   std::vector<GroupTopic> topics;
 };
 
-/// One partition (or queue), as its leader tells it.
+/// One partition (or queue), as its leader reports it.
 struct PartitionLog {
   std::int32_t partition = 0;
   bool leaderless = false;
-  std::optional<std::uint64_t> end;  ///< high watermark; nothing: its leader did not answer
-  std::optional<std::uint64_t>
-      stable_end;                      ///< what readers of committed messages can reach; nothing: not asked
-  std::optional<std::uint64_t> start;  ///< the first message that is still there, when last asked
+  std::optional<std::uint64_t> end;         ///< high watermark; unset if its leader did not respond
+  std::optional<std::uint64_t> stable_end;  ///< the limit for read_committed consumers; unset if not queried
+  std::optional<std::uint64_t> start;       ///< the oldest retained offset at the last query
   RequestTimes asked_end;
 };
 
 struct TopicLog {
   std::string topic;
-  /// Another one means that the topic was deleted and made again. Empty: the system has none.
+  /// Changes when the topic is deleted and created again. Empty if the system has no topic IDs.
   std::string identity;
-  std::optional<Nanoseconds> retention;  ///< nothing: unlimited or not told
+  std::optional<Nanoseconds> retention;  ///< unset if unlimited or unknown
   std::optional<std::uint64_t> retention_bytes =
-      std::nullopt;        ///< of a partition; nothing: unlimited or not told
-  bool compacted = false;  ///< offsets are not messages: some are gone
-  bool deletes =
-      true;  ///< retention deletes from the start; false: compaction is all that takes messages away
-  /// Producers stamp the messages, so that one may have come long after its stamp; nothing: not told.
+      std::nullopt;        ///< per partition; unset if unlimited or unknown
+  bool compacted = false;  ///< some offsets have no message
+  bool deletes = true;  ///< retention deletes the oldest messages; false if only compaction removes messages
+  /// Producers set the timestamps, so a message may arrive long after its timestamp. Unset if unknown.
   std::optional<bool> producers_stamp = std::nullopt;
   std::vector<PartitionLog> partitions;  ///< by partition, each once
 };
 
-/// "Which is the first message at or after `at`?" (probes that cannot answer leave it unanswered).
+/// A query for the first message at or after `at`. Probes that do not support it ignore it.
 struct OffsetQuestion {
   std::string topic;
   std::int32_t partition = 0;
   WallTime at;  ///< on the clock that stamps the messages
 };
 
-/// The answer. It is exact for the log as it was when it was asked.
+/// The result of an OffsetQuestion. It is exact for the log at the time of the request.
 struct OffsetAt {
   OffsetQuestion question;
   RequestTimes asked;
-  WallTime asked_wall;                  ///< our own clock when the question went out
-  std::optional<std::uint64_t> offset;  ///< nothing: there is no message that young
+  WallTime asked_wall;                  ///< the daemon's clock when the request was sent
+  std::optional<std::uint64_t> offset;  ///< unset if no message is that recent
   std::optional<WallTime> timestamp;    ///< of that message
 };
 
-/// "Which is the first message at or after `from` that a reader of committed messages gets?" Marks of
-/// transactions and what was aborted are offsets and no messages (probes that cannot answer leave it
-/// unanswered).
+/// A query for the first message at or after `from` that a read_committed consumer receives. Transaction
+/// markers and aborted messages have offsets but are not delivered. Probes that do not support it ignore it.
 struct ReadQuestion {
   std::string topic;
   std::int32_t partition = 0;
@@ -110,20 +105,20 @@ struct ReadQuestion {
   bool operator==(const ReadQuestion&) const = default;
 };
 
-/// The answer. It was read as far as `until`.
+/// The result of a ReadQuestion.
 struct FirstReadable {
   ReadQuestion question;
   RequestTimes asked;
-  std::optional<std::uint64_t> offset;  ///< nothing: there is none before `until`
+  std::optional<std::uint64_t> offset;  ///< unset if there is no message before `until`
   std::uint64_t until = 0;              ///< the offset after the last one that was read
 };
 
-/// How much of the consumers is exported; from the target's configuration.
+/// The configured level of detail of the consumer series.
 struct ConsumerDetail {
-  std::uint32_t worst_partitions = 3;   ///< single partitions of a group and topic, besides those in trouble
-  std::uint32_t series_limit = 20'000;  ///< for groups and partitions together; the rest is counted
-  Nanoseconds window = std::chrono::minutes(1);  ///< over which a consumer is judged
-  /// The names that kafka-lag-exporter gave its series, besides ours.
+  std::uint32_t worst_partitions = 3;   ///< per group and topic, in addition to unhealthy partitions
+  std::uint32_t series_limit = 20'000;  ///< shared by groups and partitions; the rest is only counted
+  Nanoseconds window = std::chrono::minutes(1);  ///< over which a consumer is evaluated
+  /// Also export the series under the names of Kafka Lag Exporter.
   bool kafka_lag_exporter_names = false;
   /// Overrides by consumer pattern. Set by probes::Target, not by probes, and not recorded.
   std::shared_ptr<const Tuning> tuning = nullptr;

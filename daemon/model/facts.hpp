@@ -107,6 +107,24 @@ struct Membership {
   std::string scope = {};
 };
 
+/// An open connection from a member to one of its peers.
+struct PeerConnection {
+  bool adds_voter = false;  ///< the peer is a voter that PeerTraffic::confirmed does not include
+  std::string peer = {};
+  /// Changes whenever the member receives data from the peer. Empty if it is unknown or no data is expected.
+  std::string received = {};
+};
+
+/// The connections of one member, for systems that keep the connection to a frozen peer open. The signals
+/// derive the member's Membership::heard_from from them.
+struct PeerTraffic {
+  std::string member;
+  RequestTimes asked = {};
+  unsigned confirmed = 0;       ///< voters in contact with the member by other evidence, including itself
+  Nanoseconds longest_pause{};  ///< a working peer sends data more often than this
+  std::vector<PeerConnection> connections = {};
+};
+
 enum class PeerState : std::uint8_t {
   unknown,  ///< not reported: only the heartbeat shows whether the node is alive
   alive,
@@ -121,6 +139,13 @@ struct PeerView {
   std::string address = {};    ///< for messages, if `node` is an opaque ID
   std::string heartbeat = {};  ///< changes as long as the reporting member hears from the node
   bool replacing = false;      ///< the node is joining in place of another one
+};
+
+/// A resource that must run on only one node at a time, as one member sees it.
+struct ResourceView {
+  bool runs_here = false;  ///< on the reporting member
+  std::string scope = {};
+  std::string node = {};  ///< a node that runs it, comparable with PeerView::node; empty if it is stopped
 };
 
 /// One member's view of its cluster: which nodes are alive, and whether clients are served.
@@ -151,6 +176,8 @@ struct ClusterView {
   bool sharded = false;
   /// A test write through the member was refused because too few replicas are alive.
   bool lacks_replicas = false;
+  /// Resources that the cluster restarts elsewhere without fencing a dead node first.
+  std::vector<ResourceView> unfenced_resources = {};
 };
 
 enum class Role : std::uint8_t { unknown, leader, replica };
@@ -363,6 +390,7 @@ struct Facts {
   std::vector<ProxyBackend> backends = {};
   std::vector<ShardReplicas> shard_replicas = {};
   std::vector<Responded> responded = {};
+  std::vector<PeerTraffic> peer_traffic = {};
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
@@ -375,7 +403,7 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::first_readable, &Facts::round_trips, &Facts::trains, &Facts::clocks, &Facts::clock_states,
     &Facts::local_clocks, &Facts::readings, &Facts::warnings, &Facts::unanswered, &Facts::grants,
     &Facts::lock_claims, &Facts::backlogs, &Facts::views, &Facts::writers, &Facts::names,
-    &Facts::name_answers, &Facts::backends, &Facts::shard_replicas, &Facts::responded);
+    &Facts::name_answers, &Facts::backends, &Facts::shard_replicas, &Facts::responded, &Facts::peer_traffic);
 
 /// The position of a list in kFactLists: `fact_list_index(&Facts::warnings)`.
 template <class Fact>

@@ -17,8 +17,8 @@ enum class Kind : std::uint8_t {
   consumer,     ///< the status of a consumer group on a topic
   round_trip,   ///< packets lost, a wire or a peer slow
   clock,        ///< a clock proved skewed, set, or out of step with a majority
-  alert,        ///< an alert is pending, fires, ended, or nobody knows
-  delivery,     ///< an Alertmanager took an alert, or takes none
+  alert,        ///< an alert is pending, firing, resolved or in an unknown state
+  delivery,     ///< an Alertmanager accepted an alert, or is failing
   /// A cause (daemon/causes) was found or has ended. The event has no target. `what` is the name of the cause
   /// ("host_unreachable"), `subject` its member or else its host, and `text` its summary. The evidence has
   /// "since" (RFC 3339), "host" if there is one, "targets" ("etcd/control, redis/sessions") and "observed"

@@ -8,7 +8,7 @@ namespace qw {
 struct KnownProgram {
   std::string_view program;
   std::string_view argument = {};  ///< required among its arguments, for a shared program such as `java`
-  std::uint16_t listens_on = 0;    ///< tells a server from other processes of the program; 0: any process
+  std::uint16_t listens_on = 0;    ///< the port that identifies a server process; 0: any process
   std::uint16_t probe_port = 0;    ///< the port to write into `members`; 0: no `members` are written
   bool complete = false;           ///< false: the user must add keys, so the target is printed as a comment
   std::string_view advice;         ///< printed above the target

@@ -6,7 +6,7 @@
 
 #include "daemon/model/request_times.hpp"
 
-/// Facts about the way to a member. facts.hpp says what a fact is.
+/// Facts about the network path to a member (see facts.hpp).
 namespace qw {
 
 /// One measured round trip to a member.
@@ -15,41 +15,40 @@ struct RoundTrip {
   std::string method;  ///< "http", "redis", "stamp", "icmp", "tcp_info"
   RequestTimes asked;
   Nanoseconds value{};
-  /// How much of the value may be ours or the peer's rather than the network's; nothing where it is not
-  /// known.
+  /// How much of the value may be caused by the two hosts rather than the network. Unset if unknown.
   std::optional<Nanoseconds> error;
-  /// Which of several ways it took: an address and, where several source ports are used, the port's number
-  /// among them ("10.0.0.1#3"). Empty: there is one way.
+  /// The address and, if several source ports are used, the index of the port ("10.0.0.1#3"). Empty if there
+  /// is only one path.
   std::string path = {};
-  /// How long the member itself held the packet (STAMP: T3 - T2); not part of `value`. Nothing: not told.
+  /// The member's processing time (STAMP: T3 - T2), which is not part of `value`. Unset if unknown.
   std::optional<Nanoseconds> held = std::nullopt;
-  /// How much later than planned we sent it.
+  /// How much later than planned the packet was sent.
   std::optional<Nanoseconds> send_lag = std::nullopt;
 };
 
-/// What became of the packets that went one way to a member in one look.
+/// The outcome of the packets that were sent on one path to a member in one poll.
 struct PacketTrain {
   std::string member;
   std::string method;
   std::string path;    ///< as in RoundTrip
   RequestTimes asked;  ///< the first packet, and the end of waiting for the last
   std::uint64_t sent = 0;
-  std::uint64_t received = 0;  ///< of these, each once
-  /// Of the lost ones, by direction; nothing where the method cannot tell.
+  std::uint64_t received = 0;  ///< without duplicates
+  /// Lost packets by direction. Unset if the method cannot determine it.
   std::optional<std::uint64_t> lost_forward, lost_backward;
-  /// When the lost ones were sent, in that order, so that one interruption is told from many losses; empty
-  /// where it is not known.
+  /// When each lost packet was sent, in order, to distinguish one interruption from scattered losses. Empty
+  /// if unknown.
   std::vector<SteadyTime> lost_at = {};
-  SteadyTime last_sent = {};  ///< when the last packet left; nothing is lost after that
+  SteadyTime last_sent = {};  ///< when the last packet was sent
   std::uint64_t duplicates = 0;
   std::uint64_t reordered = 0;
-  std::uint64_t late = 0;          ///< answers to packets of earlier looks, counted as lost there
-  std::uint64_t disturbed = 0;     ///< answers that a clock step or a stall of our own made useless
-  bool extra = false;              ///< asked for by a signal (TrainQuestion), not by the schedule
-  std::string degraded_from = {};  ///< the better method that was wanted and is not to be had; empty: none
+  std::uint64_t late = 0;          ///< replies to packets that earlier polls counted as lost
+  std::uint64_t disturbed = 0;     ///< replies that a local clock step or stall made useless
+  bool extra = false;              ///< requested by a signal (TrainQuestion), not scheduled
+  std::string degraded_from = {};  ///< the preferred method, if it is unavailable
 };
 
-/// "Send so many more packets to this member now": a signal has seen something suspicious.
+/// A signal's request to send more packets to a member at once, because it suspects packet loss.
 struct TrainQuestion {
   std::string member;
   std::string method;

@@ -7,10 +7,10 @@
 /// Facts about queues that have a depth and no offsets (see facts.hpp).
 namespace qw {
 
-/// What a queue is there for, as far as its system shows it.
+/// The purpose of a queue, as far as its system shows it.
 enum class QueueUse : std::uint8_t {
   work,
-  unread,        ///< nobody has ever read it
+  unread,        ///< it has never been read
   parking,       ///< messages wait on purpose: the name matches the `parked` option
   dead_letters,  ///< messages that failed elsewhere wait for a person
   delaying,      ///< the system itself holds messages back: a delay queue, a paused consumer
@@ -22,7 +22,7 @@ enum class UseBasis : std::uint8_t {
   stated,    ///< by the system or by `purpose`, or nothing suggests that it is not a work queue
   listed,    ///< the user listed the queue under `parked`
   name,      ///< the name matches a default pattern of `parked`
-  settings,  ///< arguments or bindings; with QueueUse::work, they leave doubt that it needs a consumer
+  settings,  ///< arguments or bindings; with QueueUse::work, they suggest that it may need no consumer
 };
 
 /// Unless it is `up`, only the names, `asked` and the use of a Backlog are valid.
@@ -37,18 +37,18 @@ enum class QueueState : std::uint8_t {
 struct Backlog {
   std::string topic;        ///< the queue's name
   std::string group = {};   ///< empty where the system has no groups
-  std::string member = {};  ///< who says so
+  std::string member = {};  ///< the reporting member
   RequestTimes asked = {};
   QueueUse use = QueueUse::work;
-  std::uint64_t waiting = 0;  ///< not handed out yet
-  bool counted = true;        ///< false: at least so many wait
+  std::uint64_t waiting = 0;  ///< not yet delivered
+  bool counted = true;        ///< false if `waiting` is a lower bound
   std::optional<std::uint64_t> unacknowledged = std::nullopt;
-  std::optional<std::uint64_t> consumers = std::nullopt;  ///< living ones
+  std::optional<std::uint64_t> consumers = std::nullopt;  ///< live consumers
   /// The age of the oldest message that is not done, by the system's own clock.
   std::optional<Nanoseconds> oldest = std::nullopt;
-  bool oldest_exact = true;  ///< false: it is at least so old
+  bool oldest_exact = true;  ///< false if `oldest` is a lower bound
 
-  /// The counters below may begin anywhere, and begin anew when this changes. A counter that the system does
+  /// The counters below may start at any value, and restart when this changes. A counter that the system does
   /// not keep is nullopt, never 0. Without `done`, progress is a falling depth, a younger `oldest` or a
   /// changed `floor`.
   std::string lineage = {};
@@ -60,10 +60,10 @@ struct Backlog {
   std::optional<std::uint64_t> lost = std::nullopt;
   /// Dead letters that stay in this queue, since no other takes them.
   std::optional<std::uint64_t> undeliverable = std::nullopt;
-  /// Of the unacknowledged message that was handed out most often: how often, and its id.
+  /// The delivery count and ID of the unacknowledged message that was delivered most often.
   std::uint64_t deliveries = 0;
   std::string message = {};
-  /// Of the one that has been out for longest: how long, and which consumer has it.
+  /// For how long, and by which consumer, the oldest unacknowledged message has been held.
   Nanoseconds held{};
   std::string holder = {};
 

@@ -48,7 +48,7 @@ struct WriterState {
   std::string identity;   ///< unique to the server
   std::string origin;     ///< the ID that its transactions carry
   bool writable = false;  ///< for ordinary users
-  bool may_lead = true;   ///< false if the configuration says that it is never promoted
+  bool may_lead = true;   ///< false if it is configured never to be promoted
   /// The system elects its leader (Group Replication, Aurora), so the probe reports the claim itself.
   bool elected = false;
   bool multi_primary = false;  ///< all members accept writes by design

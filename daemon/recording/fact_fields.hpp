@@ -10,22 +10,22 @@
 #include "daemon/model/warnings.hpp"
 #include "daemon/recording/run.hpp"
 
-/// What a recording has of each fact: its fields, by name and in order. One description serves the writer,
-/// the reader and whoever takes names out. README.md has the format for people.
+/// The recorded fields of each fact, by name and in order. The writer, the reader and the renamer share this
+/// description. README.md explains the format.
 ///
-/// A field may be added anywhere; none may be renamed, change its order or its default, since what was
-/// written is read by every later version (tests/unit/recording/old holds that).
+/// A field may be added anywhere. Existing fields must keep their name, order and default, because every
+/// later version reads old recordings (tests/unit/recording/old).
 namespace qw::recording {
 
-/// What a text is, for whoever puts others in the place of names.
+/// The kind of a text field, for anonymisation.
 enum class Text : std::uint8_t {
-  word,  ///< one of a few that the program has itself, such as a method: no name
+  word,  ///< a fixed word of the program, such as a method; never replaced
   target,
   member,
-  cluster,  ///< an identity, or a name that a server has for itself
+  cluster,  ///< an ID, or a server's own name
   group,
   topic,
-  said,  ///< whatever a server wrote
+  other,  ///< any text from a server
   scope,
 };
 
@@ -111,13 +111,13 @@ constexpr Words words_of(Look::About) {
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
-    "claim",       "members", "position",   "group",    "topic",  "offset",  "readable",
-    "trip",        "train",   "clock",      "state",    "clocks", "reading", "warning",
-    "unanswered",  "grant",   "lock_claim", "backlog",  "view",   "writer",  "name",
-    "name_answer", "backend", "shards",     "responded"};
+    "claim",       "members", "position",   "group",     "topic",  "offset",  "readable",
+    "trip",        "train",   "clock",      "state",     "clocks", "reading", "warning",
+    "unanswered",  "grant",   "lock_claim", "backlog",   "view",   "writer",  "name",
+    "name_answer", "backend", "shards",     "responded", "traffic"};
 
-// `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. What stands in lists begins with a
-// field that is never missing.
+// `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. A list element begins with a field
+// that is never missing.
 
 void fields(auto& io, Is<Run> auto& x) {
   io("began", x.began);
@@ -125,7 +125,7 @@ void fields(auto& io, Is<Run> auto& x) {
   io.text("version", x.version, Text::word);
 }
 
-/// What begins a round. All other times are told as seen from `started` and `at`.
+/// The first line of a round. All other times are relative to `started` and `at`.
 struct Head {
   std::string system, target;
   std::uint64_t number = 0;
@@ -144,7 +144,7 @@ void fields(auto& io, Is<Head> auto& x) {
   io("at", x.at);
   io("took", x.took);
   io("new_members", x.new_members);
-  io.text("reason", x.reason, Text::said);
+  io.text("reason", x.reason, Text::other);
   io("failed", x.failed);
 }
 
@@ -200,7 +200,7 @@ void fields(auto& io, Is<LeadershipClaim> auto& x) {
   io("campaigning", x.campaigning);
   io("handing_over", x.handing_over);
   io.text("scope", x.scope, Text::scope);
-  io.text("progress", x.progress, Text::said);
+  io.text("progress", x.progress, Text::other);
   io.text("incarnation", x.incarnation, Text::cluster);
   io.text("departed", x.departed, Text::member);
   io("refuses_clients", x.refuses_clients);
@@ -222,11 +222,31 @@ void fields(auto& io, Is<Membership> auto& x) {
   io.text("scope", x.scope, Text::scope);
 }
 
+void fields(auto& io, Is<PeerConnection> auto& x) {
+  io("adds_voter", x.adds_voter);
+  io.text("peer", x.peer, Text::cluster);
+  io.text("received", x.received, Text::other);
+}
+
+void fields(auto& io, Is<PeerTraffic> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io("confirmed", x.confirmed);
+  io("longest_pause", x.longest_pause);
+  io("connections", x.connections);
+}
+
+void fields(auto& io, Is<ResourceView> auto& x) {
+  io("runs_here", x.runs_here);
+  io.text("scope", x.scope, Text::scope);
+  io.text("node", x.node, Text::cluster);
+}
+
 void fields(auto& io, Is<PeerView> auto& x) {
   io("state", x.state);
   io.text("node", x.node, Text::cluster);
   io.text("address", x.address, Text::member);
-  io.text("heartbeat", x.heartbeat, Text::said);
+  io.text("heartbeat", x.heartbeat, Text::other);
   io("replacing", x.replacing);
 }
 
@@ -243,12 +263,13 @@ void fields(auto& io, Is<ClusterView> auto& x) {
   io("nodes", x.nodes);
   io("needs_majority", x.needs_majority);
   io("serving", x.serving);
-  io.text("reason", x.reason, Text::said);
+  io.text("reason", x.reason, Text::other);
   io("accepts_writes", x.accepts_writes);
   io.text("side", x.side, Text::cluster);
-  io.text("own_writes", x.own_writes, Text::said);
+  io.text("own_writes", x.own_writes, Text::other);
   io("sharded", x.sharded);
   io("lacks_replicas", x.lacks_replicas);
+  io("unfenced_resources", x.unfenced_resources);
 }
 
 void fields(auto& io, Is<Fork> auto& x) {
@@ -400,12 +421,12 @@ void fields(auto& io, Is<Reading> auto& x) {
   io.family("family", x.family);
   io.labels("labels", x.labels);
   io("value", x.value);
-  io.text("detail", x.detail, Text::said);
+  io.text("detail", x.detail, Text::other);
 }
 
 void fields(auto& io, Is<Warning> auto& x) {
   io.text("member", x.member, Text::member);
-  io.text("text", x.text, Text::said);
+  io.text("text", x.text, Text::other);
   io.text("part", x.part, Text::word);
   io("reason", x.reason);
 }
@@ -471,9 +492,9 @@ void fields(auto& io, Is<Backlog> auto& x) {
   io("lost", x.lost);
   io("undeliverable", x.undeliverable);
   io("deliveries", x.deliveries);
-  io.text("message", x.message, Text::said);
+  io.text("message", x.message, Text::other);
   io("held", x.held);
-  io.text("holder", x.holder, Text::said);
+  io.text("holder", x.holder, Text::other);
   io("state", x.state);
   io("basis", x.basis);
   io("floor", x.floor);
@@ -503,7 +524,7 @@ void fields(auto& io, Is<ReplicationChannel> auto& x) {
   io("connecting", x.connecting);
   io.text("address", x.address, Text::member);
   io.text("origin", x.origin, Text::cluster);
-  io.text("error", x.error, Text::said);
+  io.text("error", x.error, Text::other);
   io("behind", x.behind);
   io("delay", x.delay);
   io.text("name", x.name, Text::cluster);
@@ -535,12 +556,12 @@ void fields(auto& io, Is<WriterState> auto& x) {
 
 void fields(auto& io, Is<NameRecord> auto& x) {
   io("type", x.type);
-  io.text("value", x.value, Text::said);
+  io.text("value", x.value, Text::other);
   io("is_private", x.is_private);
 }
 
 void fields(auto& io, Is<WatchedName> auto& x) {
-  io.text("name", x.name, Text::said);
+  io.text("name", x.name, Text::other);
   io("failover_budget", x.failover_budget);
   io("alias_moves", x.alias_moves);
   io("follows", x.follows);
@@ -553,14 +574,14 @@ void fields(auto& io, Is<WatchedName> auto& x) {
 void fields(auto& io, Is<NameAnswer> auto& x) {
   io.text("member", x.member, Text::member);
   io("asked", x.asked);
-  io.text("name", x.name, Text::said);
+  io.text("name", x.name, Text::other);
   io("authoritative", x.authoritative);
   io("exists", x.exists, true);
   io("records", x.records);
   io("shortest_ttl", x.shortest_ttl);
   io("longest_ttl", x.longest_ttl);
   io("address_ttl", x.address_ttl);
-  io.text("zone", x.zone, Text::said);
+  io.text("zone", x.zone, Text::other);
   io("serial", x.serial);
 }
 
@@ -581,7 +602,7 @@ void fields(auto& io, Is<BackendServer> auto& x) {
 void fields(auto& io, Is<ProxyBackend> auto& x) {
   io.text("member", x.member, Text::member);
   io("asked", x.asked);
-  io.text("name", x.name, Text::said);
+  io.text("name", x.name, Text::other);
   io("expect", x.expect);
   io("balancing", x.balancing);
   io("used", x.used);

@@ -18,6 +18,11 @@ void Judgement::begin() {
   backends_.begin();
 }
 
+void Judgement::derive(Facts& facts) {
+  writers_.derive(facts);
+  contacts_.derive(facts);
+}
+
 void Judgement::observe(const Facts& facts) {
   views_.observe(facts);
   scopes_.observe(facts);
@@ -32,6 +37,7 @@ void Judgement::observe(const Facts& facts) {
 }
 
 void Judgement::keep_only(const MemberNames& members) {
+  contacts_.keep_only(members);
   scopes_.keep_only(members);
   round_trips_.keep_only(members);
   clocks_.keep_only(members);

@@ -8,6 +8,7 @@
 #include "probes/signals/clock/clock.hpp"
 #include "probes/signals/consumers/backlogs.hpp"
 #include "probes/signals/consumers/consumer_lag.hpp"
+#include "probes/signals/leadership/peer_contacts.hpp"
 #include "probes/signals/locks/lock_claims.hpp"
 #include "probes/signals/membership/cluster_views.hpp"
 #include "probes/signals/names/names.hpp"
@@ -23,8 +24,9 @@ class Judgement {
  public:
   /// A new round begins.
   void begin();
-  /// Adds the claims and positions of members that do not know their own role. Before each observe().
-  void derive(Facts& facts) { writers_.derive(facts); }
+  /// Adds the claims and positions of members that do not know their own role, and the contacts of members
+  /// that report their traffic. Before each observe().
+  void derive(Facts& facts);
   /// One look; called once for the whole target and once for each second look of the round, in the order of
   /// asking.
   void observe(const Facts& facts);
@@ -53,6 +55,7 @@ class Judgement {
  private:
   ClusterViews views_;
   Writers writers_;
+  PeerContacts contacts_;
   Scopes scopes_;
   LockClaims lock_claims_;
   ConsumerLag consumer_lag_;

@@ -21,7 +21,7 @@ constexpr MetricFamily kScopesLeftOut{
     "Scopes whose series were dropped. At most 200 scopes are exported, unhealthy ones first.", ""};
 constexpr const MetricFamily* kScopeFamilies[] = {&kScopes, &kScopesLeftOut};
 
-// A group keeps its counters through an outage of this length; one that is gone costs nothing after it.
+// A group keeps its counters through an outage of this length, and is then deleted.
 constexpr Nanoseconds kForgottenAfter = std::chrono::hours(1);
 
 bool has_groups(const Facts& facts) {
@@ -36,7 +36,7 @@ bool has_unlisted_queues(const Facts& facts) {
   });
 }
 
-/// Copies into the room that `out` has from the group before, and empties `places`.
+/// Reuses the capacity that `out` has from the previous group, and empties `places`.
 template <class Fact>
 void take_out(const std::vector<Fact>& all, std::vector<std::size_t>& places, std::vector<Fact>& out) {
   out.resize(places.size());
@@ -58,7 +58,7 @@ Nanoseconds proven_clock_error(const Facts& facts) {
 void Scopes::Group::begin() {
   replication.begin();
   leadership.begin();
-  heard = false;
+  observed = false;
 }
 
 void Scopes::Group::take_share(const Facts& all, Facts& part) {
@@ -83,7 +83,7 @@ ScopeSamples Scopes::Group::report(std::string_view name, SteadyTime now, const 
   leadership.report(now, replication, of_views, out);
   if (leadership.is_led_by_stranger()) replication.forget_leaders();
   replication.report(now, out);
-  if (heard) last_heard = now;
+  if (observed) last_observed = now;
   return out;
 }
 
@@ -91,19 +91,19 @@ void Scopes::begin() {
   whole_.begin();
   for (auto& [name, group] : groups_) group.begin();
   for (auto& [name, lock] : locks_) lock.begin();
-  first_look_ = true;
-  unjudged_ = failing_left_out_ = 0;
+  first_poll_ = true;
+  unevaluated_ = failing_left_out_ = 0;
   for (const auto& name : std::exchange(recovered_, {})) groups_.erase(name);
 }
 
 void Scopes::observe(const Facts& facts) {
-  if (first_look_) omitted_ = facts.traits.omitted_scopes;
+  if (first_poll_) omitted_ = facts.traits.omitted_scopes;
   if (groups_.empty() && !has_groups(facts)) {
     whole_.observe(facts);
   } else {
     observe_groups(facts);
   }
-  first_look_ = false;
+  first_poll_ = false;
   if (facts.grants.empty()) return;
   const auto clock_error = proven_clock_error(facts);
   for (const auto& grant : facts.grants) locks_[grant.scope].observe(grant, clock_error);
@@ -115,28 +115,28 @@ void Scopes::admit_leaderless(const Facts& facts) {
     if (claim.claim == Claim::leader || claim.hears_leader) led.insert(claim.scope);
   }
   for (const auto& claim : facts.claims) {
-    if (groups_.size() >= kMostJudged + kMostLeaderless) return;
+    if (groups_.size() >= kMostEvaluated + kMostLeaderless) return;
     if (led.contains(claim.scope) || groups_.contains(claim.scope)) continue;
-    const bool over_limit = groups_.size() >= kMostJudged;
+    const bool over_limit = groups_.size() >= kMostEvaluated;
     groups_[claim.scope].over_limit = over_limit;
   }
 }
 
 void Scopes::share_out(const Facts& facts) {
-  if (first_look_ && groups_.size() + facts.claims.size() > kMostJudged) admit_leaderless(facts);
-  std::unordered_map<std::string_view, Group*> by_name(groups_.size() + 1);  // null: it is not judged
+  if (first_poll_ && groups_.size() + facts.claims.size() > kMostEvaluated) admit_leaderless(facts);
+  std::unordered_map<std::string_view, Group*> by_name(groups_.size() + 1);  // null: not evaluated
   by_name[""] = &whole_;
   for (auto& [name, group] : groups_) by_name[name] = &group;
   const auto share = [&](const auto& all, std::vector<std::size_t> Group::* places) {
     for (std::size_t i = 0; i < all.size(); ++i) {
       const auto [entry, is_new] = by_name.try_emplace(all[i].scope);
       auto*& group = entry->second;
-      if (is_new && groups_.size() < kMostJudged) group = &groups_[all[i].scope];
+      if (is_new && groups_.size() < kMostEvaluated) group = &groups_[all[i].scope];
       if (group) {
-        group->heard = true;
+        group->observed = true;
         (group->*places).push_back(i);
-      } else if (is_new && first_look_) {
-        ++unjudged_;
+      } else if (is_new && first_poll_) {
+        ++unevaluated_;
       }
     }
   };
@@ -150,7 +150,7 @@ void Scopes::observe_groups(const Facts& facts) {
   Facts part;
   part.traits = facts.traits;
   const bool incomplete = has_unlisted_queues(facts);
-  // Only needed to tell whether the leader of a scope has lost the members that do not respond.
+  // Only needed to decide whether the leader of a scope has lost the members that do not respond.
   if (!facts.unanswered.empty()) part.views = facts.views;
   for (auto& [name, group] : groups_) {
     group.take_share(facts, part);
@@ -158,12 +158,13 @@ void Scopes::observe_groups(const Facts& facts) {
     for (const auto& one : facts.unanswered) {
       if (one.scope == name || group.members.contains(one.member)) part.unanswered.push_back(one);
     }
-    // The members that respond could not list this queue. The silent ones alone would look like a lost
+    // The members that respond could not list this queue. The unreachable ones alone would suggest a lost
     // quorum.
-    if (incomplete && !group.heard && part.unanswered.size() < group.members.size()) part.unanswered.clear();
+    if (incomplete && !group.observed && part.unanswered.size() < group.members.size())
+      part.unanswered.clear();
     group.observe(part);
-    // A member that answers and says nothing of this scope has left it.
-    if (first_look_) group.keep_only(members_in(part));
+    // A member that responds without reporting this scope has left it.
+    if (first_poll_) group.keep_only(members_in(part));
   }
   whole_.take_share(facts, part);
   part.unanswered = facts.unanswered;
@@ -183,24 +184,24 @@ void Scopes::keep_only(const MemberNames& members) {
 }
 
 std::vector<std::string> Scopes::ask_again() const {
-  auto wanted = whole_.leadership.ask_again();
+  auto requested = whole_.leadership.ask_again();
   for (const auto& [name, group] : groups_) {
-    if (wanted.empty()) wanted = group.leadership.ask_again();
+    if (requested.empty()) requested = group.leadership.ask_again();
   }
-  return wanted;
+  return requested;
 }
 
 void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) {
   whole_.report("", now, of_views).write(out);
   std::erase_if(groups_, [this, now](const auto& entry) {
     // Where the probe chooses the scopes, those that it dropped would crowd out the next ones.
-    return !entry.second.heard && (omitted_ > 0 || entry.second.last_heard + kForgottenAfter < now);
+    return !entry.second.observed && (omitted_ > 0 || entry.second.last_observed + kForgottenAfter < now);
   });
   std::vector<ScopeSamples> all;
   const ScopeSamples no_views;
   for (auto& [name, group] : groups_) {
     if (!group.members.empty()) all.push_back(group.report(name, now, no_views));
-    if (group.over_limit && (group.members.empty() || all.back().trouble() == Trouble::none))
+    if (group.over_limit && (group.members.empty() || all.back().urgency() == Urgency::none))
       recovered_.push_back(name);
   }
   for (auto& [name, lock] : locks_) {
@@ -208,12 +209,12 @@ void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) 
     if (!groups_.contains(name)) lock.report(now, all.emplace_back(name));
   }
   std::erase_if(all, [](const ScopeSamples& one) { return one.empty(); });
-  const auto seen = all.size() + unjudged_ + omitted_;
+  const auto seen = all.size() + unevaluated_ + omitted_;
   if (seen == 0) return;
   if (all.size() > kMostExported) {
-    sort_stably(all, [](const ScopeSamples& one) { return -std::to_underlying(one.trouble()); });
+    sort_stably(all, [](const ScopeSamples& one) { return -std::to_underlying(one.urgency()); });
     failing_left_out_ = static_cast<std::size_t>(
-        std::ranges::count(std::span(all).subspan(kMostExported), Trouble::failing, &ScopeSamples::trouble));
+        std::ranges::count(std::span(all).subspan(kMostExported), Urgency::failing, &ScopeSamples::urgency));
     all.resize(kMostExported);
   }
   for (const auto& one : all) one.write(out);
@@ -228,9 +229,9 @@ void Scopes::add_gaps(std::vector<Warning>& into) const {
                         std::ranges::find_if(locks_, is_unused)->first +
                         (unused > 1 ? " and " + std::to_string(unused - 1) + " more" : "") +
                         ": check the name, and that the application is running"));
-  if (unjudged_ > 0)
+  if (unevaluated_ > 0)
     into.push_back(gap(GapPart::scopes, GapReason::limit,
-                       std::to_string(unjudged_) +
+                       std::to_string(unevaluated_) +
                            " shards or replicated queues beyond the first 4,096 are checked "
                            "only for a missing leader: split the target into several"));
   if (failing_left_out_ > 0)

@@ -33,7 +33,7 @@ Reading backend_reading(const MetricFamily& family, const ProxyBackend& backend,
 
 }  // namespace
 
-void BackendHistory::judge(const ProxyBackend& backend, std::vector<Reading>& out) {
+void BackendHistory::evaluate(const ProxyBackend& backend, std::vector<Reading>& out) {
   count_servers(backend, out);
   const auto now = backend.asked.received;
   Servers usable;

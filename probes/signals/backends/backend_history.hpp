@@ -10,7 +10,7 @@ namespace qw::signals {
 /// One backend of one proxy, across rounds.
 class BackendHistory {
  public:
-  void judge(const ProxyBackend& backend, std::vector<Reading>& out);
+  void evaluate(const ProxyBackend& backend, std::vector<Reading>& out);
 
  private:
   using Servers = std::vector<BackendServer>;

@@ -5,19 +5,19 @@
 namespace qw::signals {
 
 void Backends::begin() {
-  first_look_ = true;
+  first_poll_ = true;
   readings_.clear();
 }
 
 void Backends::observe(const Facts& facts) {
-  if (!std::exchange(first_look_, false)) return;
+  if (!std::exchange(first_poll_, false)) return;
   auto before = std::exchange(histories_, {});
   for (const auto& one : facts.unanswered) histories_.insert(before.extract(one.member));
   for (const auto& backend : facts.backends) {
     if (backend.expect == BackendExpectation::ignore) continue;
     auto& of_member = histories_[backend.member];
     of_member.insert(before[backend.member].extract(backend.name));
-    of_member[backend.name].judge(backend, readings_);
+    of_member[backend.name].evaluate(backend, readings_);
   }
 }
 

@@ -7,8 +7,7 @@
 
 namespace qw::signals {
 
-/// The load balancer signal: how many servers of each backend are usable, and how evenly and how well they
-/// serve.
+/// The load balancer signal: the usable servers of each backend, their balance and their failures.
 class Backends {
  public:
   void begin();
@@ -16,7 +15,7 @@ class Backends {
   const std::vector<Reading>& readings() const { return readings_; }
 
  private:
-  bool first_look_ = true;
+  bool first_poll_ = true;
   std::map<std::string, std::map<std::string, BackendHistory>> histories_;  ///< by member and backend
   std::vector<Reading> readings_;
 };

@@ -34,7 +34,6 @@ class ClockSource {
 
   /// How far the clock is ahead of our wall clock; nothing when this round has no reading of it.
   std::optional<ClockInterval> offset(SteadyTime now) const;
-  bool seen_this_round() const { return fresh_.has_value(); }
   unsigned rounds_unseen() const { return unseen_; }
 
   /// A step is counted once, however it is carried out: a server that filters its reference moves in several

@@ -8,11 +8,11 @@
 
 namespace qw::signals {
 
-/// How much a scope needs to be seen.
-enum class Trouble : std::uint8_t { none, unsettled, failing };
+/// The priority of a scope when not all scopes can be exported.
+enum class Urgency : std::uint8_t { none, unsettled, failing };
 
-/// What the signals say of one scope in one round, held back until it is known which scopes are exported.
-/// The texts of the labels must outlive it.
+/// The samples of one scope in one round, held until it is known which scopes are exported. The label strings
+/// must outlive this object.
 class ScopeSamples {
  public:
   /// An empty `scope` gives no label.
@@ -25,10 +25,10 @@ class ScopeSamples {
   void merge(const ScopeSamples& other);
   /// Removes the samples of `family` whose value is 0. Returns whether the family had any samples.
   bool drop_zeros(const MetricFamily& family);
-  void note(Trouble trouble) { trouble_ = std::max(trouble_, trouble); }
+  void note(Urgency urgency) { urgency_ = std::max(urgency_, urgency); }
 
   bool empty() const { return held_.empty(); }
-  Trouble trouble() const { return trouble_; }
+  Urgency urgency() const { return urgency_; }
   void write(Samples& out) const;
 
  private:
@@ -41,7 +41,7 @@ class ScopeSamples {
 
   std::string_view scope_;
   std::vector<Held> held_;
-  Trouble trouble_ = Trouble::none;
+  Urgency urgency_ = Urgency::none;
 };
 
 }  // namespace qw::signals

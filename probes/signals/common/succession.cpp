@@ -7,12 +7,12 @@ namespace qw::signals {
 namespace {
 
 constexpr std::array<std::string_view, 4> kCauses{"planned", "unplanned", "unknown", "failed"};
-// Elections are bounded, whatever the network says.
+// Bounds the memory use, whatever the members report.
 constexpr std::size_t kMostRecent = 4096;
 constexpr Nanoseconds kLongestWindow = std::chrono::minutes(15);
 // The slowest of the usual defaults: Sentinel's down-after-milliseconds and Patroni's ttl.
 constexpr Nanoseconds kUsualFailover = std::chrono::seconds(30);
-// A successor has to take office, and a look has to meet it.
+// Time for a successor to take over, and for a poll to observe it.
 constexpr Nanoseconds kTakingOffice = std::chrono::seconds(15);
 
 }  // namespace
@@ -39,7 +39,7 @@ void ElectionTally::report(SteadyTime now, ScopeSamples& out) const {
   const double lately = recent(kLongestWindow, now);
   out.add(kRecent, recent(std::chrono::minutes(1), now), {"window", "1m"});
   out.add(kRecent, lately, {"window", "15m"});
-  if (lately > 0) out.note(Trouble::unsettled);
+  if (lately > 0) out.note(Urgency::unsettled);
 }
 
 bool Absence::report(Nanoseconds absent, std::optional<Nanoseconds> failover_time, ScopeSamples& out) {
@@ -47,7 +47,7 @@ bool Absence::report(Nanoseconds absent, std::optional<Nanoseconds> failover_tim
   out.add(kAbsent, seconds(absent));
   const auto limit = failover_time.value_or(kUsualFailover) + std::max(kTakingOffice, unseen_);
   out.add(kAbsentLimit, seconds(limit));
-  if (absent > Nanoseconds{}) out.note(Trouble::failing);
+  if (absent > Nanoseconds{}) out.note(Urgency::failing);
   return absent > limit;
 }
 

@@ -8,8 +8,7 @@
 #include "daemon/model/metric_names.hpp"
 #include "probes/signals/common/scope_samples.hpp"
 
-/// What the leaders of a cluster and the holders of a lock have in common: how often one follows another, and
-/// how long there is none.
+/// Shared by cluster leaders and lock holders: how often they change, and for how long there is none.
 namespace qw::signals {
 
 inline constexpr MetricFamily kLeaders{metric::kLeaders, MetricType::gauge,
@@ -39,7 +38,7 @@ inline constexpr MetricFamily kAbsentLimit{
     "is 15 s, or the time for which the leader's absence could not be observed if that is longer.",
     "scope"};
 
-/// Why an election was held. `failed`: an epoch passed without anybody being seen to lead.
+/// Why an election was held. `failed`: no leader was observed in an epoch.
 enum class ElectionCause : std::uint8_t { planned, unplanned, unknown, failed };
 
 /// Elections since the process started, and those of the last quarter of an hour.
@@ -62,12 +61,12 @@ class ElectionTally {
 /// The time without a leader, and how much of it is by design.
 class Absence {
  public:
-  /// `absent`: since somebody was last known to lead, 0 while somebody does. `failover_time`: as in Traits.
-  /// Returns whether the absence is longer than its limit.
+  /// `absent` is the time since a leader was last confirmed, or 0. `failover_time` is as in Traits. Returns
+  /// whether the absence exceeds its limit.
   bool report(Nanoseconds absent, std::optional<Nanoseconds> failover_time, ScopeSamples& out);
 
  private:
-  /// How long this absence was when a look first met it. Somebody may have led through all of that.
+  /// The length of this absence when it was first observed. There may have been a leader during that time.
   Nanoseconds unseen_{};
 };
 

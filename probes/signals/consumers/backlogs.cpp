@@ -12,9 +12,9 @@ namespace qw::signals {
 namespace {
 
 constexpr std::size_t kMostQueues = 20'000;
-/// For all queues together: 8 MiB. With fewer points each, the age of a backlog is less exact.
+/// 8 MiB in total. With fewer points per queue, the age of a backlog is less exact.
 constexpr std::size_t kMostHistoryPoints = 1U << 19U;
-/// Besides its statuses.
+/// The most series of one queue, excluding its statuses.
 constexpr std::size_t kMostOfQueue = 14;
 constexpr ConsumerStatus kQueueStatuses[] = {
     ConsumerStatus::lossy,      ConsumerStatus::stopped,   ConsumerStatus::forgotten,
@@ -39,31 +39,31 @@ class QueueWriter {
 
   /// Most queues are plain work queues, which their other series identify as queues.
   void write_purpose(bool with_numbers) {
-    const auto& said = queue_.last();
+    const auto& last = queue_.last();
     const bool plain =
-        purpose_name(said.use) == purpose_name(QueueUse::work) && !queue_.is_purpose_inferred();
-    if (plain && with_numbers && (said.consumers || said.unacknowledged)) return;
+        purpose_name(last.use) == purpose_name(QueueUse::work) && !queue_.is_purpose_inferred();
+    if (plain && with_numbers && (last.consumers || last.unacknowledged)) return;
     const Samples::Label all[] = {{"consumer_group", group_},
                                   {"topic", topic_},
-                                  {"kind", purpose_name(said.use)},
+                                  {"kind", purpose_name(last.use)},
                                   {"source", queue_.is_purpose_inferred() ? "inferred" : "known"}};
     out_.add(consumer_metrics::kPurpose, 1, std::span(all).subspan(group_.empty() ? 1 : 0));
     ++written_;
   }
 
   void write_numbers() {
-    const auto& said = queue_.last();
-    if (said.counted) count(consumer_metrics::kMessages, queue_.depth());
-    count(consumer_metrics::kUnacknowledged, said.unacknowledged);
-    count(consumer_metrics::kMembers, said.consumers);
-    count(consumer_metrics::kDeadLetters, said.undeliverable, {"state", "undeliverable"});
-    if (said.use == QueueUse::dead_letters)
+    const auto& last = queue_.last();
+    if (last.counted) count(consumer_metrics::kMessages, queue_.depth());
+    count(consumer_metrics::kUnacknowledged, last.unacknowledged);
+    count(consumer_metrics::kMembers, last.consumers);
+    count(consumer_metrics::kDeadLetters, last.undeliverable, {"state", "undeliverable"});
+    if (last.use == QueueUse::dead_letters)
       count(consumer_metrics::kDeadLetters, queue_.depth(), {"state", "parked"});
-    // What waits for nobody is neither late nor missed.
+    // A queue that expects no consumer has neither lag nor losses.
     if (queue_.status() == ConsumerStatus::parked || queue_.status() == ConsumerStatus::uncommitted) return;
-    count(consumer_metrics::kLost, said.lost);
-    if (said.dropped.value_or(0) > 0) count(consumer_metrics::kDropped, said.dropped);
-    if (said.redelivered) count(consumer_metrics::kRedelivered, queue_.redelivered());
+    count(consumer_metrics::kLost, last.lost);
+    if (last.dropped.value_or(0) > 0) count(consumer_metrics::kDropped, last.dropped);
+    if (last.redelivered) count(consumer_metrics::kRedelivered, queue_.redelivered());
     if (queue_.status() != ConsumerStatus::unknown) write_times();
   }
 
@@ -129,8 +129,8 @@ void Backlogs::begin() {
 }
 
 void Backlogs::start_listing() {
-  for (const auto& queue : queues_) queue.told = queue.unmeasured = false;
-  unjudged_ = 0;
+  for (const auto& queue : queues_) queue.listed = queue.unmeasured = false;
+  unevaluated_ = 0;
 }
 
 void Backlogs::observe(const Facts& facts) {
@@ -146,15 +146,15 @@ void Backlogs::observe(const Facts& facts) {
     if (backlog.state == QueueState::unmeasured) {
       if (known != queues_.end()) known->unmeasured = true;
     } else if (known != queues_.end()) {
-      if (!std::exchange(known->told, true)) observe_queue(known->progress, backlog, detail_, most_points);
+      if (!std::exchange(known->listed, true)) observe_queue(known->progress, backlog, detail_, most_points);
     } else if (queues_.size() < kMostQueues) {
       Queue queue{.names = backlog.topic + backlog.group,
                   .topic_size = static_cast<std::uint32_t>(backlog.topic.size()),
-                  .told = true};
+                  .listed = true};
       observe_queue(queue.progress, backlog, detail_, most_points);
       queues_.insert(std::move(queue));
     } else {
-      ++unjudged_;
+      ++unevaluated_;
     }
   }
 }
@@ -162,21 +162,21 @@ void Backlogs::observe(const Facts& facts) {
 void Backlogs::report(SteadyTime now, Samples& out) {
   if (std::exchange(beginning_, false)) start_listing();
   const auto unseen = [now](const Queue& queue) { return now - queue.progress.last().asked.received; };
-  const auto is_troubled = [](const Queue& queue) {
+  const auto is_unhealthy = [](const Queue& queue) {
     return queue.progress.status() <= ConsumerStatus::leaderless;
   };
   // An alert stays while its queue cannot be seen.
   const auto is_kept = [&](const Queue& queue) {
-    return is_troubled(queue) && (queue.unmeasured || gaps_.hide_consumers());
+    return is_unhealthy(queue) && (queue.unmeasured || gaps_.hide_consumers());
   };
   // At the limit, deleted queues make room for new ones at once.
-  const auto patience = unjudged_ > 0 ? Nanoseconds{} : std::chrono::minutes(10);
+  const auto patience = unevaluated_ > 0 ? Nanoseconds{} : std::chrono::minutes(10);
   std::erase_if(queues_, [&](const Queue& queue) {
-    return !queue.told && unseen(queue) > patience && !is_kept(queue);
+    return !queue.listed && unseen(queue) > patience && !is_kept(queue);
   });
   std::vector<const Queue*> shown;
   for (const auto& queue : queues_) {
-    if (queue.told || is_kept(queue) || (is_troubled(queue) && unseen(queue) < detail_.window / 2))
+    if (queue.listed || is_kept(queue) || (is_unhealthy(queue) && unseen(queue) < detail_.window / 2))
       shown.push_back(&queue);
   }
   if (shown.empty()) return;
@@ -188,20 +188,20 @@ void Backlogs::report(SteadyTime now, Samples& out) {
     if (written + kMostOfQueue >= detail_.series_limit) break;
     QueueWriter writer(queue->key(), queue->progress, out);
     writer.write_status(few);
-    const bool measured = queue->told && queue->progress.last().state == QueueState::up;
+    const bool measured = queue->listed && queue->progress.last().state == QueueState::up;
     writer.write_purpose(measured);
     if (measured) writer.write_numbers();
     written += writer.written();
     --unexported_;
   }
-  out.add(consumer_metrics::kLeftOut, static_cast<double>(unjudged_ + unexported_), {{"what", "topic"}});
+  out.add(consumer_metrics::kLeftOut, static_cast<double>(unevaluated_ + unexported_), {{"what", "topic"}});
 }
 
 void Backlogs::add_gaps(std::vector<Warning>& into) const {
-  if (unjudged_ > 0)
+  if (unevaluated_ > 0)
     into.push_back(gap(GapPart::queues, GapReason::limit,
-                       std::to_string(unjudged_) + " queues beyond the first 20,000 are not monitored: "
-                                                   "exclude queues, or split the target into several"));
+                       std::to_string(unevaluated_) + " queues beyond the first 20,000 are not monitored: "
+                                                      "exclude queues, or split the target into several"));
   if (unexported_ > 0)
     into.push_back(
         gap(GapPart::queues, GapReason::limit,

@@ -24,7 +24,7 @@ class Backlogs {
   struct Queue {
     std::string names;  ///< the topic, then the group
     std::uint32_t topic_size = 0;
-    mutable bool told = false;        ///< in this round, or in the last listing if this round defers to it
+    mutable bool listed = false;      ///< in this round, or in the last listing if this round defers to it
     mutable bool unmeasured = false;  ///< likewise, although it exists
     mutable QueueProgress progress = {};
     Key key() const {
@@ -45,7 +45,7 @@ class Backlogs {
   std::set<Queue, ByKey> queues_;
   bool beginning_ = false;  ///< it is not known yet whether this round has a listing
   ConsumerDetail detail_;
-  std::size_t unjudged_ = 0, unexported_ = 0;
+  std::size_t unevaluated_ = 0, unexported_ = 0;
   ConsumerGaps gaps_;  ///< of this round
 };
 

@@ -8,22 +8,22 @@
 
 namespace qw::signals {
 
-/// How long messages waited for the last commits of somebody who commits now and then, with a checkpoint or
-/// at the end of a job. Whole seconds in a few bytes, because there are many of them.
+/// How long messages waited for the recent commits of a consumer that commits rarely, at a checkpoint or at
+/// the end of a job. Stored compactly in whole seconds, because there are many instances.
 class CommitWaits {
  public:
   void add(Nanoseconds wait) {
     const auto whole = std::chrono::ceil<std::chrono::seconds>(wait).count();
     seconds_[count_ % seconds_.size()] =
         static_cast<std::uint32_t>(std::clamp<std::int64_t>(whole, 0, kMost));
-    // Beyond the first round only the place counts.
+    // Once the buffer is full, only the write position matters.
     count_ = count_ + 1U < 2 * seconds_.size() ? static_cast<std::uint8_t>(count_ + 1U)
                                                : static_cast<std::uint8_t>(seconds_.size());
   }
   bool empty() const { return count_ == 0; }
-  /// The longest but one, so that a single outage makes no habit; of one or two the longest.
+  /// The second longest wait, so that a single outage is ignored. With one or two waits, the longest.
   Nanoseconds usual() const { return first_but_one(std::ranges::greater()); }
-  /// The shortest but one; of one or two the shortest.
+  /// The second shortest wait. With one or two waits, the shortest.
   Nanoseconds least() const { return first_but_one(std::ranges::less()); }
 
  private:

@@ -14,19 +14,19 @@ ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const
                              ConsumerWindow window, std::uint32_t round) {
   const auto now = group.asked.received;
   const auto* log = consumer.log ? consumer.log->find(place.partition) : nullptr;
-  const bool told = told_now(log, round);
+  const bool reported = told_now(log, round);
   ConsumerEvidence e;
-  e.end_known = told;
+  e.end_known = reported;
   e.leaderless = log && log->leaderless;
   e.recreated =
       consumer.log && consumer.log->recreated && within(*consumer.log->recreated, now, window.for_events());
-  e.beyond_end = told && place.committed > log->end;
-  const bool gone = told && consumer.log->deletes && log->has_start && place.lost_until > place.committed;
+  e.beyond_end = reported && place.committed > log->end;
+  const bool gone = reported && consumer.log->deletes && log->has_start && place.lost_until > place.committed;
   e.lost = (gone && place.lost) || (place.lost && within(place.event, now, window.for_events()));
   e.rewound = place.rewound && within(place.event, now, window.for_events());
-  if (told && log->has_stable_end) {
-    // The mark of the transaction before is a place too, and not every client commits beyond it: librdkafka
-    // commits what follows the last message.
+  if (reported && log->has_stable_end) {
+    // A transaction marker has an offset too, and not every client commits past it: librdkafka commits the
+    // offset after the last message.
     const bool all_read = place.committed == log->stable_end || place.committed + 1 == log->stable_end;
     e.open_transaction = log->stuck_looks >= 2 && all_read;
   }
@@ -55,7 +55,7 @@ ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const
   return e;
 }
 
-/// Who stands so leaves messages unread, and will not read them by itself.
+/// Whether a consumer with this status will not catch up by itself.
 bool in_vain(ConsumerStatus status) {
   using enum ConsumerStatus;
   return status == lossy || status == stopped || status == stalled || status == slow;
@@ -69,8 +69,8 @@ bool perhaps_no_message(const Group& group, const Consumer& consumer, const Plac
   if (!log || offsets == 0 || offsets > kShortTail) return false;
   const bool at_rest = log->has_stable_end && log->stable_end == log->end && !log->end_moved && !place.fed;
   if (!at_rest || (log->unreadable && log->unreadable->is_message(from))) return false;
-  // A single one is the mark of the last transaction for whoever commits what follows the last message. More
-  // are an aborted one only where there are transactions, or where somebody is there who reads what he can.
+  // A single offset may be the marker of the last transaction. Several may be an aborted transaction, but
+  // only if the log is transactional or a live consumer would have read any real message.
   const bool attended =
       group.members_known() && !group.has_no_members() && (!group.assignment_known || place.assigned);
   return offsets == 1 || consumer.log->transactional || attended;
@@ -82,14 +82,14 @@ bool perhaps_nothing_waits(const Group& group, const Consumer& consumer, const P
   return log && perhaps_no_message(group, consumer, place, place.position(*log), place.lag);
 }
 
-void judge(const Group& group, Consumer& consumer, ConsumerWindow window, std::uint32_t round) {
+void evaluate_consumer(const Group& group, Consumer& consumer, ConsumerWindow window, std::uint32_t round) {
   using enum ConsumerStatus;
   if (consumer.is_forgotten()) {
     consumer.status = forgotten;
     return;
   }
   auto worst = ok;
-  bool judged = false, known = true;
+  bool evaluated = false, known = true;
   std::uint64_t unread = 0;
   for (auto& place : consumer.places) {
     auto evidence = evidence_of(group, consumer, place, window, round);
@@ -98,14 +98,14 @@ void judge(const Group& group, Consumer& consumer, ConsumerWindow window, std::u
     known &= evidence.end_known;
     if (in_vain(place.status) && !evidence.perhaps_nothing) unread += place.lag;
     if (place.status == uncommitted) continue;
-    judged = true;
+    evaluated = true;
     worst = std::min(worst, place.status);
   }
-  // What a silent leader does not tell is as it was.
+  // Keeps the previous value while the leader of a partition is unreachable.
   if (known && !consumer.places.empty()) consumer.unread = unread;
   const bool recreated_now = consumer.log && consumer.log->recreated &&
                              within(*consumer.log->recreated, group.asked.received, window.for_events());
-  consumer.status = judged ? worst : uncommitted;
+  consumer.status = evaluated ? worst : uncommitted;
   if (recreated_now && consumer.status >= uncommitted && consumer.status != unsubscribed)
     consumer.status = recreated;
 }

@@ -10,14 +10,14 @@ inline bool within(SteadyTime event, SteadyTime now, Nanoseconds window) {
   return now - event < window;
 }
 
-/// Whether the `offsets` ones from `from` on, before which the group stands, may be marks of transactions and
-/// what was aborted: nobody reads those, and nobody could tell us that a message is among them.
+/// Whether the `offsets` offsets that start at `from` may all be transaction markers or aborted messages,
+/// which consumers never receive. False if a message is known to be among them.
 bool perhaps_no_message(const Group& group, const Consumer& consumer, const Place& place, std::uint64_t from,
                         std::uint64_t offsets);
-/// The same of all that waits.
+/// perhaps_no_message() for the whole lag.
 bool perhaps_nothing_waits(const Group& group, const Consumer& consumer, const Place& place);
 
-/// Judges each partition and, by the worst of them, the group on the topic.
-void judge(const Group& group, Consumer& consumer, ConsumerWindow window, std::uint32_t round);
+/// Sets the status of each partition, and gives the consumer the worst of them.
+void evaluate_consumer(const Group& group, Consumer& consumer, ConsumerWindow window, std::uint32_t round);
 
 }  // namespace qw::signals

@@ -303,7 +303,7 @@ void ConsumerLag::State::judge_all() {
   for (auto& [name, group] : groups) {
     for (auto& consumer : group->consumers) {
       if (group->round == round) {
-        judge(*group, consumer, window_of(detail, name, consumer.topic), round);
+        evaluate_consumer(*group, consumer, window_of(detail, name, consumer.topic), round);
         choose_partitions(*group, consumer, detail);
       } else {
         consumer.status = consumer.is_forgotten() ? ConsumerStatus::forgotten : ConsumerStatus::unknown;

@@ -5,16 +5,16 @@
 namespace qw::signals {
 namespace {
 
-// Each question makes a leader read from its disk.
-constexpr std::size_t kQuestionsOfLook = 50;
-constexpr std::size_t kQuestionsOfRound = 100;
-// So many offsets a transaction may have left behind while others write on.
+// Each query makes a leader read from its disk.
+constexpr std::size_t kQueriesPerPoll = 50;
+constexpr std::size_t kQueriesPerRound = 100;
+// The most offsets that a transaction may have left behind while other producers keep writing.
 constexpr std::uint64_t kShortTail = 1000;
-// Who may not read a topic, may not a moment later either.
+// A missing read permission is unlikely to be granted soon.
 constexpr Nanoseconds kNotAgain = std::chrono::minutes(10);
 constexpr Nanoseconds kPause = std::chrono::minutes(1);
 
-/// It stands still, or was never seen before, and nobody has said that a message is there.
+/// The position is new or has not moved, and no message is known to be there.
 bool is_doubtful(const Place& place, const PartitionState& log) {
   if (place.lag == 0 || !place.lag_known || !log.has_stable_end) return false;
   if (place.frozen_looks == 0 && place.looks > 1) return false;
@@ -28,8 +28,8 @@ bool is_doubtful(const Place& place, const PartitionState& log) {
 void ConsumerReads::begin() {
   standing_ = std::vector<Standing>();
   questions_ = std::vector<ReadQuestion>();
-  asked_ = std::vector<PartitionState*>();
-  asked_in_round_ = 0;
+  queried_ = std::vector<PartitionState*>();
+  queries_in_round_ = 0;
 }
 
 void ConsumerReads::consider(Group& group, std::uint32_t round) {
@@ -44,19 +44,19 @@ void ConsumerReads::consider(Group& group, std::uint32_t round) {
   }
 }
 
-// One question a partition and look: groups that stand at different places take turns.
+// One query per partition and poll, so groups at different positions take turns.
 void ConsumerReads::plan(SteadyTime now) {
   questions_.clear();
-  asked_.clear();
+  queried_.clear();
   if (now < paused_until_) return;
   for (const auto& one : standing_) {
-    if (asked_in_round_ >= kQuestionsOfRound || questions_.size() >= kQuestionsOfLook) return;
+    if (queries_in_round_ >= kQueriesPerRound || questions_.size() >= kQueriesPerPoll) return;
     const bool in_vain = one.log->read_in_vain != SteadyTime{} && now - one.log->read_in_vain < kNotAgain;
-    if (in_vain || std::ranges::find(asked_, one.log) != asked_.end()) continue;
+    if (in_vain || std::ranges::find(queried_, one.log) != queried_.end()) continue;
     questions_.push_back(
         {.topic = *one.topic, .partition = one.log->partition, .from = one.place->position(*one.log)});
-    asked_.push_back(one.log);
-    ++asked_in_round_;
+    queried_.push_back(one.log);
+    ++queries_in_round_;
   }
 }
 
@@ -65,15 +65,15 @@ bool ConsumerReads::take(const std::vector<FirstReadable>& answers, PartitionLog
   std::vector<PartitionState*> answered;
   answered.reserve(answers.size());
   for (const auto& answer : answers) {
-    const bool wanted = std::ranges::find(questions_, answer.question) != questions_.end();
-    const bool says = answer.offset || answer.until > answer.question.from;
-    if (auto* log = wanted && says ? logs.observe(answer) : nullptr) answered.push_back(log);
+    const bool requested = std::ranges::find(questions_, answer.question) != questions_.end();
+    const bool has_result = answer.offset || answer.until > answer.question.from;
+    if (auto* log = requested && has_result ? logs.observe(answer) : nullptr) answered.push_back(log);
   }
-  for (auto* log : asked_) {
-    const bool silent = std::ranges::find(answered, log) == answered.end();
-    log->read_in_vain = silent ? now : SteadyTime{};
+  for (auto* log : queried_) {
+    const bool failed = std::ranges::find(answered, log) == answered.end();
+    log->read_in_vain = failed ? now : SteadyTime{};
   }
-  if (answered.empty() && !asked_.empty()) paused_until_ = now + kPause;
+  if (answered.empty() && !queried_.empty()) paused_until_ = now + kPause;
   bool changed = false;
   std::erase_if(standing_, [&](const Standing& one) {
     const auto before = one.place->lag;

@@ -6,18 +6,18 @@
 
 namespace qw::signals {
 
-/// Asks whether there is a message where a group stands still: before the mark of a transaction, or before
-/// one that was aborted, it has read all there is. What was read is remembered with the log, so that each
-/// place is asked for once.
+/// Checks whether there is a message at the position where a group has stopped. A group in front of a
+/// transaction marker or an aborted transaction has read everything. The result is stored with the log, so
+/// each position is queried once.
 class ConsumerReads {
  public:
   void begin();
-  /// All places of a group that was told in `round`.
+  /// Considers all positions of a group that was reported in `round`.
   void consider(Group& group, std::uint32_t round);
-  /// After all groups: what to ask at once.
+  /// Chooses the queries, after all groups have been considered.
   void plan(SteadyTime now);
   const std::vector<ReadQuestion>& questions() const { return questions_; }
-  /// Takes up what was answered, and plans what to ask next. Returns whether any lag is another one now.
+  /// Applies the results and plans the next queries. Returns whether any lag has changed.
   bool take(const std::vector<FirstReadable>& answers, PartitionLogs& logs, std::uint32_t round,
             SteadyTime now);
 
@@ -29,8 +29,8 @@ class ConsumerReads {
   };
   std::vector<Standing> standing_;
   std::vector<ReadQuestion> questions_;
-  std::vector<PartitionState*> asked_;  ///< whom the questions are for
-  std::size_t asked_in_round_ = 0;
+  std::vector<PartitionState*> queried_;  ///< the partitions of `questions_`
+  std::size_t queries_in_round_ = 0;
   SteadyTime paused_until_;
 };
 

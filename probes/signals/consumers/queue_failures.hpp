@@ -5,7 +5,7 @@
 
 namespace qw::signals {
 
-/// The ways in which the messages of one queue fail while its consumers look busy.
+/// Detects failing messages in a queue whose consumers appear busy.
 class QueueFailures {
  public:
   /// What happened between two polls.

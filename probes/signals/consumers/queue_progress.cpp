@@ -41,7 +41,7 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
   }
   arrivals_.add(at, out_ + depth(), most_points);
   if (at - newer_.at >= window.length) older_ = std::exchange(newer_, mark());
-  status_ = judge(backlog, window);
+  status_ = evaluate(backlog, window);
 }
 
 /// The history starts again when the queue is back, because its consumers need time to reconnect.
@@ -116,47 +116,47 @@ bool QueueProgress::has_poison_message(const Backlog& backlog, Nanoseconds windo
          (backlog.deliveries >= kPoisonDeliveries && too_long);
 }
 
-ConsumerStatus QueueProgress::judge(const Backlog& backlog, ConsumerWindow window) const {
+ConsumerStatus QueueProgress::evaluate(const Backlog& backlog, ConsumerWindow window) const {
   using enum ConsumerStatus;
   const bool may_rest = last_.use != QueueUse::work && last_.consumers.value_or(0) == 0;
   // A consumer contradicts the guess that the queue needs none. A reply queue outlives its client by design.
   const bool contradicted =
       is_purpose_inferred() && backlog.had_consumer.value_or(false) && last_.use != QueueUse::reply;
   if (may_rest && !contradicted) return last_.use == QueueUse::unread ? uncommitted : parked;
-  const auto status = judge_work(backlog, window);
+  const auto status = evaluate_work(backlog, window);
   const bool dormant = !backlog.had_consumer.value_or(true) && !backlog.has_grown;
   if (status == stopped && (is_purpose_inferred() || dormant)) return unattended;
   return status;
 }
 
-ConsumerStatus QueueProgress::judge_work(const Backlog& backlog, ConsumerWindow window) const {
+ConsumerStatus QueueProgress::evaluate_work(const Backlog& backlog, ConsumerWindow window) const {
   using enum ConsumerStatus;
   if (is_within(lost_at_, window.for_events())) return lossy;
   // A message that kills its consumer leaves the queue without one most of the time.
   if (failures_.mostly_repeats()) return poison;
   const bool pauses = window.allows_pauses && age().value < window.length;
-  const auto status = due() == 0 || pauses ? ok : judge_waiting(backlog, window.length);
+  const auto status = due() == 0 || pauses ? ok : evaluate_waiting(backlog, window.length);
   if (status == stopped) return status;
   if (has_poison_message(backlog, window.length)) return poison;
   if (failures_.is_failing(now())) return failing;
   return abandoned_ && status != stalled ? abandoned : status;
 }
 
-ConsumerStatus QueueProgress::judge_waiting(const Backlog& backlog, Nanoseconds window) const {
+ConsumerStatus QueueProgress::evaluate_waiting(const Backlog& backlog, Nanoseconds window) const {
   using enum ConsumerStatus;
-  const bool nobody = last_.consumers == 0U;
+  const bool no_consumers = last_.consumers == 0U;
   const bool grows = depth() > older_.depth;
   // Without a counter, a consumer that holds messages may be finishing as many as arrive.
   const bool invisible =
-      !last_.done && !last_.oldest && !last_.floor && !nobody && last_.unacknowledged.value_or(0) > 0;
+      !last_.done && !last_.oldest && !last_.floor && !no_consumers && last_.unacknowledged.value_or(0) > 0;
   if (invisible && frozen() >= window) {
     if (last_.waiting == 0) return unknown;
     return grows && !last_.added ? slow : stalled;
   }
   const auto held = scheduled_ || abandoned_ || is_within(moved_at_, window) ? Nanoseconds{} : backlog.held;
-  if (std::max(frozen(), held) >= kLongJob * window) return nobody ? stopped : stalled;
-  if (last_.waiting == 0 && (nobody || depth() <= last_.consumers.value_or(1))) return ok;
-  if (nobody && has_stopped(window)) return stopped;
+  if (std::max(frozen(), held) >= kLongJob * window) return no_consumers ? stopped : stalled;
+  if (last_.waiting == 0 && (no_consumers || depth() <= last_.consumers.value_or(1))) return ok;
+  if (no_consumers && has_stopped(window)) return stopped;
   if (frozen() >= window) return stalled;
   return grows && age().value >= window ? slow : ok;
 }

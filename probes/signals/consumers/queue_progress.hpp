@@ -52,9 +52,9 @@ class QueueProgress {
   bool has_throughput(Nanoseconds window) const;
   bool has_abandoned_message(const Backlog& backlog, Nanoseconds window) const;
   bool has_poison_message(const Backlog& backlog, Nanoseconds window) const;
-  ConsumerStatus judge(const Backlog& backlog, ConsumerWindow window) const;
-  ConsumerStatus judge_work(const Backlog& backlog, ConsumerWindow window) const;
-  ConsumerStatus judge_waiting(const Backlog& backlog, Nanoseconds window) const;
+  ConsumerStatus evaluate(const Backlog& backlog, ConsumerWindow window) const;
+  ConsumerStatus evaluate_work(const Backlog& backlog, ConsumerWindow window) const;
+  ConsumerStatus evaluate_waiting(const Backlog& backlog, Nanoseconds window) const;
   bool has_stopped(Nanoseconds window) const;
 
   SteadyTime now() const { return last_.asked.received; }

@@ -6,11 +6,11 @@
 
 namespace qw::signals {
 
-/// Where a log holds nothing for a reader of committed messages: marks of transactions, and what was aborted.
-/// Such offsets are no lag and no loss. Each answer is a truth that every group profits from.
+/// The offsets of a log that a read_committed consumer never receives: transaction markers and aborted
+/// messages. They count as neither lag nor loss. All groups share this knowledge.
 class UnreadableOffsets {
  public:
-  /// Readers go forward: of more stretches the oldest are forgotten.
+  /// Consumers move forward, so the oldest stretches are dropped first.
   static constexpr std::size_t kMostStretches = 16;
 
   void add(const FirstReadable& answer);

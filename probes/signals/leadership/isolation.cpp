@@ -75,13 +75,13 @@ void Isolation::note_acknowledgement(const ReplicaPosition& replica, const Facts
   if (std::exchange(known.position, replica.position) != replica.position) known.behind_since.reset();
   if (behind && !known.behind_since) known.behind_since = replica.asked.received;
   const bool stalled = known.behind_since && replica.asked.sent - *known.behind_since >= kAcknowledgedWithin;
-  known.heard = replica.link != Link::down && !stalled;
+  known.in_contact = replica.link != Link::down && !stalled;
   known.current = true;
 }
 
-unsigned Isolation::count_heard(const std::string& leader) const {
+unsigned Isolation::count_in_contact(const std::string& leader) const {
   return static_cast<unsigned>(std::ranges::count_if(replicas_, [&leader](const auto& entry) {
-    return entry.first.first == leader && entry.second.current && entry.second.heard;
+    return entry.first.first == leader && entry.second.current && entry.second.in_contact;
   }));
 }
 
@@ -95,16 +95,16 @@ unsigned Isolation::count_lost_replicas(const Roster& roster, const Member& lead
       return is_cut_off(member) && member.may_lead() && follows(member);
     });
   }
-  const auto heard = count_heard(leader.name);
+  const auto in_contact = count_in_contact(leader.name);
   // A member that has never responded may be a witness, or a listed replica under another name.
-  const auto silent = count_members(roster, [heard](const Member& member) {
-    return is_cut_off(member) && member.may_lead() && (member.known || heard == 0);
+  const auto cut_off = count_members(roster, [in_contact](const Member& member) {
+    return is_cut_off(member) && member.may_lead() && (member.known || in_contact == 0);
   });
   // The leader may know its replicas by other names, so they are matched by number.
   const auto responding = count_members(roster, [&](const Member& member) {
     return member.answered && member.may_lead() && follows(member) && member.said.hears_leader;
   });
-  return silent - std::min(silent, heard - std::min(heard, responding));
+  return cut_off - std::min(cut_off, in_contact - std::min(in_contact, responding));
 }
 
 bool Isolation::is_isolated(const Roster& roster, const Standing& standing, const Traits& traits) const {
@@ -116,7 +116,7 @@ bool Isolation::is_isolated(const Roster& roster, const Standing& standing, cons
   const auto lost = count_lost_replicas(roster, leader, traits);
   if (standing.voters > 0)
     return is_outvoted(roster, standing.voters) || (lost > 0 && has_lost_voters(roster, standing));
-  // Half is not enough: the primary of a pair cannot tell a partition from a reboot of its replica.
+  // Half is not enough: to the primary of a pair, a reboot of its replica resembles a partition.
   return 2 * lost > count_members(roster, [](const Member& one) { return one.looks > 0 && one.may_lead(); });
 }
 

@@ -26,11 +26,11 @@ class Isolation {
     std::uint64_t position = 0;
     std::optional<SteadyTime> behind_since = std::nullopt;  ///< at this same position
     bool current = false;                                   ///< reported in this round
-    bool heard = false;
+    bool in_contact = false;
   };
 
   void note_acknowledgement(const ReplicaPosition& replica, const Facts& facts);
-  unsigned count_heard(const std::string& leader) const;
+  unsigned count_in_contact(const std::string& leader) const;
   unsigned count_lost_replicas(const Roster& roster, const Member& leader, const Traits& traits) const;
 
   std::map<std::pair<std::string, std::string>, Acknowledgement> replicas_;  ///< by leader and replica

@@ -201,10 +201,10 @@ void Leadership::State::report_leader(const Standing& standing, SteadyTime now, 
     if (!member.claims() || !member.said.progress) continue;
     const auto stalled = std::max(Nanoseconds{}, member.said.asked.sent - member.progressed);
     out.add(kStalled, seconds(stalled), {"member", member.name});
-    if (stalled > std::chrono::minutes(1)) out.note(Trouble::unsettled);
+    if (stalled > std::chrono::minutes(1)) out.note(Urgency::unsettled);
   }
   if (standing.views) out.add(kViews, *standing.views);
-  if (standing.views > 1U) out.note(Trouble::unsettled);
+  if (standing.views > 1U) out.note(Urgency::unsettled);
 
   if (!last_led || standing.led) last_led = roster.round_began();
   for (const auto& member : roster.members()) {
@@ -230,8 +230,8 @@ void Leadership::State::report_quorum(const Standing& standing, ScopeSamples& ou
   if (const auto needed = count_needed(roster, standing.voters); needed > majority(standing.voters))
     out.add(kNeeded, needed);
   if (standing.failures_tolerated) out.add(kTolerated, *standing.failures_tolerated);
-  if (standing.failures_tolerated.value_or(0) < 0) out.note(Trouble::failing);
-  if (standing.failures_tolerated == 0 && standing.voters > 2) out.note(Trouble::unsettled);
+  if (standing.failures_tolerated.value_or(0) < 0) out.note(Urgency::failing);
+  if (standing.failures_tolerated == 0 && standing.voters > 2) out.note(Urgency::unsettled);
   out.add(kTwoMembers, standing.voters == 2 ? 1 : 0);
 }
 
@@ -242,7 +242,7 @@ void Leadership::State::report_split_brain(const Standing& standing, ScopeSample
   out.add(kSplitBrain, split_brain.fenced() ? 1 : 0, {"kind", "fenced"});
   out.add(kSplitBrain, split_brain.unfenced() ? 1 : 0, {"kind", "unfenced"});
   out.add(kSplitBrain, split_brain.identity() ? 1 : 0, {"kind", "identity"});
-  if (split_brain.fenced() || split_brain.unfenced() || split_brain.identity()) out.note(Trouble::failing);
+  if (split_brain.fenced() || split_brain.unfenced() || split_brain.identity()) out.note(Urgency::failing);
   if (split_brain.left_behind() > 0) out.add(kLeftBehind, split_brain.left_behind());
 
   const auto* overlap = split_brain.latest();
@@ -265,7 +265,7 @@ void Leadership::State::report_isolation(const Standing& standing, ScopeSamples&
   if (standing.leaders > 1U || split_brain.unfenced() || !isolation.is_isolated(roster, standing, traits))
     return;
   out.add(kIsolated, 1, {"member", standing.leader->name});
-  out.note(Trouble::failing);
+  out.note(Urgency::failing);
 }
 
 void Leadership::State::report_unchecked(const Standing& standing, ScopeSamples& out) const {

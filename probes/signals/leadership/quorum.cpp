@@ -6,29 +6,29 @@
 namespace qw::signals {
 namespace {
 
-/// How those that may vote met this round's questions.
+/// The possible voters of this round, by their response.
 struct Turnout {
-  unsigned asked = 0;
-  unsigned willing = 0;   ///< they answer, and would form a quorum now
-  unsigned idle = 0;      ///< they answer, and would not: they abstain, or follow nobody or somebody else
-  unsigned reticent = 0;  ///< they answer, and do not tell whom they follow: perhaps willing, too
-  unsigned missed = 0;    ///< they fell silent so lately that the others may not have noticed yet
+  unsigned probed = 0;
+  unsigned willing = 0;   ///< responded, and would form a quorum now
+  unsigned idle = 0;      ///< responded, but abstain or do not follow the leader
+  unsigned reticent = 0;  ///< responded without naming their leader, so they may be willing
+  unsigned missed = 0;    ///< became unreachable so recently that the others may not have noticed
 };
 
 bool is_willing(const Member& member, const std::string* leader) {
   if (member.said.abstains) return false;
   const bool witness = !member.said.may_lead;
   const auto* named = member.names();
-  // While nobody leads, any voter that answers may still elect.
+  // Without a leader, any voter that responds may still elect one.
   return !leader || witness || (named && *named == *leader);
 }
 
 Turnout count_turnout(const Roster& roster, const std::string* leader, Nanoseconds notice) {
   Turnout out;
   for (const auto& member : roster.members()) {
-    // One that has never answered may be a voter.
+    // A member that has never responded may be a voter.
     if (member.looks == 0 || (member.known && !member.votes())) continue;
-    ++out.asked;
+    ++out.probed;
     if (!member.answered) {
       if (member.known && roster.round_began() - member.said.asked.sent <= notice) ++out.missed;
     } else if (is_willing(member, leader)) {
@@ -42,9 +42,9 @@ Turnout count_turnout(const Roster& roster, const std::string* leader, Nanosecon
   return out;
 }
 
-/// How many voters the leader hears from. Where it is no voter itself (Redis) or does not answer us, the
-/// voter that hears from most stands in the largest group that can act.
-std::optional<unsigned> count_heard(const Roster& roster, const std::string* leader) {
+/// How many voters are in contact with the leader. If the leader is not a voter (Redis) or is unreachable,
+/// the voter with the most contacts represents the largest group that can act.
+std::optional<unsigned> count_leader_contacts(const Roster& roster, const std::string* leader) {
   const auto* leading = leader ? roster.find(*leader) : nullptr;
   if (leading && leading->votes() && leading->answered) return leading->heard_from;
   std::optional<unsigned> most;
@@ -54,9 +54,9 @@ std::optional<unsigned> count_heard(const Roster& roster, const std::string* lea
   return most;
 }
 
-/// A leader steps down without a majority. While a voter hears from one that does not answer our probes, the
-/// silent members are therefore not known to be down.
-bool follows_a_silent_leader(const Roster& roster) {
+/// A leader steps down without a majority. So while a voter is in contact with a leader that the daemon
+/// cannot reach, the unreachable members are not known to be down.
+bool follows_unreachable_leader(const Roster& roster) {
   return std::ranges::any_of(roster.members(), [&roster](const Member& member) {
     if (!member.answered || !member.votes() || !member.said.hears_leader || !member.said.follows)
       return false;
@@ -67,7 +67,7 @@ bool follows_a_silent_leader(const Roster& roster) {
 
 }  // namespace
 
-/// The voter that asks for the fewest can begin a fail-over.
+/// The voter with the lowest configured quorum can start a failover.
 unsigned count_needed(const Roster& roster, unsigned voters) {
   std::optional<unsigned> fewest;
   for (const auto& member : roster.members()) {
@@ -101,23 +101,23 @@ unsigned count_voters(const Roster& roster, const Member* leader) {
 std::optional<int> failures_tolerated(const Roster& roster, unsigned voters, const std::string* leader,
                                       Nanoseconds notice) {
   const auto turnout = count_turnout(roster, leader, notice);
-  const auto beyond_quorum = [needed = count_needed(roster, voters)](unsigned together) {
-    return static_cast<int>(together) - static_cast<int>(needed);
+  const auto beyond_quorum = [needed = count_needed(roster, voters)](unsigned available) {
+    return static_cast<int>(available) - static_cast<int>(needed);
   };
-  if (const auto heard = count_heard(roster, leader)) {
-    // Those that answer us are taken to be among the heard ones. Whoever is heard besides lives, though it
-    // does not answer us or is not asked.
+  if (const auto contacts = count_leader_contacts(roster, leader)) {
+    // Members that respond are assumed to be among the contacts. Any further contact is a live voter that is
+    // unreachable or not probed.
     const unsigned willing = turnout.willing + turnout.reticent;
     const unsigned met = willing + turnout.idle + turnout.missed;
-    return beyond_quorum(std::min(willing, *heard) + (*heard > met ? *heard - met : 0));
+    return beyond_quorum(std::min(willing, *contacts) + (*contacts > met ? *contacts - met : 0));
   }
   if (turnout.reticent > 0) return std::nullopt;
-  // Whoever follows a member that nobody asks belongs to a cluster of which we do not know who else votes.
+  // If the leader is not probed, the other voters of its cluster are unknown.
   if (leader && !roster.find(*leader)) return std::nullopt;
-  const unsigned not_asked = voters > turnout.asked ? voters - turnout.asked : 0;
-  const int at_most = beyond_quorum(turnout.willing + not_asked);
-  if (at_most < 0 && follows_a_silent_leader(roster)) return std::nullopt;
-  return not_asked > 0 && at_most >= 0 ? std::nullopt : std::optional(at_most);
+  const unsigned not_probed = voters > turnout.probed ? voters - turnout.probed : 0;
+  const int at_most = beyond_quorum(turnout.willing + not_probed);
+  if (at_most < 0 && follows_unreachable_leader(roster)) return std::nullopt;
+  return not_probed > 0 && at_most >= 0 ? std::nullopt : std::optional(at_most);
 }
 
 }  // namespace qw::signals

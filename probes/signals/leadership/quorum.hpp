@@ -4,9 +4,8 @@
 
 #include "probes/signals/leadership/roster.hpp"
 
-/// Who can act together. That is counted from what members say of each other and not from who answers us: a
-/// voter that we do not ask or do not reach is no dead one, and one that answers us may be cut off from the
-/// others.
+/// The quorum is counted from what members report about each other, not from which members respond. A voter
+/// that the daemon cannot reach may be alive, and one that responds may be cut off from the others.
 namespace qw::signals {
 
 constexpr unsigned majority(unsigned voters) {
@@ -18,12 +17,12 @@ constexpr unsigned majority(unsigned voters) {
 /// vote.
 unsigned count_voters(const Roster& roster, const Member* leader);
 
-/// How many of the `voters` must act together: a majority, or more where they are set so.
+/// How many of the `voters` must agree: a majority, or the configured quorum if that is larger.
 unsigned count_needed(const Roster& roster, unsigned voters);
 
-/// How many of the `voters` may fail before no majority is left; negative: none is left. `leader` is whom the
-/// members follow (null: nobody), `notice` how long they take at most to notice that one of them is gone.
-/// Nothing: it cannot be known.
+/// How many more of the `voters` may fail; negative if the quorum is lost, and unset if unknown. `leader` is
+/// the member that the others follow, or null. `notice` is the longest time that they need to detect a
+/// failure.
 std::optional<int> failures_tolerated(const Roster& roster, unsigned voters, const std::string* leader,
                                       Nanoseconds notice);
 

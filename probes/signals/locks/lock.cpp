@@ -38,9 +38,9 @@ constexpr MetricFamily kLockRisk{
 constexpr const MetricFamily* kLockFamilies[] = {&kLockHeld, &kLockHolder,    &kLockInUse, &kLockDelayed,
                                                  &kLockTtl,  &kLockUnrenewed, &kLockRisk};
 
-// No two clocks that work are so far apart, and no application that runs takes so long to elect.
+// Longer than any plausible clock offset or election.
 constexpr Nanoseconds kAbandonedAfter = std::chrono::hours(1);
-// The shortest of so many is the way there, and not one slow answer.
+// The shortest of these measures the network rather than one slow response.
 constexpr std::size_t kRoundTripsKept = 5;
 
 bool shows_use(const Grant& grant) {
@@ -57,7 +57,7 @@ Nanoseconds Lock::Hold::unrenewed() const {
 }
 
 void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
-  if (!in_use_) first_asked_ = grant.asked.sent;
+  if (!in_use_) first_read_ = grant.asked.sent;
   if (last_) {
     if (const auto changes = count_changes(grant); changes > 0) {
       elections_.add(explain(grant), 1, grant.asked.received);
@@ -72,31 +72,30 @@ void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
   round_trips_.push_back(grant.asked.received - grant.asked.sent);
   clock_error_ = clock_error;
   last_ = grant;
-  heard_ = true;
+  current_ = true;
 }
 
 // The lock was in use before the restart, however long it has been without a holder since.
 void Lock::resume_absence(SteadyTime since) {
-  first_asked_ = since;
+  first_read_ = since;
   in_use_ = true;
   if (hold_ && hold_->expired()) hold_->renewed_by = std::min(hold_->renewed_by, since - *hold_->ttl);
 }
 
-// A token that counts tells of the changes between two looks, too. One that falls was reset, which a plain
-// write to a key of Consul does.
+// A counting token also shows the changes between two polls. A token that decreases was reset, as by a plain
+// write to a Consul key.
 std::uint64_t Lock::count_changes(const Grant& grant) {
   const bool held = !grant.holder.empty();
   const bool same_hold = held && grant.tenure == last_->tenure;
   const std::uint64_t seen = held && !same_hold ? 1 : 0;
   const auto before = grant.lineage == last_->lineage ? last_->token : 0;
   if (!grant.token_counts || !grant.token || !before || *grant.token <= *before) return seen;
-  // Holders keep such a record themselves, and some libraries count each renewal in it.
+  // Holders write such a record themselves, and some libraries increment the token with each renewal.
   if (grant.renewed && same_hold) token_counts_ = false;
   return token_counts_ ? *grant.token - *before : seen;
 }
 
-// A hold that ended before it could run out was given back. One that was seen to go without renewals was
-// lost.
+// A hold that ended before it could expire was released. A hold whose renewals stopped was lost.
 ElectionCause Lock::explain(const Grant& next) const {
   using enum ElectionCause;
   if (!hold_ || hold_->succeeded || !in_use_) return unknown;
@@ -121,11 +120,11 @@ void Lock::follow_hold(const Grant& grant) {
     hold.renewed_by = grant.asked.received + *grant.left - *hold.ttl;
   } else if (!goes_on || !grant.renewed || grant.renewed != hold.grant.renewed) {
     hold.renewed_by = grant.asked.received;
-    // One that looks long expired at first sight has to show a renewal, or a restart would end its absence. A
-    // holder whose clock is wrong shows one well within the limit.
+    // A hold that appears long expired when first read must show a renewal, or a restart of the daemon would
+    // end the absence. A holder with a wrong clock renews long before the limit.
     if (!last_ && hold.ttl && grant.age > 2 * *hold.ttl)
       hold.renewed_by = grant.asked.sent - *hold.ttl - Nanoseconds(1);
-    // The renewal came after the look before.
+    // The renewal happened after the previous poll.
     if (grant.renewed && last_ && hold.ttl) hold.lasts = last_->asked.sent + *hold.ttl;
   }
   hold.grant = grant;
@@ -136,8 +135,8 @@ bool Lock::is_delayed() const {
   return last_->asked.received < hold_->grant.asked.sent + *hold_->grant.delay;
 }
 
-// Candidates watch a record stand still for its time-to-live themselves, which begins anew when they
-// restart. A keeper may take twice that time to end a hold (measured on Consul).
+// Candidates wait until a record has been unchanged for its TTL, and start again when they restart. A store
+// may take twice the TTL to end a hold (measured on Consul).
 std::optional<Nanoseconds> Lock::failover_time() const {
   if (!hold_) return std::nullopt;
   if (!hold_->ttl) return hold_->grant.delay;
@@ -146,7 +145,7 @@ std::optional<Nanoseconds> Lock::failover_time() const {
 }
 
 void Lock::report(SteadyTime now, ScopeSamples& out) {
-  if (!heard_) {
+  if (!current_) {
     // An alert that was firing stays, with the last value read, until the lock can be read again.
     if (overdue_) absence_.report(*overdue_, failover_time(), out);
     return;
@@ -158,14 +157,14 @@ void Lock::report(SteadyTime now, ScopeSamples& out) {
   out.add(kLockHeld, held ? 1 : 0);
   elections_.report(now, out);
   if (!in_use_) {
-    out.note(Trouble::unsettled);
+    out.note(Urgency::unsettled);
     return;
   }
 
   if (held) out.add(kLockHolder, 1, {"holder", last_->holder});
   out.add(kLeaders, held ? 1 : 0);
   if (last_->token) out.add(kEpoch, static_cast<double>(*last_->token));
-  auto held_until = first_asked_;
+  auto held_until = first_read_;
   if (hold_) held_until = hold_->expired() ? hold_->renewed_by + *hold_->ttl : hold_->grant.asked.sent;
   const auto absent = held || is_delayed() ? Nanoseconds{} : now - held_until;
   if (absence_.report(absent, failover_time(), out)) overdue_ = absent;

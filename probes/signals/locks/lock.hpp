@@ -8,18 +8,18 @@
 
 namespace qw::signals {
 
-/// Who holds one lock, how often it changed hands and why, and how long it has had no holder. A holder is a
-/// leader and a change of hands an election, so that the rules for clusters serve locks too.
+/// The holder of one lock, its changes and their causes, and the time without a holder. A holder is treated
+/// as a leader and a change as an election, so that the rules for clusters also apply to locks.
 class Lock {
  public:
-  void begin() { heard_ = false; }
-  /// `clock_error`: how far the clocks of the keepers are proven to be off at least.
+  void begin() { current_ = false; }
+  /// `clock_error` is the proven lower bound of the clock offset of the store's members.
   void observe(const Grant& grant, Nanoseconds clock_error);
   /// As Judgement::resume_absence().
   void resume_absence(SteadyTime since);
   void report(SteadyTime now, ScopeSamples& out);
   /// The lock was read in this round, and there is no evidence that anything uses it.
-  bool is_unused() const { return heard_ && !in_use_; }
+  bool is_unused() const { return current_ && !in_use_; }
 
   static std::span<const MetricFamily* const> families();
 
@@ -27,14 +27,14 @@ class Lock {
   /// The current hold, or the last one.
   struct Hold {
     Grant grant;                      ///< as it was last seen
-    std::optional<Nanoseconds> ttl;   ///< as told, or the most that was ever left of it
+    std::optional<Nanoseconds> ttl;   ///< as reported, or else the highest remaining TTL observed
     SteadyTime renewed_by;            ///< the last renewal was no later than this
-    std::optional<SteadyTime> lasts;  ///< it cannot run out before this
+    std::optional<SteadyTime> lasts;  ///< the earliest time at which it can expire
     bool given_back = false;
-    bool succeeded = false;  ///< by a holder that no look met
+    bool succeeded = false;  ///< by a holder that was never observed
 
     Nanoseconds unrenewed() const;
-    /// Of a record that outlives its holder: it is seen to have stood still for its time-to-live.
+    /// For a record that outlives its holder: it has been observed unchanged for its TTL.
     bool expired() const { return grant.renewed && ttl && unrenewed() > *ttl; }
   };
 
@@ -47,11 +47,11 @@ class Lock {
 
   std::optional<Grant> last_;
   std::optional<Hold> hold_;
-  bool heard_ = false;  ///< `last_` is of this round
+  bool current_ = false;  ///< `last_` is of this round
   bool in_use_ = false;
-  bool token_counts_ = true;  ///< false: it was seen to rise within one hold
-  SteadyTime first_asked_;
-  std::vector<Nanoseconds> round_trips_;  ///< of the last few questions
+  bool token_counts_ = true;  ///< false once the token has increased within one hold
+  SteadyTime first_read_;
+  std::vector<Nanoseconds> round_trips_;  ///< of the last few requests
   Nanoseconds clock_error_{};
   ElectionTally elections_;
   Absence absence_;

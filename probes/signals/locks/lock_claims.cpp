@@ -18,7 +18,7 @@ constexpr MetricFamily kTrueHolder{
     "holder scope"};
 constexpr const MetricFamily* kClaimFamilies[] = {&kWithoutLock, &kTrueHolder};
 
-// For a lock that tells none: the default of client-go and of Consul's clients.
+// For a lock without a known TTL: the default of client-go and of Consul's clients.
 constexpr Nanoseconds kUsualTtl = std::chrono::seconds(15);
 
 }  // namespace
@@ -27,7 +27,7 @@ void LockClaims::observe(const Facts& facts) {
   claims_.insert(claims_.end(), facts.lock_claims.begin(), facts.lock_claims.end());
 }
 
-// A member that was silent may have been out of office meanwhile: its proof begins anew.
+// A member that was unreachable may have lost the leadership meanwhile, so its proof starts again.
 void LockClaims::follow_claimants() {
   std::map<std::string, Claimant> now;
   for (const auto& claim : claims_) {

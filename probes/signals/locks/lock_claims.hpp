@@ -9,8 +9,8 @@
 
 namespace qw::signals {
 
-/// Which members of an application lead without its lock. The lock is read at other times than they are
-/// asked, so only a word of its keeper counts that lies between two claims of the member (truth rule 4).
+/// Finds members of an application that lead without its lock. The lock and the members are read at different
+/// times, so only a read of the lock between two claims of the member counts (truth rule 4).
 class LockClaims {
  public:
   void begin() { claims_.clear(); }
@@ -23,15 +23,16 @@ class LockClaims {
   /// A member that has claimed to lead in every round since `since`.
   struct Claimant {
     SteadyTime since;
-    std::optional<SteadyTime> without_since = std::nullopt;  ///< the keeper has named another, or nobody
-    bool proven = false;                                     ///< it leads without the lock
+    std::optional<SteadyTime> without_since =
+        std::nullopt;     ///< the lock has been free or held by another member
+    bool proven = false;  ///< it leads without the lock
   };
   void follow_claimants();
   bool led_when_lock_was_read(const LockClaim& claim) const;
 
   std::vector<LockClaim> claims_;  ///< of this round
   std::map<std::string, Claimant> claimants_;
-  std::optional<Nanoseconds> ttl_;  ///< the longest that was told; a lock that is free tells none
+  std::optional<Nanoseconds> ttl_;  ///< the longest reported; a free lock has none
 };
 
 }  // namespace qw::signals

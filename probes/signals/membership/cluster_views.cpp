@@ -20,22 +20,23 @@ const MetricFamily& leadership_family(std::string_view name) {
 }  // namespace
 
 void ClusterViews::begin() {
-  first_look_ = true;
+  first_poll_ = true;
   views_.clear();
   unreachable_.clear();
   readings_.clear();
 }
 
-/// Only the first probe of a round covers all members, and views must be compared with each other.
 void ClusterViews::observe(const Facts& facts) {
-  if (!std::exchange(first_look_, false)) return;
+  for (const auto& view : facts.views) histories_[view.member].takeovers.observe(view, readings_);
+  // Only the first poll of a round covers all members, and views must be compared with each other.
+  if (!std::exchange(first_poll_, false)) return;
   views_ = facts.views;
   for (const auto& one : facts.unanswered) unreachable_.insert(one.member);
-  auto before = std::exchange(heartbeats_, {});
-  for (const auto& member : unreachable_) heartbeats_.insert(before.extract(member));
+  auto before = std::exchange(histories_, {});
+  for (const auto& member : unreachable_) histories_.insert(before.extract(member));
   for (auto& view : views_) {
-    heartbeats_.insert(before.extract(view.member));
-    heartbeats_[view.member].resolve(view);
+    histories_.insert(before.extract(view.member));
+    histories_[view.member].heartbeats.resolve(view);
     view.sharded = view.sharded || view.source == "cassandra";  // in recordings that predate the field
   }
 }
@@ -50,7 +51,7 @@ ScopeSamples ClusterViews::report(SteadyTime now) {
     out.add(leadership_family(metric::kQuorumMembers), quorum->voters);
     out.add(leadership_family(metric::kQuorumFailuresTolerated), quorum->failures_tolerated);
   }
-  if (const auto split = split_.judge(views_, unreachable_, now))
+  if (const auto split = split_.evaluate(views_, unreachable_, now))
     out.add(leadership_family(metric::kSplitBrain), *split ? 1 : 0, {"kind", "unfenced"});
   return out;
 }

@@ -7,6 +7,7 @@
 #include "probes/signals/membership/heartbeats.hpp"
 #include "probes/signals/membership/liveness.hpp"
 #include "probes/signals/membership/sides.hpp"
+#include "probes/signals/membership/takeovers.hpp"
 
 namespace qw::signals {
 
@@ -22,13 +23,18 @@ class ClusterViews {
   const std::vector<Reading>& readings() const { return readings_; }
 
  private:
+  struct History {
+    Heartbeats heartbeats;
+    Takeovers takeovers;
+  };
+
   void add_member(const ClusterView& view, const Missed& missed);
   void add_components();
 
-  bool first_look_ = true;
+  bool first_poll_ = true;
   std::vector<ClusterView> views_;
   MemberNames unreachable_;
-  std::map<std::string, Heartbeats> heartbeats_;  ///< by member
+  std::map<std::string, History> histories_;  ///< by member
   Liveness liveness_;
   SplitSides split_;
   std::vector<Reading> readings_;

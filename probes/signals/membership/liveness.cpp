@@ -54,7 +54,7 @@ Missed Liveness::from_peers(const ClusterView& view, const Running& running, Dis
   };
   if (std::ranges::any_of(view.peers, undecided)) return {};
   // A probe repeats a view that is expensive to fetch.
-  if (std::exchange(disputed.asked, view.asked.sent) != view.asked.sent)
+  if (std::exchange(disputed.sent, view.asked.sent) != view.asked.sent)
     disputed.previous = std::exchange(disputed.latest, {});
   NodeList down, unseen, failed;
   for (const auto& [node, peer] : missed_peers(view)) {

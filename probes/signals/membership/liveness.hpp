@@ -33,7 +33,7 @@ class Liveness {
   using Nodes = std::set<std::string>;
   /// Nodes that a member misses and that another member reports as alive.
   struct Disputed {
-    SteadyTime asked;
+    SteadyTime sent;
     Nodes latest;
     Nodes previous;  ///< in the member's view before the latest one
   };

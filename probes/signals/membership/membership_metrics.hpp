@@ -74,6 +74,19 @@ inline constexpr MetricFamily kFailedReplacements{
      .alert = "QuorumwatchReplacementFailed",
      .what = "replacement_failed",
      .text = "node reports a replacement node that went down before it finished joining"}};
+inline constexpr MetricFamily kUnfencedTakeover{
+    metric::kPacemakerUnfencedTakeover,
+    MetricType::gauge,
+    "1 if this node started a resource that a lost node ran and may "
+    "still be running. Present only if fencing is disabled.",
+    "member scope",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::split_brain,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchUnfencedTakeover",
+     .what = "takeover",
+     .label = "scope",
+     .text = "node started a resource that may still be running on an unfenced node"}};
 inline constexpr MetricFamily kPrimaryComponents{
     metric::kMysqlPrimaryComponents,
     MetricType::gauge,

@@ -25,8 +25,8 @@ std::optional<ViewQuorum> find_ring_quorum(std::span<const ClusterView> views, s
       continue;
     }
     const auto nodes = *views[i].nodes;
-    // Heartbeats take some rounds to judge. Until then our own probes count, so that a restart resolves
-    // nothing.
+    // Heartbeats need several rounds to show a failure. Until then the daemon's own probes count, so that a
+    // restart resolves no alert.
     const auto lost =
         std::min(nodes, static_cast<unsigned>(down && unseen ? down->count + unseen->count : unreachable));
     largest = std::max(largest, std::pair(nodes - lost, nodes));

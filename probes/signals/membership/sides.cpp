@@ -66,8 +66,8 @@ std::optional<ViewQuorum> find_view_quorum(std::span<const ClusterView> views) {
   return ViewQuorum{voters, spare};
 }
 
-std::optional<bool> SplitSides::judge(std::span<const ClusterView> views, const MemberNames& unreachable,
-                                      SteadyTime now) {
+std::optional<bool> SplitSides::evaluate(std::span<const ClusterView> views, const MemberNames& unreachable,
+                                         SteadyTime now) {
   watch_outsiders(views);
   const auto before = std::exchange(separations_, {});
   const auto exists = [&](const std::string& member) {

@@ -31,8 +31,8 @@ class SplitSides {
   static constexpr Nanoseconds kRemembered = std::chrono::minutes(15);
 
   /// Once per probe round. Nothing: this kind of cluster cannot split, or its state is unknown.
-  std::optional<bool> judge(std::span<const ClusterView> views, const MemberNames& unreachable,
-                            SteadyTime now);
+  std::optional<bool> evaluate(std::span<const ClusterView> views, const MemberNames& unreachable,
+                               SteadyTime now);
 
  private:
   /// Two members that accept writes separately.

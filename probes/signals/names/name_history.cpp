@@ -219,16 +219,16 @@ void NameHistory::add_server(const Answer& answer, const std::string& flaw, Stea
 }
 
 void NameHistory::add_missing(std::vector<Reading>& out) const {
-  std::vector<std::string> said;
+  std::vector<std::string> printed;
   bool resolves = false;
   for (const auto& answer : answers_) {
     if (answer.authoritative) continue;
     resolves = resolves || answer.has_address();
-    said.push_back(print_answer(answer));
+    printed.push_back(print_answer(answer));
   }
-  if (!said.empty())
+  if (!printed.empty())
     out.push_back(
-        {&kDnsMissing, {{"name", name_.name}}, resolves ? 0.0 : 1.0, resolves ? "" : name_some(said)});
+        {&kDnsMissing, {{"name", name_.name}}, resolves ? 0.0 : 1.0, resolves ? "" : name_some(printed)});
 }
 
 void NameHistory::add_conflict(std::vector<Reading>& out) const {

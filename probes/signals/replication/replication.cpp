@@ -150,7 +150,7 @@ void report_shards(const ShardLag& shards, ScopeSamples& out) {
     of_shards.add(kSeconds, seconds(worst.age), {"member", member});
     of_shards.add(kLowerBound, worst.age > Nanoseconds{} ? 1 : 0, {"member", member});
     of_shards.add(kEntries, static_cast<double>(worst.entries), {"member", member});
-    if (worst.age > kFarBehind) out.note(Trouble::unsettled);
+    if (worst.age > kFarBehind) out.note(Urgency::unsettled);
   }
   out.merge(of_shards);
 }
@@ -174,7 +174,7 @@ void report_commits(Standpoint& leader, ScopeSamples& out) {
   if (waiting && !before) return;
   const bool hanging = waiting && before->committed == *own.committed && before->written > before->committed;
   out.add(kCommitsHanging, hanging ? 1 : 0, {"member", leader.member});
-  if (hanging) out.note(Trouble::failing);
+  if (hanging) out.note(Urgency::failing);
 }
 
 }  // namespace
@@ -257,10 +257,10 @@ void Replication::report(SteadyTime now, ScopeSamples& out) {
       out.add(kLinkUp, link == Link::up ? 1 : 0, {"member", member.member});
     }
     member.learn_link();
-    if (!member.linked()) out.note(Trouble::unsettled);
+    if (!member.linked()) out.note(Urgency::unsettled);
     const auto lag = state_->measure(member, now);
     if (!lag) continue;
-    if (lag->age - member.delay() > kFarBehind) out.note(Trouble::unsettled);
+    if (lag->age - member.delay() > kFarBehind) out.note(Urgency::unsettled);
     report_seconds(member, *lag, out);
     if (!lag->distance || position->unit == PositionUnit::timestamp) continue;
     const auto& family = position->unit == PositionUnit::bytes ? kBytes : kEntries;

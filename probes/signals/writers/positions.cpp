@@ -10,8 +10,8 @@
 namespace qw::signals {
 namespace {
 
-/// Reports that are further apart than this are not from the same look.
-constexpr Nanoseconds kSameLook = std::chrono::milliseconds(500);
+/// Reports that are further apart than this are not from the same poll.
+constexpr Nanoseconds kSamePoll = std::chrono::milliseconds(500);
 
 Link link_of(const Topology& topology, const Writer& writer) {
   if (topology.needs_its_channels(writer)) return writer.is_following() ? Link::up : Link::down;
@@ -70,9 +70,9 @@ void Positions::observe(const Topology& topology, const Writer& writer) {
   if (link == Link::unknown) {
     replica.current_until.reset();
   } else if (link == Link::up) {
-    replica.current_until = writer.heard() - slowest_channel(writer).behind.value_or(Nanoseconds{});
+    replica.current_until = writer.observed_at() - slowest_channel(writer).behind.value_or(Nanoseconds{});
   } else if (!replica.current_until) {
-    replica.current_until = writer.heard();
+    replica.current_until = writer.observed_at();
   }
   replica.cut_off =
       link == Link::down && (has_answered(source) || has_answered(topology.other_leader(writer)) ||
@@ -90,13 +90,13 @@ void Positions::track_gap(const Writer& writer, const Writer* source, Gap& gap) 
   const auto take_checkpoint = [&](std::optional<std::uint64_t> missing) {
     gap = {.source = source->state.identity,
            .checkpoint = source->transactions,
-           .taken = source->heard(),
+           .taken = source->observed_at(),
            .missing = missing};
   };
   const bool log_was_reset = log_end && log_end < gap.end;
   if (gap.source != source->state.identity || log_was_reset) return take_checkpoint(std::nullopt);
   // The log position of a later report is certain to be past the checkpoint.
-  if (!gap.end && source->heard() > gap.taken) gap.end = log_end;
+  if (!gap.end && source->observed_at() > gap.taken) gap.end = log_end;
   if (gap.end && writer.is_following() && applied >= gap.end)
     take_checkpoint(gap.checkpoint.count() -
                     writer.transactions.count_of(gap.checkpoint, writer.state.origin));
@@ -108,7 +108,7 @@ std::optional<Nanoseconds> Positions::reported_lag(const Topology& topology, con
   for (const auto* hop : topology.chain_of(writer)) {
     const auto& replica = replicas_.at(hop->state.member);
     if (replica.cut_off && has_answered(hop))
-      lag = std::max(lag.value_or(Nanoseconds{}), Nanoseconds(hop->heard() - *replica.current_until));
+      lag = std::max(lag.value_or(Nanoseconds{}), Nanoseconds(hop->observed_at() - *replica.current_until));
   }
   return lag;
 }
@@ -167,8 +167,8 @@ void Positions::add_gtid_position(const Topology& topology, const Writer& writer
   const auto& state = writer.state;
   const auto& has = writer.transactions;
   const auto* const other = topology.other_leader(writer);
-  const bool is_current =
-      other != nullptr && other->state.transactions_known && writer.heard() - other->heard() < kSameLook;
+  const bool is_current = other != nullptr && other->state.transactions_known &&
+                          writer.observed_at() - other->observed_at() < kSamePoll;
   auto& position = into.positions.back();
   position.lineage = "gtid";
   position.position = has.count();

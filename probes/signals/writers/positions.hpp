@@ -11,7 +11,7 @@ namespace qw::signals {
 /// otherwise from the lag that the server reports. Also finds missing and errant transactions.
 class Positions {
  public:
-  /// Call with the first look of each round, which covers all members.
+  /// Call with the first poll of each round, which covers all members.
   void begin_round(const Facts& facts);
   /// Call for every server that answered, before add().
   void observe(const Topology& topology, const Writer& writer);

@@ -13,7 +13,7 @@ constexpr Nanoseconds kStarvedAfter = std::chrono::seconds(2);
 constexpr Nanoseconds kLeaderGoneAfter = std::chrono::seconds(10);
 
 bool answered_lately(const Writer& other, const Writer& writer) {
-  return writer.heard() - other.heard() < kLeaderGoneAfter;
+  return writer.observed_at() - other.observed_at() < kLeaderGoneAfter;
 }
 
 bool can_lead(const Writer& writer) {
@@ -55,7 +55,7 @@ void Topology::keep_only(const MemberNames& members) {
 
 void Topology::observe(const Facts& facts) {
   std::vector<Writer*> answered;
-  for (const auto& state : facts.writers) answered.push_back(&hear(state, facts));
+  for (const auto& state : facts.writers) answered.push_back(&update(state, facts));
   for (auto* writer : answered) note_starving(*writer);
   if (observe_ring()) return;
   for (auto* writer : answered) {
@@ -74,7 +74,7 @@ void Topology::observe(const Facts& facts) {
 }
 
 /// A multi-source replica belongs to the target only through its channels from members.
-Writer& Topology::hear(WriterState state, const Facts& facts) {
+Writer& Topology::update(WriterState state, const Facts& facts) {
   const auto is_from_member = [&](const ReplicationChannel& channel) {
     const auto is_source = [&](const WriterState& other) {
       return other.member != state.member &&
@@ -89,7 +89,7 @@ Writer& Topology::hear(WriterState state, const Facts& facts) {
   if (inside.empty()) std::swap(inside, foreign);
   state.channels = std::move(inside);
   auto& writer = writers_[state.member];
-  writer.hear(std::move(state), std::move(foreign));
+  writer.update(std::move(state), std::move(foreign));
   return writer;
 }
 
@@ -128,7 +128,7 @@ void Topology::note_starving(Writer& writer) const {
                        source->transactions.count_beyond(writer.transactions, source->state.origin) >
                            writer.transactions.count_holes(source->transactions, source->state.origin);
   writer.starved_since =
-      starves ? std::optional(writer.starved_since.value_or(writer.heard())) : std::nullopt;
+      starves ? std::optional(writer.starved_since.value_or(writer.observed_at())) : std::nullopt;
 }
 
 const Writer* Topology::source_of(const Writer& writer) const {
@@ -170,7 +170,8 @@ const Writer* Topology::other_leader(const Writer& writer) const {
     return source;
   const Writer* out = nullptr;
   for (const auto& [name, other] : writers_) {
-    if (other.leads && &other != &writer && (out == nullptr || other.heard() > out->heard())) out = &other;
+    if (other.leads && &other != &writer && (out == nullptr || other.observed_at() > out->observed_at()))
+      out = &other;
   }
   return out;
 }
@@ -201,7 +202,8 @@ bool Topology::has_evidence(const Writer& writer) const {
   const auto* const source = source_of(writer);
   if (source != nullptr && source_of(*source) == &writer && !can_lead(*source)) return true;
   if (writer.is_following()) {
-    const bool starved = writer.heard() - writer.starved_since.value_or(writer.heard()) >= kStarvedAfter;
+    const bool starved =
+        writer.observed_at() - writer.starved_since.value_or(writer.observed_at()) >= kStarvedAfter;
     return writer.opened && starved && writes_apart(writer);
   }
   if ((writer.promoted || !is_paused(writer)) && writes_apart(writer)) return true;

@@ -15,7 +15,7 @@ namespace qw::signals {
 /// Unreachable servers count with their last report.
 class Topology {
  public:
-  /// Takes in the reports of one look, and sets `leads` for the servers that answered.
+  /// Applies the reports of one poll, and sets `leads` for the servers that responded.
   void observe(const Facts& facts);
   void keep_only(const MemberNames& members);
 
@@ -39,7 +39,7 @@ class Topology {
 
  private:
   bool any_other(const Writer& writer, const auto& holds) const;
-  Writer& hear(WriterState state, const Facts& facts);
+  Writer& update(WriterState state, const Facts& facts);
   void note_starving(Writer& writer) const;
   bool is_in_writable_ring(const Writer& writer) const;
   bool observe_ring();

@@ -11,8 +11,8 @@
 
 namespace qw::signals {
 
-/// The transactions that one server has. They are numbered either per origin, or per stream by all origins
-/// together; in the second case only the last number of each origin is known.
+/// The transactions that one server has. They are numbered either per origin, or per stream across all
+/// origins; in the second case only the last number of each origin is known.
 class Transactions {
  public:
   Transactions() = default;

@@ -22,7 +22,7 @@ bool Writer::is_following() const {
   return has_source() && std::ranges::all_of(state.channels, &ReplicationChannel::runs);
 }
 
-void Writer::hear(WriterState next, std::vector<ReplicationChannel> foreign) {
+void Writer::update(WriterState next, std::vector<ReplicationChannel> foreign) {
   const bool applied_nothing = applies_nothing(*this);
   const auto before = std::exchange(state, std::move(next));
   foreign_channels = std::move(foreign);

@@ -31,9 +31,9 @@ struct Writer {
   bool established = false;  ///< leads by evidence, not only for lack of a better candidate
   bool imports = false;      ///< leads, and also replicates from a server outside the target
 
-  void hear(WriterState next, std::vector<ReplicationChannel> foreign);
+  void update(WriterState next, std::vector<ReplicationChannel> foreign);
 
-  SteadyTime heard() const { return state.asked.sent; }
+  SteadyTime observed_at() const { return state.asked.sent; }
   bool has_source() const { return !state.channels.empty(); }
   bool is_following() const;
   /// Has GTIDs and no transaction at all, like a server that was just installed.

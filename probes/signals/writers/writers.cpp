@@ -53,15 +53,15 @@ void add_channels(const Topology& topology, const Writer& writer, Facts& into) {
 }  // namespace
 
 void Writers::begin() {
-  first_look_ = true;
+  first_poll_ = true;
   hints_.clear();
 }
 
 void Writers::derive(Facts& facts) {
-  const bool first_look = std::exchange(first_look_, false);
+  const bool first_poll = std::exchange(first_poll_, false);
   if (facts.writers.empty()) return;
   drop_derived(facts);
-  if (first_look) {
+  if (first_poll) {
     const auto members = members_in(facts);
     topology_.keep_only(members);
     positions_.begin_round(facts);
@@ -74,7 +74,7 @@ void Writers::derive(Facts& facts) {
     const auto& writer = topology_.at(state.member);
     if (!topology_.is_leaderless() && !state.elected) add_claim(writer, facts);
     if (!topology_.is_leaderless() || writer.has_source()) positions_.add(topology_, writer, facts);
-    if (!first_look) continue;
+    if (!first_poll) continue;
     add_channels(topology_, writer, facts);
     add_hanging_commits(writer, facts);
     if (state.writable && state.may_lead && topology_.is_detached(writer))
@@ -84,8 +84,8 @@ void Writers::derive(Facts& facts) {
                            topology_.other_leader(writer)->state.member),
                state.member));
   }
-  // The readings compare members, and a later look probes only one.
-  if (!first_look) facts.readings.resize(readings);
+  // The readings compare members, and a later poll covers only one.
+  if (!first_poll) facts.readings.resize(readings);
 }
 
 void Writers::add_hints(std::vector<Warning>& into) const {
@@ -101,14 +101,14 @@ void Writers::add_claim(const Writer& writer, Facts& into) const {
   claim.votes = false;
   claim.names_leader = writer.leads || writer.state.channels_known;
   // A replica of a replica follows the same leader.
-  bool heard = true;
+  bool receives = true;
   const auto* next = &writer;
   for (std::size_t steps = 0;
        steps < topology_.size() && next != nullptr && !next->leads && next->has_source(); ++steps) {
     const auto& channel = next->state.channels.front();
     next = topology_.source_of(*next);
     claim.follows = next != nullptr ? next->state.member : channel.address;
-    claim.hears_leader = heard = heard && channel.receives;
+    claim.hears_leader = receives = receives && channel.receives;
   }
 }
 

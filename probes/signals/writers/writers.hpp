@@ -14,7 +14,7 @@ namespace qw::signals {
 class Writers {
  public:
   void begin();
-  /// Adds claims, positions and readings to one look. Replaces those that a recording already contains.
+  /// Adds claims, positions and readings to one poll. Replaces those that a recording already contains.
   void derive(Facts& facts);
   void add_hints(std::vector<Warning>& into) const;
 
@@ -31,7 +31,7 @@ class Writers {
   Positions positions_;
   std::map<std::string, Commits> commits_;
   std::vector<Warning> hints_;
-  bool first_look_ = true;
+  bool first_poll_ = true;
 };
 
 }  // namespace qw::signals

@@ -11,8 +11,10 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <utility>
 
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
@@ -55,6 +57,13 @@ struct Options {
   std::string clock_profile = "etcd";
 };
 
+/// Kept by credentials: a token stays valid while it is used, and would hide a wrong password after a reload.
+struct EtcdSession {
+  std::string token;
+  std::optional<Error> login_failure;
+  SteadyTime next_login;
+};
+
 template <class T>
 using Parser = Result<T> (*)(std::string_view);
 
@@ -65,8 +74,10 @@ class Etcd final : public Probe {
       : clock_(context.clock),
         username_(options.username),
         password_(options.password_file.value),
-        cluster_(members, options.access.found, options.times, options.clock_profile),
-        locks_(context, options.locks) {
+        session_(context.memory.keep<EtcdSession>(
+            fmt::format("{}/{}", username_, std::hash<std::string_view>()(password_.reveal())))),
+        cluster_(members, options.access.found, options.times, options.clock_profile, context.memory),
+        locks_(context.memory.keep<Locks>({}, context, options.locks)) {
     // Status 401 only means that the token has expired; log_in() has its own pause.
     const BackoffHttpClient::Rejections rejections{std::bind_front(&Etcd::refusal_in, this)};
     for (auto& member : members) {
@@ -82,22 +93,10 @@ class Etcd final : public Probe {
     }
   }
 
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Etcd*>(&before);
-    if (!other) return;
-    cluster_.inherit(other->cluster_);
-    locks_ = other->locks_;
-    // A token stays valid while it is used, and would hide a wrong password until the next restart.
-    if (username_ != other->username_ || password_ != other->password_) return;
-    token_ = other->token_;
-    login_failure_ = other->login_failure_;
-    next_login_ = other->next_login_;
-  }
-
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
     const bool second_look = !question.only.empty();
     // A member that hangs must leave time for the locks.
-    const bool with_locks = !second_look && locks_.any();
+    const bool with_locks = !second_look && locks_->any();
     const auto soon = with_locks ? half_way(deadline) : deadline;
     std::vector<Task<EtcdAnswer>> tasks;
     for (std::size_t i = 0; i < cluster_.size(); ++i) {
@@ -114,11 +113,11 @@ class Etcd final : public Probe {
  private:
   Task<void> ask_for_locks(Facts& facts, SteadyTime deadline) {
     const auto* const keeper = find_keeper(facts);
-    if (!keeper && !facts.claims.empty()) locks_.skip(facts);
+    if (!keeper && !facts.claims.empty()) locks_->skip(facts);
     for (std::size_t i = 0; keeper && i < cluster_.size(); ++i) {
       if (cluster_.name(i) != keeper->member) continue;
       EtcdLocks store(keeper->member, std::bind_front(&Etcd::post_as_user, this, i));
-      co_await locks_.ask(store, clock_, facts, deadline);
+      co_await locks_->ask(store, clock_, facts, deadline);
     }
   }
 
@@ -130,10 +129,11 @@ class Etcd final : public Probe {
       if (!reply || reply->status == 200) co_return reply;
       if (reply->body.contains("permission denied"))
         co_return fail(ErrorKind::rejected,
-                       "permission denied: grant the permission to one of the user's roles");
+                       "permission denied: grant the permission to one of the user's roles",
+                       wire::kEtcdPermissionDenied);
       if (reply->status == 404)
         co_return fail(ErrorKind::rejected,
-                       "the /v3 API is unavailable: start etcd with --enable-grpc-gateway");
+                       "the /v3 API is unavailable: start etcd with --enable-grpc-gateway", codes::http(404));
       const auto refusal = refusal_in(*reply);
       if (logged_in || username_.empty() || refusal.kind() != ErrorKind::rejected)
         co_return std::unexpected(refusal);
@@ -207,7 +207,7 @@ class Etcd final : public Probe {
       const auto& error = answer.status.error;
       if (!answer.status.replied || !error || error->kind() != ErrorKind::rejected) continue;
       // Whom it knows and refuses all the same lacks a right, and gets none by logging in again.
-      const bool knows_us = !token_.empty() && error->message().contains("permission denied");
+      const bool knows_us = !session_->token.empty() && error->code() == wire::kEtcdPermissionDenied;
       if (!knows_us) refused.push_back(&answer);
     }
     if (username_.empty() || refused.empty()) co_return;
@@ -230,18 +230,19 @@ class Etcd final : public Probe {
   }
 
   Task<Result<void>> log_in(std::size_t index, SteadyTime deadline) {
-    if (login_failure_ && clock_.steady() < next_login_) co_return std::unexpected(*login_failure_);
-    token_.clear();
-    login_failure_.reset();
-    next_login_ = clock_.steady() + kLoginPause;
+    if (session_->login_failure && clock_.steady() < session_->next_login)
+      co_return std::unexpected(*session_->login_failure);
+    session_->token.clear();
+    session_->login_failure.reset();
+    session_->next_login = clock_.steady() + kLoginPause;
     auto request = post("/v3/auth/authenticate", wire::make_etcd_login(username_, password_.reveal()));
     auto heard = co_await exchange(index, std::move(request), &wire::parse_etcd_token, deadline);
     if (heard.value) {
-      token_ = std::move(*heard.value);
+      session_->token = std::move(*heard.value);
       co_return Result<void>();
     }
-    login_failure_ = heard.error;
-    co_return std::unexpected(*login_failure_);
+    session_->login_failure = heard.error->at(ErrorStep::login);
+    co_return std::unexpected(*session_->login_failure);
   }
 
   /// Where nobody tells its status, one of them tells whether it is well: the leader, as it needs no other
@@ -290,6 +291,7 @@ class Etcd final : public Probe {
     heard.replied = true;
     if (reply->status != 200) {
       heard.error = refusal_in(*reply);
+      heard.refuses_common_name = reply->body.contains("CommonName");
     } else if (auto value = parse(reply->body)) {
       heard.value = std::move(*value);
     } else {
@@ -301,7 +303,7 @@ class Etcd final : public Probe {
   }
 
   Error refusal_in(const net::HttpReply& reply) const {
-    const std::array secrets{password_, Secret(token_)};
+    const std::array secrets{password_, Secret(session_->token)};
     // Whitespace in JSON does not matter, and etcd's messages are short.
     return wire::read_etcd_refusal(reply.status, mask_secrets(reply.body, secrets, 4096));
   }
@@ -310,7 +312,7 @@ class Etcd final : public Probe {
     net::HttpRequest request("POST", std::move(path));
     request.body = std::move(body);
     request.headers.emplace_back("Content-Type", "application/json");
-    if (!token_.empty()) request.headers.emplace_back("Authorization", token_);
+    if (!session_->token.empty()) request.headers.emplace_back("Authorization", session_->token);
     return request;
   }
 
@@ -322,13 +324,11 @@ class Etcd final : public Probe {
   const Clock& clock_;
   std::string username_;
   Secret password_;
-  std::string token_;
-  std::optional<Error> login_failure_;
-  SteadyTime next_login_;
+  std::shared_ptr<EtcdSession> session_;
   std::optional<std::vector<std::string_view>> alarms_;  ///< as last found where no status tells them
   SteadyTime next_health_;
   EtcdCluster cluster_;
-  Locks locks_;
+  std::shared_ptr<Locks> locks_;
   std::vector<std::unique_ptr<BackoffHttpClient>> clients_;
   std::vector<std::unique_ptr<BackoffHttpClient>>
       peers_;  ///< at their peer addresses; empty: not asked there

@@ -28,6 +28,8 @@ namespace {
 
 /// etcd's own default.
 constexpr Nanoseconds kElectionTimeout = std::chrono::seconds(1);
+/// Longer than the longest heartbeat interval that etcd accepts, which is 10 s.
+constexpr Nanoseconds kLongestPeerPause = std::chrono::seconds(15);
 /// Beyond it, what members said of their clusters is learnt anew.
 constexpr std::size_t kMostClusters = 4096;
 /// The alarms of 3.4 to 3.7; exported as 0 too, so that a rule on them has something to look at.
@@ -81,41 +83,28 @@ std::vector<const net::HttpReply*> replies_of(const EtcdAnswer& answer) {
 }  // namespace
 
 EtcdCluster::EtcdCluster(std::vector<net::HostPort> members, bool found, const Times& times,
-                         std::string clock_profile)
-    : times_(times), clock_profile_(std::move(clock_profile)), same_(print_all(members), found) {
-  for (auto& address : members) {
-    Member member;
-    member.name = address.print();
-    member.address = std::move(address);
-    members_.push_back(std::move(member));
-  }
-}
-
-void EtcdCluster::inherit(const EtcdCluster& before) {
-  for (auto& member : members_) {
-    const auto known = std::ranges::find(before.members_, member.name, &Member::name);
-    if (known == before.members_.end()) continue;
-    member = *known;
-    for (const auto& [id, name] : before.names_) {
-      if (name == member.name) names_[id] = name;
-    }
-  }
-  same_.inherit(before.same_);
-  clusters_ = before.clusters_;
-  learners_ = before.learners_;
-  wants_peers_ = before.wants_peers_;
-  sees_leader_ = before.sees_leader_;
+                         std::string clock_profile, const ProbeMemory& memory)
+    : times_(times),
+      clock_profile_(std::move(clock_profile)),
+      same_(print_all(members), found, memory),
+      known_(memory.keep<Known>()) {
+  for (const auto& address : members) members_.push_back(memory.keep<Member>(address.print(), address));
 }
 
 Facts EtcdCluster::read(std::vector<EtcdAnswer> answers, bool second_look) {
   Facts facts;
+  // The names are kept by ID, so they outlast their members.
+  std::erase_if(known_->names, [this](const auto& entry) {
+    return std::ranges::find(members_, entry.second, &Member::name) == members_.end();
+  });
   learn_clusters(answers);
   std::vector<EtcdAnswer> good;
   for (auto& answer : answers) {
     if (auto problem = identify(answer)) {
       facts.unanswered.push_back(
-          {.member = name(answer.index), .asked = answer.asked, .error = std::move(*problem)});
+          {.member = name(answer.index), .asked = answer.asked, .error = problem->at(ErrorStep::request)});
     } else {
+      facts.responded.push_back({name(answer.index)});
       good.push_back(std::move(answer));
     }
   }
@@ -154,19 +143,19 @@ Facts EtcdCluster::read(std::vector<EtcdAnswer> answers, bool second_look) {
 
 /// Only status and the member list name the cluster; what one member says of it goes for all that it lists.
 void EtcdCluster::learn_clusters(std::span<const EtcdAnswer> answers) {
-  if (clusters_.size() > kMostClusters) clusters_.clear();
+  if (known_->clusters.size() > kMostClusters) known_->clusters.clear();
   for (const auto& answer : answers) {
-    if (const auto& status = answer.status.value) clusters_[status->member_id] = status->cluster_id;
+    if (const auto& status = answer.status.value) known_->clusters[status->member_id] = status->cluster_id;
     const auto& list = answer.members.value;
     for (std::size_t i = 0; list && i < list->members.size(); ++i) {
-      clusters_[list->members[i].id] = list->cluster_id;
+      known_->clusters[list->members[i].id] = list->cluster_id;
     }
   }
 }
 
 /// Finds out which member of which cluster answered.
 std::optional<Error> EtcdCluster::identify(const EtcdAnswer& answer) {
-  auto& member = members_[answer.index];
+  auto& member = *members_[answer.index];
   const auto& vars = answer.vars.value;
   const auto& status = answer.status.value;
   const auto& list = answer.members.value;
@@ -179,8 +168,8 @@ std::optional<Error> EtcdCluster::identify(const EtcdAnswer& answer) {
   } else if (list && list->member_id != 0) {
     said = {.cluster = list->cluster_id, .member = list->member_id};
   } else {
-    const auto cluster = clusters_.find(vars->id);
-    said = {.cluster = cluster == clusters_.end() ? 0 : cluster->second, .member = vars->id};
+    const auto cluster = known_->clusters.find(vars->id);
+    said = {.cluster = cluster == known_->clusters.end() ? 0 : cluster->second, .member = vars->id};
   }
   if (vars && said.member != vars->id) {
     return Error(ErrorKind::protocol,
@@ -198,32 +187,33 @@ std::optional<Error> EtcdCluster::identify(const EtcdAnswer& answer) {
 /// Names and learners, so that ids can be turned into configured names even of members that do not answer.
 void EtcdCluster::learn(std::span<const EtcdAnswer> answers) {
   for (const auto& answer : answers) {
-    auto& member = members_[answer.index];
+    auto& member = *members_[answer.index];
     member.commit = answer.vars.value ? answer.vars.value->commit : answer.status.value->commit;
-    std::erase_if(names_, [&](const auto& entry) { return entry.second == member.name; });
-    names_[member.identity->member] = same_.representative(member.name);
+    std::erase_if(known_->names, [&](const auto& entry) { return entry.second == member.name; });
+    known_->names[member.identity->member] = same_.representative(member.name);
   }
   const auto has_list = [](const EtcdAnswer& answer) { return answer.members.value.has_value(); };
-  if (std::ranges::any_of(answers, has_list)) learners_.clear();
+  if (std::ranges::any_of(answers, has_list)) known_->learners.clear();
   for (const auto& answer : answers) {
-    if (answer.status.value && answer.status.value->learner) learners_.insert(answer.status.value->member_id);
+    if (answer.status.value && answer.status.value->learner)
+      known_->learners.insert(answer.status.value->member_id);
     if (!answer.members.value) continue;
     for (const auto& listed : answer.members.value->members) {
-      if (listed.learner) learners_.insert(listed.id);
-      if (names_.contains(listed.id)) continue;
+      if (listed.learner) known_->learners.insert(listed.id);
+      if (known_->names.contains(listed.id)) continue;
       for (const auto& url : listed.client_urls) {
         const auto address = address_of(url);
-        const auto here = [&](const Member& member) { return !member.identity && member.address == address; };
+        const auto here = [&](const auto& member) { return !member->identity && member->address == address; };
         const auto found = std::ranges::find_if(members_, here);
-        if (address && found != members_.end()) names_[listed.id] = found->name;
+        if (address && found != members_.end()) known_->names[listed.id] = (*found)->name;
       }
     }
   }
 }
 
 std::string EtcdCluster::name_of(std::uint64_t id) const {
-  const auto found = names_.find(id);
-  return found == names_.end() ? fmt::format("id:{:x}", id) : found->second;
+  const auto found = known_->names.find(id);
+  return found == known_->names.end() ? fmt::format("id:{:x}", id) : found->second;
 }
 
 /// How far a member is known to have got of which the leader tells. A new leader says 0 of everybody who has
@@ -233,17 +223,17 @@ std::optional<std::uint64_t> EtcdCluster::reached(const Identity& peer, std::uin
   std::optional<std::uint64_t> reached;
   if (match > 0) reached = match;
   for (const auto& member : members_) {
-    if (member.identity == peer) reached = std::max(reached, member.commit);
+    if (member->identity == peer) reached = std::max(reached, member->commit);
   }
   return reached;
 }
 
 void EtcdCluster::add_claim(const EtcdAnswer& answer, Facts& facts) const {
-  const auto& member = members_[answer.index];
+  const auto& member = *members_[answer.index];
   LeadershipClaim claim;
   claim.member = member.name;
   claim.tenure.lineage = print_lineage(member.identity->cluster);
-  claim.votes = claim.may_lead = !learners_.contains(member.identity->member);
+  claim.votes = claim.may_lead = !known_->learners.contains(member.identity->member);
   std::uint64_t lead = 0;
   if (const auto& vars = answer.vars.value) {
     claim.asked = asked_of(answer.vars.reply);
@@ -282,7 +272,7 @@ void EtcdCluster::add_positions(const EtcdAnswer& answer, Facts& facts) const {
   for (const auto& peer : vars->progress) {
     if (peer.id == vars->id) continue;
     const auto position =
-        reached({.cluster = members_[answer.index].identity->cluster, .member = peer.id}, peer.match);
+        reached({.cluster = members_[answer.index]->identity->cluster, .member = peer.id}, peer.match);
     if (!position) continue;
     ReplicaPosition told = own;
     told.member = name_of(peer.id);
@@ -330,25 +320,39 @@ void EtcdCluster::add_membership(const EtcdAnswer& answer, Facts& facts) const {
        .learners = static_cast<unsigned>(learners)});
 }
 
-std::optional<std::vector<std::uint64_t>> EtcdCluster::heard_by(const EtcdAnswer& answer) {
-  if (!answer.vars.value || !answer.peers.value) return std::nullopt;
-  return members_[answer.index].traffic.heard(*answer.vars.value, *answer.peers.value,
-                                              answer.peers.reply.sent);
+/// etcd 3.4 closes an idle connection after 5 s, but 3.6 reports a frozen peer as active indefinitely.
+/// `voters` are the IDs that `confirmed` does not include.
+void EtcdCluster::add_traffic(const EtcdAnswer& answer, unsigned confirmed,
+                              const std::set<std::uint64_t>& voters, Facts& facts) const {
+  // Peers reply to a leader's heartbeats and to a candidate's requests for votes. Followers of one leader
+  // send each other nothing.
+  const bool expects_replies =
+      answer.vars.value->lead == 0 || answer.vars.value->state == wire::EtcdState::leader;
+  PeerTraffic traffic{.member = std::string(same_.representative(name(answer.index))),
+                      .asked = asked_of(answer.peers.reply),
+                      .confirmed = confirmed,
+                      .longest_pause = kLongestPeerPause};
+  for (const auto& peer : *answer.peers.value) {
+    traffic.connections.push_back({.adds_voter = voters.contains(peer.id),
+                                   .peer = fmt::format("{:x}", peer.id),
+                                   .received = expects_replies ? peer.received_bytes.value_or("") : ""});
+  }
+  facts.peer_traffic.push_back(std::move(traffic));
 }
 
 /// How many voters the leader hears from. Those that follow it do; of the others it tells with whom it is
 /// connected. Without a list of members its progress has them, learners included. Where the leader is not
 /// asked or does not answer, each voter tells with whom it is connected.
 void EtcdCluster::add_hearing(std::span<const EtcdAnswer> answers, Facts& facts) {
-  sees_leader_ = false;
+  known_->sees_leader = false;
   for (const auto& answer : answers) {
     const auto& vars = answer.vars.value;
     if (!vars || vars->state != wire::EtcdState::leader) continue;
-    sees_leader_ = true;
+    known_->sees_leader = true;
     std::set<std::uint64_t> silent;
     unsigned voters = 0;
     for (const auto& peer : vars->progress) {
-      if (learners_.contains(peer.id)) continue;
+      if (known_->learners.contains(peer.id)) continue;
       ++voters;
       if (peer.id != vars->id) silent.insert(peer.id);
     }
@@ -356,12 +360,10 @@ void EtcdCluster::add_hearing(std::span<const EtcdAnswer> answers, Facts& facts)
       const auto& said = other.vars.value;
       if (said && said->lead == vars->id && said->term == vars->term) silent.erase(said->id);
     }
-    wants_peers_ = !silent.empty();
+    known_->wants_peers = !silent.empty();
     std::optional<unsigned> heard_from;
-    if (const auto peers = heard_by(answer)) {
-      for (const auto id : *peers) silent.erase(id);
-    }
-    if (!wants_peers_ || answer.peers.value) heard_from = voters - static_cast<unsigned>(silent.size());
+    if (silent.empty()) heard_from = voters;
+    if (answer.peers.value) add_traffic(answer, voters - static_cast<unsigned>(silent.size()), silent, facts);
 
     const auto listed = std::ranges::find(facts.memberships, name(answer.index), &Membership::member);
     if (listed != facts.memberships.end()) {
@@ -369,20 +371,21 @@ void EtcdCluster::add_hearing(std::span<const EtcdAnswer> answers, Facts& facts)
     } else {
       facts.memberships.push_back({.member = name(answer.index),
                                    .asked = asked_of(answer.vars.reply),
-                                   .lineage = print_lineage(members_[answer.index].identity->cluster),
+                                   .lineage = print_lineage(members_[answer.index]->identity->cluster),
                                    .voters = voters,
                                    .learners = static_cast<unsigned>(vars->progress.size()) - voters,
                                    .heard_from = heard_from});
     }
   }
-  if (sees_leader_) return;
-  wants_peers_ = true;
+  if (known_->sees_leader) return;
+  known_->wants_peers = true;
   for (const auto& answer : answers) {
-    const auto listed = std::ranges::find(facts.memberships, name(answer.index), &Membership::member);
-    const auto peers = heard_by(answer);
-    if (!peers || listed == facts.memberships.end()) continue;
-    const auto votes = [this](std::uint64_t id) { return !learners_.contains(id); };
-    listed->heard_from = 1 + static_cast<unsigned>(std::ranges::count_if(*peers, votes));
+    if (!answer.vars.value || !answer.peers.value) continue;
+    std::set<std::uint64_t> voters;
+    for (const auto& peer : *answer.peers.value) {
+      if (!known_->learners.contains(peer.id)) voters.insert(peer.id);
+    }
+    add_traffic(answer, 1, voters, facts);
   }
 }
 
@@ -390,7 +393,7 @@ void EtcdCluster::add_readings(std::span<const EtcdAnswer> answers, Facts& facts
   std::set<std::pair<std::string, std::string>> raised;
   bool anybody_said = false;
   const auto raise_for_all = [&](std::string_view alarm) {
-    for (const auto& [id, member] : names_) raised.emplace(member, alarm);
+    for (const auto& [id, member] : known_->names) raised.emplace(member, alarm);
   };
   for (const auto& answer : answers) {
     const auto& status = answer.status.value;
@@ -413,7 +416,7 @@ void EtcdCluster::add_readings(std::span<const EtcdAnswer> answers, Facts& facts
   // Every member knows the alarms of all.
   if (!anybody_said) return;
   std::set<std::pair<std::string, std::string>> known = raised;
-  for (const auto& [id, member] : names_) {
+  for (const auto& [id, member] : known_->names) {
     for (const auto alarm : kAlarms) known.emplace(member, alarm);
   }
   for (const auto& alarm : known) {
@@ -429,15 +432,15 @@ void EtcdCluster::warn_of_members(const wire::EtcdMembers& list, std::span<const
   not_asked_.clear();
   std::vector<std::string> not_asked;
   for (const auto& listed : list.members) {
-    if (names_.contains(listed.id)) continue;
+    if (known_->names.contains(listed.id)) continue;
     const auto address = listed.client_urls.empty() ? std::nullopt : address_of(listed.client_urls.front());
     not_asked.push_back(address ? sanitize(address->print()) : fmt::format("id:{:x}", listed.id));
   }
   std::size_t strangers = 0;  // configured and never met: they may be the same under other addresses
   for (std::size_t i = 0; i < members_.size(); ++i) {
-    const auto& member = members_[i];
+    const auto& member = *members_[i];
     const auto has_its_name = [&](const auto& entry) { return entry.second == member.name; };
-    if (!member.identity) strangers += std::ranges::none_of(names_, has_its_name) ? 1 : 0;
+    if (!member.identity) strangers += std::ranges::none_of(known_->names, has_its_name) ? 1 : 0;
     const bool answered = std::ranges::find(answers, i, &EtcdAnswer::index) != answers.end();
     if (!member.identity || answered || member.identity->cluster != list.cluster_id) continue;
     if (std::ranges::find(list.members, member.identity->member, &wire::EtcdMember::id) !=
@@ -463,7 +466,7 @@ void EtcdCluster::warn_of_members(const wire::EtcdMembers& list, std::span<const
 std::optional<Nanoseconds> EtcdCluster::longest(std::optional<Nanoseconds> Times::* time) const {
   if (times_.*time) return times_.*time;
   std::optional<Nanoseconds> longest;
-  for (const auto& member : members_) longest = std::max(longest, member.times.*time);
+  for (const auto& member : members_) longest = std::max(longest, member->times.*time);
   return longest;
 }
 

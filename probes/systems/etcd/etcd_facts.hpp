@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -13,7 +14,6 @@
 #include "daemon/net/http_client.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
-#include "probes/systems/etcd/etcd_traffic.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
 
 /// What etcd's members said, turned into facts. The part of the etcd probe that needs no network.
@@ -25,9 +25,10 @@ extern const MetricFamily kMemberInfo;
 template <class T>
 struct Heard {
   std::optional<T> value;
-  std::optional<Error> error;  ///< why there is no value; neither: was not asked
-  bool replied = false;        ///< there was a whole HTTP reply, however useless
-  net::HttpReply reply;        ///< without its body
+  std::optional<Error> error;        ///< why there is no value; neither: was not asked
+  bool replied = false;              ///< there was a whole HTTP reply, however useless
+  net::HttpReply reply;              ///< without its body
+  bool refuses_common_name = false;  ///< the gateway rejected a client certificate for having one
 };
 
 /// What one member said in one look.
@@ -53,22 +54,21 @@ class EtcdCluster {
     std::optional<Nanoseconds> heartbeat_interval;
   };
   /// `found`: nobody wrote the members down.
-  EtcdCluster(std::vector<net::HostPort> members, bool found, const Times& times, std::string clock_profile);
+  EtcdCluster(std::vector<net::HostPort> members, bool found, const Times& times, std::string clock_profile,
+              const ProbeMemory& memory = {});
 
-  /// What is known of the members that both have, for one that does not answer just now.
-  void inherit(const EtcdCluster& before);
   /// Answers in the order of the configuration. A second look has only the claims that it was for.
   Facts read(std::vector<EtcdAnswer> answers, bool second_look);
 
   std::size_t size() const { return members_.size(); }
-  const std::string& name(std::size_t index) const { return members_[index].name; }
+  const std::string& name(std::size_t index) const { return members_[index]->name; }
   /// Whether its raft.status was seen before: then a reply without it is an error, not a reason to trust
   /// less.
-  bool has_shown_vars(std::size_t index) const { return members_[index].has_shown_vars; }
+  bool has_shown_vars(std::size_t index) const { return members_[index]->has_shown_vars; }
   /// Whether this member has to be asked with whom it is connected: the leader while not every voter is seen
   /// to follow it, and everybody while nobody that is asked leads.
   bool wants_peers(const wire::EtcdVars& said) const {
-    return wants_peers_ && (!sees_leader_ || said.state == wire::EtcdState::leader);
+    return known_->wants_peers && (!known_->sees_leader || said.state == wire::EtcdState::leader);
   }
 
  private:
@@ -80,13 +80,20 @@ class EtcdCluster {
     auto operator<=>(const Identity&) const = default;
   };
   struct Member {
+    explicit Member(net::HostPort at) : address(std::move(at)), name(address.print()) {}
     net::HostPort address;
     std::string name;
     std::optional<Identity> identity;
     Times times;  ///< on its command line
     bool has_shown_vars = false;
     std::optional<std::uint64_t> commit;  ///< as it last said itself
-    EtcdTraffic traffic = {};
+  };
+  struct Known {
+    std::map<std::uint64_t, std::string> names;  ///< of the members that were seen at a configured address
+    std::map<std::uint64_t, std::uint64_t> clusters;  ///< of the members, by what anybody said
+    std::set<std::uint64_t> learners;
+    bool wants_peers = true;
+    bool sees_leader = false;  ///< one of the members led in the last look
   };
 
   std::optional<Error> identify(const EtcdAnswer& answer);
@@ -98,23 +105,20 @@ class EtcdCluster {
   void add_positions(const EtcdAnswer& answer, Facts& facts) const;
   void add_timing(const EtcdAnswer& answer, Facts& facts) const;
   void add_membership(const EtcdAnswer& answer, Facts& facts) const;
-  std::optional<std::vector<std::uint64_t>> heard_by(const EtcdAnswer& answer);
+  void add_traffic(const EtcdAnswer& answer, unsigned confirmed, const std::set<std::uint64_t>& voters,
+                   Facts& facts) const;
   void add_hearing(std::span<const EtcdAnswer> answers, Facts& facts);
   void add_readings(std::span<const EtcdAnswer> answers, Facts& facts) const;
   void warn_of_members(const wire::EtcdMembers& list, std::span<const EtcdAnswer> answers, Facts& facts);
   std::optional<Nanoseconds> longest(std::optional<Nanoseconds> Times::* time) const;
   Traits traits() const;
 
-  std::vector<Member> members_;
+  std::vector<std::shared_ptr<Member>> members_;
   Times times_;
   std::string clock_profile_;
   SameServer same_;
-  std::map<std::uint64_t, std::string> names_;  ///< of the members that were seen at a configured address
-  std::map<std::uint64_t, std::uint64_t> clusters_;  ///< of the members, by what anybody said
-  std::set<std::uint64_t> learners_;
+  std::shared_ptr<Known> known_;
   std::string not_asked_;  ///< members that the cluster last listed and nobody configured
-  bool wants_peers_ = true;
-  bool sees_leader_ = false;  ///< one of the members led in the last look
 };
 
 }  // namespace qw::probes

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemon/base/error_codes.hpp"
 #include "daemon/model/warnings.hpp"
 
 namespace qw::probes {
@@ -15,23 +16,22 @@ std::string_view what_is_missing(const EtcdAnswer& answer, bool knows_alarms) {
   return knows_cluster ? "alarms and version are" : "alarms, version and cluster ID are";
 }
 
-/// Empty: it told all, or did not come to it.
+/// Empty if the status was read or was not requested.
 std::string explain_missing_status(const EtcdAnswer& answer, bool knows_alarms) {
   const auto& status = answer.status;
   if (!answer.vars.value || !status.replied || !status.error) return {};
-  const std::string refusal(status.error->message());
-  std::string cure;
+  std::string advice;
   if (status.reply.status == 404) {
-    cure = "; the gRPC gateway is disabled: set enable-grpc-gateway in the etcd configuration file";
+    advice = "; the gRPC gateway is disabled: set enable-grpc-gateway in the etcd configuration file";
   } else if (status.reply.status == 503) {
-    cure =
+    advice =
         "; the gRPC gateway cannot authenticate to etcd: the server certificate must also allow client "
         "authentication (clientAuth)";
-  } else if (refusal.contains("CommonName")) {
-    cure = "; with authentication enabled, the client certificate must not have a common name (CN)";
+  } else if (status.refuses_common_name) {
+    advice = "; with authentication enabled, the client certificate must not have a common name (CN)";
   }
   return fmt::format("the member's {} unknown: /v3/maintenance/status: {}{}",
-                     what_is_missing(answer, knows_alarms), refusal, cure);
+                     what_is_missing(answer, knows_alarms), status.error->message(), advice);
 }
 
 }  // namespace
@@ -39,21 +39,20 @@ std::string explain_missing_status(const EtcdAnswer& answer, bool knows_alarms) 
 Error explain_silence(const EtcdAnswer& answer) {
   const auto& vars = answer.vars.error;
   const auto& status = answer.status.error;
-  // gRPC greets with a frame of HTTP/2 and hangs up on HTTP/1.
-  const bool greeted = vars && vars->message().contains("not an http reply");
+  // gRPC sends an HTTP/2 frame and closes the connection on HTTP/1.
+  const bool greeted = vars && vars->code() == codes::kNotHttp;
   if (greeted && !answer.status.replied) {
-    return {ErrorKind::protocol,
-            fmt::format(
-                "/debug/vars: {}; if this port serves only gRPC, use the port from --listen-client-http-urls",
-                vars->message())};
+    return vars->reworded(fmt::format(
+        "/debug/vars: {}; if this port serves only gRPC, use the port from --listen-client-http-urls",
+        vars->message()));
   }
   if (vars && !status) return vars->within("/debug/vars");
   if (status && !vars) return status->within("/v3/maintenance/status");
   if (!vars) return {ErrorKind::internal, "not probed"};
   // A refusal is what the operator can act upon.
-  const auto kind = vars->kind() == ErrorKind::rejected ? ErrorKind::rejected : status->kind();
-  return {kind,
-          fmt::format("/debug/vars: {}; /v3/maintenance/status: {}", vars->message(), status->message())};
+  const auto& cause = vars->kind() == ErrorKind::rejected ? *vars : *status;
+  return cause.reworded(
+      fmt::format("/debug/vars: {}; /v3/maintenance/status: {}", vars->message(), status->message()));
 }
 
 std::vector<Warning> explain_what_is_missing(std::span<const EtcdAnswer> answers,

@@ -4,13 +4,13 @@
 
 #include "probes/systems/etcd/etcd_facts.hpp"
 
-/// What etcd's members did not tell, in words that say what to do about it.
+/// Messages for etcd requests that failed, with advice on how to fix them.
 namespace qw::probes {
 
-/// Why there is no claim: what was asked, and what came of it.
+/// Why a member has no claim: the requests and their errors.
 Error explain_silence(const EtcdAnswer& answer);
 
-/// Why members that show their raft state do not tell the rest. What all of them keep from us is said once.
+/// Warnings for members that report their Raft state but not their status. A common cause is reported once.
 std::vector<Warning> explain_what_is_missing(std::span<const EtcdAnswer> answers, const EtcdCluster& cluster);
 
 }  // namespace qw::probes

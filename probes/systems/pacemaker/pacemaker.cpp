@@ -1,6 +1,5 @@
-// Measures who runs each resource of Pacemaker, quorum, fencing and maintenance.
-// Asks crm_mon on this host, and the daemons of `peers` for theirs (permissions: kPacemaker.asks).
-// Cannot see a node whose daemon it does not reach.
+// Monitors where each Pacemaker resource runs, quorum, fencing and maintenance mode. Runs crm_mon on this
+// host and fetches its output from the daemons in `peers`. A node whose daemon is unreachable is not visible.
 #include "daemon/base/text.hpp"
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/connections/http_member.hpp"
@@ -22,51 +21,52 @@ struct PacemakerOptions {
 /// Pacemaker's own tools on this host.
 class CrmMon {
  public:
-  CrmMon(ProbeContext context, std::string folder)
-      : context_(std::move(context)), folder_(std::move(folder)) {}
+  CrmMon(ProbeContext context, std::string directory)
+      : context_(std::move(context)), directory_(std::move(directory)) {}
 
   /// What parse_pacemaker_status() reads.
-  Task<Result<std::string>> ask(SteadyTime deadline) {
-    std::vector<std::string> words{folder_ + "/crm_node", "--name"};
-    // Where it failed, it has printed a sentence.
+  Task<Result<std::string>> query(SteadyTime deadline) {
+    std::vector<std::string> words{directory_ + "/crm_node", "--name"};
+    // If crm_node failed, `self_` is its error message.
     if (self_.empty() || self_.contains(' ')) {
       auto name = co_await program_output(context_, words, deadline);
       if (!name) co_return name;
       self_ = sanitize(trim(*name));
     }
-    words = {folder_ + "/crm_mon", "--output-as=xml", "--one-shot", "--inactive"};
+    words = {directory_ + "/crm_mon", "--output-as=xml", "--one-shot", "--inactive"};
     const auto status = co_await program_output(context_, words, deadline);
     if (!status) co_return status;
-    const auto constraints = co_await ask_constraints(*status, deadline);
+    const auto constraints = co_await query_constraints(*status, deadline);
     co_return self_ + "\n" + constraints + *status;
   }
 
-  /// Whoever reaches the page can ask, so only a few at a time may.
-  Task<Result<std::string>> ask_for_peer(SteadyTime deadline) {
+  /// Any client of the HTTP server can call this, so concurrency is limited.
+  Task<Result<std::string>> query_for_peer(SteadyTime deadline) {
     constexpr long kMostAtOnce = 8;
     const auto turn = turns_;
     if (turn.use_count() > kMostAtOnce) co_return fail(ErrorKind::internal, "too many concurrent requests");
-    co_return co_await ask(deadline);
+    auto text = co_await query(deadline);
+    co_return text;
   }
 
  private:
-  /// They show what else a disabled resource keeps from running. Empty if none is disabled, or on an error.
-  Task<std::string> ask_constraints(const std::string& status, SteadyTime deadline) {
+  /// The constraints show what depends on a disabled resource. Empty if none is disabled, or on an error.
+  Task<std::string> query_constraints(const std::string& status, SteadyTime deadline) {
     const auto is_target = [&status](const char* role) {
       return status.contains(std::string("target_role=\"") + role);
     };
     if (std::ranges::none_of(kDisabledRoles, is_target)) co_return "";
-    std::vector<std::string> words{folder_ + "/cibadmin", "--query", "--scope", "constraints"};
+    std::vector<std::string> words{directory_ + "/cibadmin", "--query", "--scope", "constraints"};
     const auto text = co_await program_output(context_, std::move(words), deadline);
     co_return text && text->contains("</constraints>") && !text->contains("<pacemaker-result") ? *text : "";
   }
 
   ProbeContext context_;
-  std::string folder_, self_;
+  std::string directory_, self_;
   std::shared_ptr<bool> turns_ = std::make_shared<bool>();
 };
 
-/// This node, or the daemon on another. It has its node's name once it has told it.
+/// This node, or the daemon on another node. It takes the node's name after the first response.
 struct PacemakerSource {
   std::string known_as;
   std::optional<HttpMember> daemon;
@@ -81,47 +81,40 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
         context_(context),
         local_(std::make_shared<CrmMon>(context, programs)),
         word_(std::make_shared<LocalWord>(
-            [local = local_](SteadyTime deadline) { return local->ask_for_peer(deadline); })),
+            [local = local_](SteadyTime deadline) { return local->query_for_peer(deadline); })),
         names_(context, "nodes") {}
 
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Pacemaker*>(&before);
-    if (other == nullptr) return;
-    cluster_ = other->cluster_;
-    names_.values() = other->names_.values();
-  }
-
  private:
-  using Said = Answer<wire::PacemakerStatus>;
+  using NodeAnswer = Answer<wire::PacemakerStatus>;
 
-  Task<Result<Said>> query_member(PacemakerSource& source, bool /*is_confirmation*/,
-                                  SteadyTime deadline) override {
+  Task<Result<NodeAnswer>> query_member(PacemakerSource& source, bool /*is_confirmation*/,
+                                        SteadyTime deadline) override {
     if (context_.offer && size() > 1) context_.offer("pacemaker", word_);
     const auto sent = clock().steady();
     Result<wire::PacemakerStatus> status;
     if (source.daemon) {
-      auto told =
+      auto response =
           co_await source.daemon->get("/api/v1/local/pacemaker", &wire::parse_pacemaker_status, deadline);
-      if (!told) co_return std::unexpected(told.error());
-      status = std::move(told->value);
+      if (!response) co_return std::unexpected(response.error());
+      status = std::move(response->value);
     } else {
-      auto text = co_await local_->ask(deadline);
+      auto text = co_await local_->query(deadline);
       if (!text) co_return std::unexpected(text.error());
       status = co_await read_reply<wire::PacemakerStatus>(context_.pool, std::move(*text),
                                                           &wire::parse_pacemaker_status);
       if (!status) co_return std::unexpected(status.error());
     }
     source.known_as = status->self;
-    co_return Said{status->self, {sent, clock().steady()}, std::move(*status)};
+    co_return NodeAnswer{status->self, {sent, clock().steady()}, std::move(*status)};
   }
 
-  /// All nodes may have the same file, which then names each among its own peers.
-  Facts read(std::span<const Said> answers) override {
-    std::vector<Said> nodes;
+  /// With the same configuration on all nodes, each node is also one of its own peers.
+  Facts read(std::span<const NodeAnswer> answers) override {
+    std::vector<NodeAnswer> nodes;
     for (const auto& answer : answers) {
-      if (std::ranges::count(nodes, answer.member, &Said::member) == 0) nodes.push_back(answer);
+      if (std::ranges::count(nodes, answer.member, &NodeAnswer::member) == 0) nodes.push_back(answer);
     }
-    return cluster_.read(nodes);
+    return pacemaker_facts(nodes);
   }
 
   /// A node that is down keeps its name across a restart of this daemon, and so keeps its alerts.
@@ -141,7 +134,7 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
     names_.save(facts);
   }
 
-  /// In a second look the other nodes are not unknown: they were asked a moment ago.
+  /// In a confirmation the other nodes are not unknown, because they were just probed.
   void finish(Facts& facts, bool is_confirmation) override {
     if (is_confirmation)
       std::erase_if(facts.claims, [](const LeadershipClaim& claim) { return claim.tenure.token.empty(); });
@@ -150,7 +143,6 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
   ProbeContext context_;
   std::shared_ptr<CrmMon> local_;
   std::shared_ptr<LocalWord> word_;
-  PacemakerCluster cluster_;
   Bookmarks names_;  ///< of the nodes, by address
 };
 

@@ -67,19 +67,6 @@ constexpr MetricFamily kPacemakerFenced{metric::kPacemakerFencedTotal,
                                          .severity = journal::Severity::warning,
                                          .what = "fenced_node",
                                          .text = "a node was fenced"}};
-constexpr MetricFamily kPacemakerTakeover{
-    metric::kPacemakerUnfencedTakeover,
-    MetricType::gauge,
-    "1 if this node started a resource that a lost node ran and may "
-    "still be running. Present only if fencing is disabled.",
-    "member scope",
-    {.when = journal::FaultWhen::not_zero,
-     .kind = journal::Kind::split_brain,
-     .severity = journal::Severity::critical,
-     .alert = "QuorumwatchUnfencedTakeover",
-     .what = "takeover",
-     .label = "scope",
-     .text = "node started a resource that may still be running on an unfenced node"}};
 constexpr MetricFamily kPacemakerCloneInstances{
     "quorumwatch_pacemaker_clone_instances",
     MetricType::gauge,
@@ -95,74 +82,107 @@ constexpr MetricFamily kPacemakerCloneInstances{
      .text = "cloned resource has no working instance",
      .flickers = true}};
 constexpr const MetricFamily* kPacemakerFamilies[] = {
-    &kPacemakerQuorate, &kPacemakerUnclean,       &kPacemakerStandby,  &kPacemakerMaintenance,
-    &kPacemakerFencing, &kPacemakerFenced,        &kPacemakerTakeover, &kMembersDown,
+    &kPacemakerQuorate, &kPacemakerUnclean,       &kPacemakerStandby,          &kPacemakerMaintenance,
+    &kPacemakerFencing, &kPacemakerFenced,        &signals::kUnfencedTakeover, &kMembersDown,
     &kMembersUnseen,    &kPacemakerCloneInstances};
 
-void add_nodes(const wire::PacemakerStatus& said, const Readings& out) {
+void add_nodes(const wire::PacemakerStatus& status, const Readings& out) {
   const auto count = [&](const MetricFamily& family, const auto& holds) {
     std::vector<std::string> names;
-    for (const auto& [name, node] : said.nodes) {
+    for (const auto& [name, node] : status.nodes) {
       if (holds(node)) names.push_back(name);
     }
     out.add(family, names.size(), name_some(names));
   };
-  out.add(kPacemakerQuorate, said.quorate);
+  out.add(kPacemakerQuorate, status.quorate);
   count(kPacemakerUnclean, [](const auto& node) { return node.unclean; });
   count(kPacemakerStandby, [](const auto& node) { return node.standby; });
-  count(kPacemakerMaintenance, [&said](const auto& node) { return said.maintenance || node.maintenance; });
+  count(kPacemakerMaintenance,
+        [&status](const auto& node) { return status.maintenance || node.maintenance; });
 }
 
-void add_clones(const wire::PacemakerStatus& said, const Readings& out) {
+void add_clones(const wire::PacemakerStatus& status, const Readings& out) {
   // Without quorum, a node does not know what the other partition runs.
-  if (!said.quorate && !(said.ignores_quorum && said.has_dc)) return;
-  for (const auto& [name, clone] : said.clones) {
-    if (clone.wanted)
+  if (!status.quorate && !(status.ignores_quorum && status.has_dc)) return;
+  for (const auto& [name, clone] : status.clones) {
+    if (clone.should_run)
       out.of("scope", name)
           .add(kPacemakerCloneInstances, clone.instances, clone.instances == 0 ? clone.failure : "");
   }
 }
 
 ClusterView view_of_corosync(const Answer<wire::PacemakerStatus>& answer) {
-  const auto& said = answer.state;
+  const auto& status = answer.state;
   ClusterView view{.member = answer.member,
-                   .asked = answer.asked,
+                   .asked = answer.times,
                    .source = "corosync",
-                   .node = said.self,
+                   .node = status.self,
                    .lists_peers = true,
-                   .needs_majority = !said.ignores_quorum};
+                   .needs_majority = !status.ignores_quorum};
   unsigned voters = 0, online = 0;
-  for (const auto& [name, node] : said.nodes) {
+  for (const auto& [name, node] : status.nodes) {
     voters += node.remote ? 0 : 1;
     online += node.online && !node.remote ? 1 : 0;
     // A node that was shut down cleanly or fenced is not missed.
-    if (name != said.self && (node.online || node.expected))
+    if (name != status.self && (node.online || node.expected))
       view.peers.push_back({.node = name, .state = node.online ? PeerState::alive : PeerState::dead});
   }
   view.nodes = voters;
-  if (!said.has_dc || said.ignores_quorum) return view;
-  view.accepts_writes = said.quorate;
+  if (!status.fencing) {
+    for (const auto& [name, resource] : status.resources)
+      view.unfenced_resources.push_back({.runs_here = resource.nodes.contains(status.self),
+                                         .scope = name,
+                                         .node = resource.nodes.empty() ? "" : *resource.nodes.begin()});
+  }
+  if (!status.has_dc || status.ignores_quorum) return view;
+  view.accepts_writes = status.quorate;
   // Two nodes rely on two_node or a quorum device, neither of which crm_mon reports.
-  if (voters != 2 || !said.quorate) view.alive = online;
+  if (voters != 2 || !status.quorate) view.alive = online;
   return view;
 }
 
-void add_fencing(const wire::PacemakerStatus& said, const Readings& out) {
-  out.add(kPacemakerFenced, said.fenced.size(),
-          said.fenced.empty() ? "" : "the most recently fenced node is " + said.fenced.front());
-  if (said.nodes.size() < 2) return;
+void add_fencing(const wire::PacemakerStatus& status, const Readings& out) {
+  out.add(kPacemakerFenced, status.fenced.size(),
+          status.fenced.empty() ? "" : "the most recently fenced node is " + status.fenced.front());
+  if (status.nodes.size() < 2) return;
   std::string flaw;
-  for (const auto& [name, node] : said.nodes) {
-    if (node.unclean && said.not_fenced.contains(name)) flaw = "fencing failed for " + name;
+  for (const auto& [name, node] : status.nodes) {
+    if (node.unclean && status.not_fenced.contains(name)) flaw = "fencing failed for " + name;
   }
   // A watchdog (SBD) fences without a device.
-  if (said.devices > 0 && said.devices_running == 0) flaw = "no fencing device is running";
-  if (!said.fencing) flaw = "fencing is disabled";
+  if (status.devices > 0 && status.devices_running == 0) flaw = "no fencing device is running";
+  if (!status.fencing) flaw = "fencing is disabled";
   out.add(kPacemakerFencing, flaw.empty(), flaw);
 }
 
-/// So that a node which is not asked is a member of unknown state, and no stranger.
-void add_unasked(std::span<const Answer<wire::PacemakerStatus>> answers, Facts& into) {
+void add_resource_claims(const Answer<wire::PacemakerStatus>& answer, Facts& into) {
+  const auto& status = answer.state;
+  for (const auto& [name, resource] : status.resources) {
+    // Each side of a partition shows one promoted instance. A node shows two only if the cluster allows it.
+    if ((resource.promotable && resource.nodes.size() > 1) ||
+        (!resource.should_run && resource.nodes.empty()))
+      continue;
+    LeadershipClaim claim{.member = answer.member,
+                          .asked = answer.times,
+                          .tenure = {{}, {}, status.self},
+                          .follows = {},
+                          .votes = false,
+                          .scope = name};
+    if (resource.nodes.contains(status.self)) {
+      if (!resource.moving) claim.claim = Claim::leader;
+    } else if (status.quorate) {
+      claim.claim = Claim::not_leader;
+      for (const auto& [other, node] : status.nodes) {
+        if (node.online && !node.unclean && resource.nodes.contains(other)) claim.follows = other;
+      }
+      claim.hears_leader = claim.follows.has_value();
+    }
+    into.claims.push_back(std::move(claim));
+  }
+}
+
+/// Makes a node that is not probed a member of unknown state, rather than an unknown leader.
+void add_unprobed_nodes(std::span<const Answer<wire::PacemakerStatus>> answers, Facts& into) {
   std::set<std::pair<std::string, std::string>> named;
   for (const auto& claim : into.claims) {
     if (claim.follows &&
@@ -171,7 +191,7 @@ void add_unasked(std::span<const Answer<wire::PacemakerStatus>> answers, Facts& 
   }
   for (const auto& [node, scope] : named)
     into.claims.push_back({.member = node,
-                           .asked = answers.front().asked,
+                           .asked = answers.front().times,
                            .tenure = {},
                            .follows = {},
                            .votes = false,
@@ -184,63 +204,20 @@ std::span<const MetricFamily* const> pacemaker_families() {
   return kPacemakerFamilies;
 }
 
-Facts PacemakerCluster::read(std::span<const Answer<wire::PacemakerStatus>> answers) {
+Facts pacemaker_facts(std::span<const Answer<wire::PacemakerStatus>> answers) {
   Facts facts;
   // A resource is started only after it has stopped elsewhere, or its node was fenced.
   facts.traits = {.settling = kNeverSettling, .shows_causes = false};
   for (const auto& answer : answers) {
     facts.traits.failover_time = answer.state.fencing_timeout + std::chrono::minutes(1);
-    add_claims(answer, facts);
+    add_resource_claims(answer, facts);
     facts.views.push_back(view_of_corosync(answer));
-    add_takeovers(answer.state, facts);
     add_nodes(answer.state, Readings(facts).of("member", answer.member));
     add_fencing(answer.state, Readings(facts).of("member", answer.member));
     add_clones(answer.state, Readings(facts).of("member", answer.member));
   }
-  add_unasked(answers, facts);
+  add_unprobed_nodes(answers, facts);
   return facts;
-}
-
-void PacemakerCluster::add_claims(const Answer<wire::PacemakerStatus>& answer, Facts& into) {
-  const auto& said = answer.state;
-  for (const auto& [name, resource] : said.resources) {
-    // Both sides of a cut show one; two are promoted together only where the cluster allows it.
-    if ((resource.promotable && resource.nodes.size() > 1) || (!resource.wanted && resource.nodes.empty()))
-      continue;
-    LeadershipClaim claim{.member = answer.member,
-                          .asked = answer.asked,
-                          .tenure = {{}, {}, said.self},
-                          .follows = {},
-                          .votes = false,
-                          .scope = name};
-    if (resource.nodes.contains(said.self)) {
-      if (!resource.moving) claim.claim = Claim::leader;
-    } else if (said.quorate) {
-      claim.claim = Claim::not_leader;
-      for (const auto& [other, node] : said.nodes) {
-        if (node.online && !node.unclean && resource.nodes.contains(other)) claim.follows = other;
-      }
-      claim.hears_leader = claim.follows.has_value();
-    }
-    into.claims.push_back(std::move(claim));
-  }
-}
-
-void PacemakerCluster::add_takeovers(const wire::PacemakerStatus& said, Facts& into) {
-  const auto before = std::exchange(ran_on_[said.self], {});
-  if (said.fencing) return;
-  for (const auto& [name, resource] : said.resources) {
-    const auto known = before.find(name);
-    const auto node = known == before.end() ? said.nodes.end() : said.nodes.find(known->second);
-    const bool lost = node != said.nodes.end() && !node->second.online && node->second.expected;
-    if (lost || !resource.nodes.empty())
-      ran_on_[said.self][name] = lost ? node->first : *resource.nodes.begin();
-    const bool taken = lost && resource.nodes.contains(said.self);
-    Readings(into)
-        .of("member", said.self)
-        .of("scope", name)
-        .add(kPacemakerTakeover, taken, taken ? node->first : "");
-  }
 }
 
 }  // namespace qw::probes

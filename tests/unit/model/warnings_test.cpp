@@ -1,4 +1,5 @@
 #include "daemon/model/warnings.hpp"
+#include "daemon/base/error_codes.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,14 +9,16 @@ namespace qw {
 namespace {
 
 TEST(GapReason, FollowsTheKindOfErrorAndTheHttpStatus) {
-  const auto of = [](ErrorKind kind, const char* text = "") { return name(gap_reason(Error(kind, text))); };
+  const auto of = [](ErrorKind kind, const std::string& code = {}) {
+    return name(gap_reason(Error(kind, "failed", code)));
+  };
   EXPECT_EQ(of(ErrorKind::rejected), "permission");
   EXPECT_EQ(of(ErrorKind::timeout), "timeout");
   EXPECT_EQ(of(ErrorKind::too_large), "limit");
   EXPECT_EQ(of(ErrorKind::refused), "unavailable");
-  EXPECT_EQ(of(ErrorKind::protocol, "/queues: HTTP status 404: not found"), "missing");
-  EXPECT_EQ(of(ErrorKind::protocol, "HTTP status 503"), "unavailable");
-  EXPECT_EQ(of(ErrorKind::protocol, "not JSON"), "unreadable");
+  EXPECT_EQ(of(ErrorKind::protocol, codes::http(404)), "missing");
+  EXPECT_EQ(of(ErrorKind::protocol, codes::http(503)), "unavailable");
+  EXPECT_EQ(of(ErrorKind::protocol), "unreadable");
 }
 
 TEST(HostOf, IsTheNameOrAddressWithoutSchemePortAndPath) {

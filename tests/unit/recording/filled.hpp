@@ -59,7 +59,7 @@ class Filler {
   int number_ = 0;
 };
 
-/// A round of three looks that has two of every fact.
+/// A round of two polls, each of which has one fact of every type.
 inline Round filled_round() {
   Round round;
   round.target = {.system = "etcd", .name = "control plane"};
@@ -70,7 +70,7 @@ inline Round filled_round() {
   round.new_members = true;
   Filler filler;
   fields(filler, round.facts->traits);
-  for (int look = 0; look < 2; ++look) {
+  for (int poll = 0; poll < 2; ++poll) {
     const auto add = [&]<class T>(std::vector<T>& list) {
       if constexpr (std::same_as<T, Unanswered>) {
         list.push_back({.member = {}, .asked = {}, .error = Error(ErrorKind::internal, "")});
@@ -82,7 +82,7 @@ inline Round filled_round() {
     std::apply([&](auto... list) { (add((*round.facts).*list), ...); }, kFactLists);
     Look& made = round.looks.emplace_back();
     fields(filler, made);
-    std::apply([&](auto... list) { made.until = {((*round.facts).*list).size()...}; }, kFactLists);
+    made.until = round.facts->counts();
   }
   return round;
 }

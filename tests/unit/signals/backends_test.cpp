@@ -9,7 +9,7 @@ class ProxyBackends : public ::testing::Test {
  protected:
   using Health = ServerHealth;
 
-  void look(std::vector<BackendServer> servers, Nanoseconds then = std::chrono::seconds(5)) {
+  void probe_round(std::vector<BackendServer> servers, Nanoseconds then = std::chrono::seconds(5)) {
     Facts facts;
     facts.backends = {
         {"proxy", seen_.asked(), "web", expect_, Balancing::selections, used_, std::move(servers)}};
@@ -31,26 +31,26 @@ class ProxyBackends : public ::testing::Test {
 
 TEST_F(ProxyBackends, LosingEveryAddressIsAnOutageOnceTheBackendIsUsed) {
   used_ = false;
-  look({{Health::unresolved}, {Health::unresolved}});
+  probe_round({{Health::unresolved}, {Health::unresolved}});
   EXPECT_FALSE(is_down());
   used_ = true;
-  look({{Health::unresolved}, {Health::unresolved}});
+  probe_round({{Health::unresolved}, {Health::unresolved}});
   EXPECT_TRUE(is_down());
-  look({{Health::up}, {Health::unresolved}});
+  probe_round({{Health::up}, {Health::unresolved}});
   EXPECT_EQ(seen_("backend_expected_servers"), 1);
 }
 
 TEST_F(ProxyBackends, DisablingTheFilledSlotsIsNoOutage) {
-  look({{Health::up}, {Health::unresolved}, {Health::disabled}});
-  look({{Health::disabled}, {Health::unresolved}, {Health::disabled}});
+  probe_round({{Health::up}, {Health::unresolved}, {Health::disabled}});
+  probe_round({{Health::disabled}, {Health::unresolved}, {Health::disabled}});
   EXPECT_FALSE(is_down());
-  look({{Health::unresolved}, {Health::unresolved}, {Health::disabled}});
+  probe_round({{Health::unresolved}, {Health::unresolved}, {Health::disabled}});
   EXPECT_TRUE(is_down()) << "the third server was disabled all along";
 }
 
 TEST_F(ProxyBackends, BackupsAloneAreAFaultUnlessPlanned) {
   const auto on_backup = [this](Health regular) {
-    look({{regular}, {regular}, backup()});
+    probe_round({{regular}, {regular}, backup()});
     return seen_("backend_on_backup");
   };
   EXPECT_EQ(on_backup(Health::up), 0);
@@ -62,47 +62,47 @@ TEST_F(ProxyBackends, BackupsAloneAreAFaultUnlessPlanned) {
 }
 
 TEST_F(ProxyBackends, OneSuccessEndsAnOutageOfAllRequests) {
-  look({served(900, 0), served(900, 0)});
-  look({served(910, 10), served(909, 9)});
+  probe_round({served(900, 0), served(900, 0)});
+  probe_round({served(910, 10), served(909, 9)});
   EXPECT_FALSE(all_failing());
-  look({served(910, 10), served(910, 10)});
+  probe_round({served(910, 10), served(910, 10)});
   EXPECT_EQ(all_failing(), 1);
-  look({served(0, 0), served(0, 0)});
+  probe_round({served(0, 0), served(0, 0)});
   EXPECT_EQ(all_failing(), 1) << "a reload";
-  look({served(50, 50), served(1, 0)});
+  probe_round({served(50, 50), served(1, 0)});
   EXPECT_EQ(all_failing(), 0);
 }
 
 TEST_F(ProxyBackends, AnOutageOfAllRequestsNeedsRecentTraffic) {
-  look({served(0, 0)});
-  look({served(30, 30)}, std::chrono::minutes(5));
+  probe_round({served(0, 0)});
+  probe_round({served(30, 30)}, std::chrono::minutes(5));
   EXPECT_EQ(all_failing(), 1);
-  look({served(30, 30)});
+  probe_round({served(30, 30)});
   EXPECT_FALSE(all_failing());
 }
 
 TEST_F(ProxyBackends, LongLivedSessionsEndAnOutage) {
-  look({served(0, 0)});
-  look({served(20, 20)});
-  look({served(70, 20, 50)}, std::chrono::seconds(30));
+  probe_round({served(0, 0)});
+  probe_round({served(20, 20)});
+  probe_round({served(70, 20, 50)}, std::chrono::seconds(30));
   EXPECT_EQ(all_failing(), 1) << "the connections may still fail";
-  look({served(70, 20, 50)});
+  probe_round({served(70, 20, 50)});
   EXPECT_EQ(all_failing(), 0);
 }
 
 TEST_F(ProxyBackends, AMaintenancePageIsNoOutage) {
   auto page = backup();
-  look({{Health::disabled}, page});
+  probe_round({{Health::disabled}, page});
   page.answers = page.failures = 100;
-  look({{Health::disabled}, page});
+  probe_round({{Health::disabled}, page});
   EXPECT_FALSE(all_failing());
 }
 
 TEST_F(ProxyBackends, OpenTcpSessionsCountOnlyIfTheyAreMany) {
-  look({served(0, 0)});
-  look({served(33, 30, 3)});
+  probe_round({served(0, 0)});
+  probe_round({served(33, 30, 3)});
   EXPECT_EQ(all_failing(), 1) << "three connections are still being retried";
-  look({served(163, 60, 103)});
+  probe_round({served(163, 60, 103)});
   EXPECT_EQ(all_failing(), 0);
 }
 

@@ -15,10 +15,10 @@ class Queue : public ::testing::Test {
   std::string_view pass(int rounds, std::uint64_t added = 0, std::uint64_t done = 0,
                         std::uint64_t again = 0) {
     for (int i = 0; i < rounds; ++i) {
-      said_.waiting += added - done;
-      said_.added = said_.added.value_or(0) + added;
-      said_.done = said_.done.value_or(0) + done;
-      said_.redelivered = said_.redelivered.value_or(0) + again;
+      backlog_.waiting += added - done;
+      backlog_.added = backlog_.added.value_or(0) + added;
+      backlog_.done = backlog_.done.value_or(0) + done;
+      backlog_.redelivered = backlog_.redelivered.value_or(0) + again;
       poll(1);
     }
     return poll(0);
@@ -27,9 +27,9 @@ class Queue : public ::testing::Test {
   std::string_view poll(int rounds, const std::function<void()>& change = [] {}) {
     for (int i = 0; i < rounds; ++i) {
       change();
-      said_.asked = seen_.asked();
+      backlog_.asked = seen_.asked();
       Facts facts;
-      facts.backlogs = {said_};
+      facts.backlogs = {backlog_};
       facts.traits.consumers.tuning = tuning_;
       facts.traits.consumers.window = window_;
       seen_.round(facts);
@@ -46,11 +46,11 @@ class Queue : public ::testing::Test {
   std::shared_ptr<Tuning> tuning_ = std::make_shared<Tuning>();
   Nanoseconds window_ = 1min;
   probes::Judged seen_;
-  Backlog said_{.topic = "jobs", .unacknowledged = 0, .consumers = 2};
+  Backlog backlog_{.topic = "jobs", .unacknowledged = 0, .consumers = 2};
 };
 
-TEST_F(Queue, AFullPrefetchIsWellWhileAcknowledgementsMove) {
-  said_.unacknowledged = 500;
+TEST_F(Queue, AFullPrefetchIsHealthyWhileAcknowledgementsMove) {
+  backlog_.unacknowledged = 500;
   EXPECT_EQ(pass(200, 1000, 1000), "ok");
   EXPECT_EQ(seen_("consumer_lag_messages"), 500);
   EXPECT_NEAR(seen_("consumer_lag_seconds").value_or(0), 2.5, 0.01);
@@ -60,7 +60,7 @@ TEST_F(Queue, AFullPrefetchIsWellWhileAcknowledgementsMove) {
 TEST_F(Queue, TheAgeIsThatOfTheOldestByWhatCameAndWent) {
   pass(1);
   EXPECT_EQ(pass(40, 10, 5), "slow");
-  // Message 201 of 400 came half a second after the 20th look of 40.
+  // Message 201 of 400 arrived half a second after the 20th of 40 polls.
   EXPECT_EQ(seen_("consumer_lag_seconds"), 99.5);
   EXPECT_EQ(seen_("consumer_messages_per_second", "direction", "in"), 2);
   EXPECT_EQ(pass(30, 0, 5), "ok");
@@ -68,13 +68,13 @@ TEST_F(Queue, TheAgeIsThatOfTheOldestByWhatCameAndWent) {
 }
 
 TEST_F(Queue, APoisonMessageIsFoundThoughPollsAreMinutesApart) {
-  said_.waiting = said_.unacknowledged.emplace(1);
+  backlog_.waiting = backlog_.unacknowledged.emplace(1);
   for (std::uint64_t poll = 0; poll < 4; ++poll) {
-    said_.asked = seen_.asked();
-    said_.done = 0;
-    said_.redelivered = 100 * poll;
+    backlog_.asked = seen_.asked();
+    backlog_.done = 0;
+    backlog_.redelivered = 100 * poll;
     Facts listed, deferred;
-    listed.backlogs = {said_};
+    listed.backlogs = {backlog_};
     deferred.traits.listing_deferred = true;
     seen_.round(listed, 5min);
     seen_.round(deferred);
@@ -93,19 +93,19 @@ TEST_F(Queue, NamesThatJoinToTheSameTextAreDifferentQueues) {
 }
 
 TEST_F(Queue, TheLargestCountIsStillKnown) {
-  said_.consumers = UINT64_MAX;
+  backlog_.consumers = UINT64_MAX;
   pass(1);
   EXPECT_GT(seen_("consumer_members"), 1e19);
-  said_.consumers.reset();
+  backlog_.consumers.reset();
   pass(1);
   EXPECT_FALSE(seen_("consumer_members"));
 }
 
 TEST_F(Queue, WithoutConsumersItIsStoppedUnlessItHasNoneOnPurpose) {
-  said_.consumers = 0;
+  backlog_.consumers = 0;
   EXPECT_EQ(pass(100), "ok");
   EXPECT_EQ(pass(2, 20), "stopped");
-  said_.use = QueueUse::dead_letters;
+  backlog_.use = QueueUse::dead_letters;
   EXPECT_EQ(pass(1), "parked");
   EXPECT_EQ(seen_("consumer_dead_letters"), 40);
   EXPECT_FALSE(seen_("consumer_lag_seconds"));
@@ -113,7 +113,7 @@ TEST_F(Queue, WithoutConsumersItIsStoppedUnlessItHasNoneOnPurpose) {
 
 TEST_F(Queue, AScheduledJobIsStoppedOnlyOnceItsBacklogIsOlderThanItsWindow) {
   add_entry("jo.*").window = 1h;
-  said_.consumers = 0;
+  backlog_.consumers = 0;
   pass(1, 20);
   EXPECT_EQ(pass(719), "ok");
   EXPECT_EQ(seen_("consumer_lag_seconds"), 3595);
@@ -122,9 +122,9 @@ TEST_F(Queue, AScheduledJobIsStoppedOnlyOnceItsBacklogIsOlderThanItsWindow) {
 
 TEST_F(Queue, ALongWindowDoesNotExtendALoss) {
   add_entry("jobs").window = 26h;
-  said_.lost = 0;
+  backlog_.lost = 0;
   pass(1, 20, 20);
-  said_.lost = 5;
+  backlog_.lost = 5;
   EXPECT_EQ(pass(1, 20, 15), "lossy");
   EXPECT_EQ(pass(13, 20, 20), "ok");
 }
@@ -132,27 +132,27 @@ TEST_F(Queue, ALongWindowDoesNotExtendALoss) {
 TEST_F(Queue, ALagThresholdOverridesParkedButNotADelayQueue) {
   auto& entry = add_entry("jobs");
   entry.labels = {{"team", "data"}};
-  said_.consumers = 0;
-  said_.use = QueueUse::parking;
+  backlog_.consumers = 0;
+  backlog_.use = QueueUse::parking;
   EXPECT_EQ(pass(3, 20), "parked");
   entry.thresholds[Threshold::consumer_lag] = 60;
   EXPECT_EQ(pass(1), "stopped");
-  said_.use = QueueUse::delaying;
+  backlog_.use = QueueUse::delaying;
   EXPECT_EQ(pass(1), "parked");
 }
 
 TEST_F(Queue, WhoFetchesOneByOneIsAConsumer) {
-  said_.consumers = 0;
+  backlog_.consumers = 0;
   pass(1, 100);
   pass(1, 0, 1);
   EXPECT_EQ(pass(10), "ok");
   EXPECT_EQ(pass(3), "stopped");
 }
 
-TEST_F(Queue, OneLongJobIsWellAndWorkThatNobodyClaimsIsNot) {
-  said_.unacknowledged = 1;
+TEST_F(Queue, OneLongJobIsHealthyButUnclaimedWorkIsNot) {
+  backlog_.unacknowledged = 1;
   EXPECT_EQ(pass(100), "ok");
-  said_.held = 2h;
+  backlog_.held = 2h;
   EXPECT_EQ(pass(1), "stalled");
   EXPECT_EQ(pass(1, 5, 5), "abandoned");
   EXPECT_EQ(pass(200), "abandoned") << "an idle group is not stalled";
@@ -161,17 +161,17 @@ TEST_F(Queue, OneLongJobIsWellAndWorkThatNobodyClaimsIsNot) {
 }
 
 TEST_F(Queue, AGroupThatWorksThroughALargeBatchIsHealthy) {
-  said_ = {.topic = "jobs", .unacknowledged = 1000, .consumers = 0, .done = 0, .held = 1h, .floor = 0};
+  backlog_ = {.topic = "jobs", .unacknowledged = 1000, .consumers = 0, .done = 0, .held = 1h, .floor = 0};
   poll(1);
   for (int i = 0; i < 20; ++i) {
-    --*said_.unacknowledged, ++*said_.done, ++*said_.floor;
+    --*backlog_.unacknowledged, ++*backlog_.done, ++*backlog_.floor;
     EXPECT_EQ(poll(3), "ok");
   }
 }
 
 TEST_F(Queue, AConfiguredWindowAppliesToAQueueWithoutConsumers) {
   window_ = 30min;
-  said_.consumers = 0;
+  backlog_.consumers = 0;
   pass(1, 3);
   EXPECT_EQ(pass(359), "ok");
   EXPECT_EQ(pass(1), "stopped");
@@ -179,25 +179,25 @@ TEST_F(Queue, AConfiguredWindowAppliesToAQueueWithoutConsumers) {
 
 TEST_F(Queue, ARestartDoesNotBeginTheWindowAgain) {
   add_entry("jobs").window = 1h;
-  said_.consumers = 0;
-  said_.unmoved = 2h;
+  backlog_.consumers = 0;
+  backlog_.unmoved = 2h;
   EXPECT_EQ(pass(1, 3), "stopped");
 }
 
 TEST_F(Queue, WithoutCountersAFallingDepthIsProgressAndASteadyOneIsUnknown) {
-  said_.waiting = 900;
-  said_.unacknowledged = 10;
-  EXPECT_EQ(poll(90, [this] { said_.waiting -= 10; }), "ok");
+  backlog_.waiting = 900;
+  backlog_.unacknowledged = 10;
+  EXPECT_EQ(poll(90, [this] { backlog_.waiting -= 10; }), "ok");
   EXPECT_EQ(poll(200), "unknown");
   EXPECT_FALSE(seen_("consumer_lag_seconds"));
-  EXPECT_EQ(poll(5, [this] { said_.waiting += 10; }), "slow");
+  EXPECT_EQ(poll(5, [this] { backlog_.waiting += 10; }), "slow");
 }
 
 TEST_F(Queue, WithOnlyAPublishCounterThroughputIsProgress) {
-  said_.unacknowledged = 10;
-  said_.added = 0;
+  backlog_.unacknowledged = 10;
+  backlog_.added = 0;
   const auto publish = [this](std::uint64_t kept) {
-    return [this, kept] { *said_.added += 100, said_.waiting += kept; };
+    return [this, kept] { *backlog_.added += 100, backlog_.waiting += kept; };
   };
   EXPECT_EQ(poll(100, publish(0)), "ok");
   EXPECT_EQ(poll(40, publish(100)), "stalled");
@@ -205,18 +205,18 @@ TEST_F(Queue, WithOnlyAPublishCounterThroughputIsProgress) {
 
 TEST_F(Queue, AFallingDepthOutweighsAStillCounterUnlessMessagesExpire) {
   pass(1, 900);
-  const auto drain = [this] { said_.waiting -= 10; };
+  const auto drain = [this] { backlog_.waiting -= 10; };
   EXPECT_EQ(poll(30, drain), "ok");
-  said_.evicts = true;
+  backlog_.evicts = true;
   EXPECT_EQ(poll(30, drain), "stalled");
 }
 
 TEST_F(Queue, ScheduledMessagesAreNotAStallButWaitingOnesAre) {
-  said_.unacknowledged = 30;
-  said_.consumer_is_waiting = true;
+  backlog_.unacknowledged = 30;
+  backlog_.consumer_is_waiting = true;
   EXPECT_EQ(pass(200), "ok");
   EXPECT_EQ(seen_("consumer_lag_seconds"), 0);
-  said_.consumer_is_waiting = false;
+  backlog_.consumer_is_waiting = false;
   EXPECT_EQ(pass(14), "stalled");
   add_entry("jobs").holds_messages = true;
   EXPECT_EQ(pass(200), "ok");
@@ -226,37 +226,37 @@ TEST_F(Queue, ScheduledMessagesAreNotAStallButWaitingOnesAre) {
 }
 
 TEST_F(Queue, OnePoisonMessageAmongGoodOnesHoldsTheFloor) {
-  said_.unacknowledged = 1;
-  said_.floor = 0;
-  said_.retrying = 1;
+  backlog_.unacknowledged = 1;
+  backlog_.floor = 0;
+  backlog_.retrying = 1;
   for (int delivery = 2; delivery <= 5; ++delivery) {
     EXPECT_EQ(pass(5, 50, 50), "ok");
     pass(1, 50, 50, 1);
   }
   EXPECT_EQ(pass(1, 50, 50), "poison");
   EXPECT_EQ(seen_("consumer_lag_seconds"), 100);
-  said_.floor = 1200;
+  backlog_.floor = 1200;
   EXPECT_EQ(pass(1, 50, 50), "ok");
 }
 
 TEST_F(Queue, WhereRetriesAreNormalOnlyLongOnesArePoison) {
-  said_.deliveries = 9;
-  said_.retried_for = 4min;
+  backlog_.deliveries = 9;
+  backlog_.retried_for = 4min;
   EXPECT_EQ(poll(1), "ok");
-  said_.retried_for = 5min;
+  backlog_.retried_for = 5min;
   EXPECT_EQ(poll(1), "poison");
 }
 
 TEST_F(Queue, FailureIsNotProgress) {
-  said_.failed = said_.dropped = 0;
+  backlog_.failed = backlog_.dropped = 0;
   pass(1);
   const auto handle = [this](std::uint64_t failed) {
-    return [this, failed] { *said_.added += 10, *said_.done += 10, *said_.failed += failed; };
+    return [this, failed] { *backlog_.added += 10, *backlog_.done += 10, *backlog_.failed += failed; };
   };
   EXPECT_EQ(poll(50, handle(2)), "ok");
   EXPECT_EQ(poll(25, handle(10)), "failing");
   EXPECT_EQ(poll(25, handle(0)), "ok");
-  said_.dropped = 1;
+  backlog_.dropped = 1;
   EXPECT_EQ(pass(50), "failing");
   EXPECT_EQ(describe(consumers_of(seen_.last().samples).at(0)),
             "consumers reject messages; at least 1 message was dropped");
@@ -264,24 +264,24 @@ TEST_F(Queue, FailureIsNotProgress) {
 }
 
 TEST_F(Queue, AQueueThatNeverHadAConsumerPagesOnlyOnceItGrows) {
-  said_.consumers = 0;
-  said_.waiting = 2;
-  said_.had_consumer = false;
+  backlog_.consumers = 0;
+  backlog_.waiting = 2;
+  backlog_.had_consumer = false;
   EXPECT_EQ(pass(20), "unattended");
-  said_.has_grown = true;
+  backlog_.has_grown = true;
   EXPECT_EQ(pass(1, 1), "stopped");
 }
 
 TEST_F(Queue, AGuessNeitherPagesNorSilencesAQueueThatHadAConsumer) {
-  said_.consumers = 0;
-  said_.use = QueueUse::dead_letters;
-  said_.basis = UseBasis::name;
-  said_.had_consumer = false;
+  backlog_.consumers = 0;
+  backlog_.use = QueueUse::dead_letters;
+  backlog_.basis = UseBasis::name;
+  backlog_.had_consumer = false;
   EXPECT_EQ(pass(3, 5), "parked");
   const auto row = consumers_of(seen_.last().samples).at(0);
   EXPECT_EQ(row.purpose, "dead_letters");
   EXPECT_TRUE(row.purpose_inferred);
-  said_.had_consumer = true;
+  backlog_.had_consumer = true;
   EXPECT_EQ(pass(1), "unattended");
   auto& entry = add_entry("jobs");
   entry.purpose = QueueUse::work;
@@ -293,36 +293,36 @@ TEST_F(Queue, AGuessNeitherPagesNorSilencesAQueueThatHadAConsumer) {
 
 TEST_F(Queue, AQueueThatIsDownGoneOrUnmeasuredKeepsAStatus) {
   pass(2, 5);
-  said_.state = QueueState::down;
+  backlog_.state = QueueState::down;
   EXPECT_EQ(poll(1), "leaderless");
   EXPECT_FALSE(seen_("consumer_lag_messages"));
-  said_.state = QueueState::unmeasured;
+  backlog_.state = QueueState::unmeasured;
   EXPECT_EQ(poll(200), "leaderless");
-  said_.state = QueueState::gone;
+  backlog_.state = QueueState::gone;
   EXPECT_EQ(poll(1), "forgotten");
-  said_.state = QueueState::up;
+  backlog_.state = QueueState::up;
   EXPECT_EQ(poll(1), "ok");
 }
 
 TEST_F(Queue, RestartsAndRetriesAreNoPoison) {
-  said_.unacknowledged = 100;
+  backlog_.unacknowledged = 100;
   pass(1, 50);
   EXPECT_EQ(pass(4, 0, 0, 100), "ok");
   EXPECT_EQ(pass(100, 100, 100, 10), "ok");
-  said_.unacknowledged = 1;
+  backlog_.unacknowledged = 1;
   EXPECT_EQ(pass(3, 0, 0, 20), "poison");
   EXPECT_EQ(pass(1, 0, 1), "ok");
 }
 
-TEST_F(Queue, CountersThatBeginAnewCountNothing) {
+TEST_F(Queue, CountersThatRestartCountNothing) {
   pass(2, 0, 0, 3);
-  said_.lineage = "another node";
+  backlog_.lineage = "another node";
   pass(1, 0, 0, 1000);
   EXPECT_EQ(seen_("consumer_redelivered_total"), 3);
 }
 
-TEST_F(Queue, WhatIsNotToldHasNoNumber) {
-  said_.consumers = 0;
+TEST_F(Queue, AnUnreportedValueHasNoSeries) {
+  backlog_.consumers = 0;
   pass(2, 5);
   seen_.round({}, 1min);
   EXPECT_FALSE(seen_("consumer_lag_messages"));
@@ -331,7 +331,7 @@ TEST_F(Queue, WhatIsNotToldHasNoNumber) {
   EXPECT_FALSE(seen_("consumer_status"));
 }
 
-TEST_F(Queue, UnderTheLimitThoseInTroubleGoFirst) {
+TEST_F(Queue, AtTheLimitUnhealthyQueuesComeFirst) {
   Facts facts;
   facts.traits.consumers.series_limit = 100;
   for (int i = 0; i < 1000; ++i)
@@ -359,8 +359,8 @@ TEST_F(Queue, TheSameQueuesHaveSeriesFromTheFirstPollOn) {
   EXPECT_EQ(left_out(), at_first);
 }
 
-TEST_F(Queue, KeepsItsTroubledStatusWhileTheListCannotBeRead) {
-  said_.consumers = 0;
+TEST_F(Queue, KeepsAnUnhealthyStatusWhileTheListCannotBeRead) {
+  backlog_.consumers = 0;
   pass(2, 5);
   Facts blind;
   blind.warnings = {gap(GapPart::queues, GapReason::timeout, "too slow")};

@@ -13,9 +13,9 @@ constexpr auto kNothing = std::nullopt;
 class Checkpoints : public Steady {
  protected:
   Checkpoints() { story.group("g").leave(); }
-  /// One look; the job commits every `looks`.
-  void look_at(int looks) {
-    const bool commits = ++number % looks == 0;
+  /// One poll; the job commits every `polls` polls.
+  void poll_committing_every(int polls) {
+    const bool commits = ++number % polls == 0;
     for (double t = 0; t < kInterval; t += 100) {
       story.pass(100);
       story.write("t", 0, 1);
@@ -27,33 +27,33 @@ class Checkpoints : public Steady {
 };
 
 TEST_F(Checkpoints, AJobIsOkBetweenTwoOfThemOnceTwoWereSeen) {
-  for (const int looks : {30, 120, 720}) {  // 150 s, 10 min, 1 h
-    SCOPED_TRACE(looks);
+  for (const int polls : {30, 120, 720}) {  // 150 s, 10 min, 1 h
+    SCOPED_TRACE(polls);
     story.restart();
     number = 0;
-    for (int i = 0; i < 2 * looks; ++i) look_at(looks);
-    for (int i = 0; i < 4 * looks; ++i) {
-      look_at(looks);
+    for (int i = 0; i < 2 * polls; ++i) poll_committing_every(polls);
+    for (int i = 0; i < 4 * polls; ++i) {
+      poll_committing_every(polls);
       ASSERT_EQ(story.status(), "ok") << i;
     }
     int until_stopped = 0;
-    while (story.status() != "stopped" && until_stopped < 3 * looks) {
-      look_at(1'000'000);
+    while (story.status() != "stopped" && until_stopped < 3 * polls) {
+      poll_committing_every(1'000'000);
       ++until_stopped;
     }
-    EXPECT_GT(until_stopped, looks);
-    EXPECT_LE(until_stopped, 2 * looks) << "clearly more than usual";
+    EXPECT_GT(until_stopped, polls);
+    EXPECT_LE(until_stopped, 2 * polls) << "clearly more than usual";
   }
 }
 
 TEST_F(Checkpoints, AJobThatWasThereBeforeUsIsNotStoppedBeforeItCommits) {
   story.group("g").stay_out();
-  for (const int looks : {30, 120, 720}) {  // 150 s, 10 min, 1 h
-    SCOPED_TRACE(looks);
-    for (int i = 0; i < looks * 3 / 2; ++i) look_at(looks);
+  for (const int polls : {30, 120, 720}) {  // 150 s, 10 min, 1 h
+    SCOPED_TRACE(polls);
+    for (int i = 0; i < polls * 3 / 2; ++i) poll_committing_every(polls);
     story.restart();
-    for (int i = 0; i < 4 * looks; ++i) {
-      look_at(looks);
+    for (int i = 0; i < 4 * polls; ++i) {
+      poll_committing_every(polls);
       ASSERT_TRUE(story.status() == "ok" || story.status() == "unknown") << i << " " << story.status();
     }
     EXPECT_EQ(story.status(), "ok");
@@ -62,7 +62,7 @@ TEST_F(Checkpoints, AJobThatWasThereBeforeUsIsNotStoppedBeforeItCommits) {
   story.restart();
   int until_stopped = 0;
   while (story.status() != "stopped" && until_stopped < 2000) {
-    look_at(1'000'000);
+    poll_committing_every(1'000'000);
     ++until_stopped;
   }
   EXPECT_NEAR(until_stopped, 90.0 * 60 / 5, 20) << "no job is that slow";
@@ -71,12 +71,12 @@ TEST_F(Checkpoints, AJobThatWasThereBeforeUsIsNotStoppedBeforeItCommits) {
 /// Little comes: a message waits for a part of the time between two checkpoints, mostly a small one.
 TEST_F(Checkpoints, AJobWithLittleToReadIsNotStoppedWhenAMessageWaitsForLong) {
   story.group("g").stay_out();
-  constexpr int kLooks = 120;  // 10 min
+  constexpr int kPolls = 120;  // 10 min
   const auto pass = [&](int before) {
-    for (int i = 0; i < 2 * kLooks; ++i) {
+    for (int i = 0; i < 2 * kPolls; ++i) {
       story.pass(kInterval);
-      if (i == kLooks - before) story.write("t", 0, 1);
-      if (i % kLooks == 0) story.group("g").commit("t", 0, story.log("t").end);
+      if (i == kPolls - before) story.write("t", 0, 1);
+      if (i % kPolls == 0) story.group("g").commit("t", 0, story.log("t").end);
       story.look();
       ASSERT_NE(story.status(), "stopped") << before << " " << i;
       ASSERT_NE(story.status(), "slow") << before << " " << i;
@@ -86,21 +86,21 @@ TEST_F(Checkpoints, AJobWithLittleToReadIsNotStoppedWhenAMessageWaitsForLong) {
 }
 
 TEST_F(Checkpoints, AnOutageIsNoHabit) {
-  for (int i = 0; i < 150; ++i) look_at(30);
-  for (int i = 0; i < 1000; ++i) look_at(1'000'000);
+  for (int i = 0; i < 150; ++i) poll_committing_every(30);
+  for (int i = 0; i < 1000; ++i) poll_committing_every(1'000'000);
   EXPECT_EQ(story.status(), "stopped");
   number = 29;
-  for (int i = 0; i < 61; ++i) look_at(30);
+  for (int i = 0; i < 61; ++i) poll_committing_every(30);
   EXPECT_EQ(story.status(), "ok");
   int until_stopped = 0;
   while (story.status() != "stopped" && until_stopped < 1000) {
-    look_at(1'000'000);
+    poll_committing_every(1'000'000);
     ++until_stopped;
   }
   EXPECT_LE(until_stopped, 60);
 }
 
-TEST_F(Steady, ATopicThatMembersReadNoMoreIsNoTrouble) {
+TEST_F(Steady, AnUnsubscribedTopicIsNoProblem) {
   auto& group = story.group("g");
   group.subscribed["t"] = true;
   intervals(12);
@@ -174,13 +174,13 @@ TEST_F(Steady, AGroupThatNeverCommitsIsLeftAlone) {
   }
 }
 
-TEST_F(Steady, APlaceThatIsForgottenWhileMessagesWaitIsToldForAWhile) {
+TEST_F(Steady, AnOffsetThatExpiresWhileMessagesWaitIsReportedForAWhile) {
   intervals(12);
   story.group("g").leave();
   intervals(3, 0);
   EXPECT_EQ(story.status(), "stopped");
   const auto unread = story.of("lag_messages");
-  story.group("g").exists = false;  // and nobody else is there
+  story.group("g").exists = false;  // and has no members
   interval(0);
   EXPECT_EQ(story.status(), "forgotten");
   EXPECT_EQ(story.of("lag_messages"), unread);
@@ -192,7 +192,7 @@ TEST_F(Steady, APlaceThatIsForgottenWhileMessagesWaitIsToldForAWhile) {
   EXPECT_EQ(story.status(), "none");
 }
 
-TEST_F(Steady, AForgottenGroupThatComesBackIsJudgedAnew) {
+TEST_F(Steady, AForgottenGroupThatReturnsIsEvaluatedAgain) {
   intervals(12);
   story.group("g").leave();
   intervals(3, 0);
@@ -225,7 +225,7 @@ class MadeAgain : public Steady {
   }
 };
 
-TEST_F(MadeAgain, ItIsNewsAndNothingIsLost) {
+TEST_F(MadeAgain, IsReportedAndNothingIsLost) {
   intervals(12);
   make_again();
   EXPECT_EQ(until("recreated", 1), 1);
@@ -235,7 +235,7 @@ TEST_F(MadeAgain, ItIsNewsAndNothingIsLost) {
   EXPECT_EQ(story.status(), "ok");
 }
 
-TEST_F(MadeAgain, ItIsToldWithoutAnyCommitToo) {
+TEST_F(MadeAgain, IsAlsoReportedWithoutAnyCommit) {
   intervals(12);
   make_again();
   story.group("g").commits.clear();
@@ -280,7 +280,7 @@ TEST_F(MadeAgain, ACommitBeyondTheNewEndIsAFaultOnlyWhenItStays) {
   EXPECT_EQ(story.status(), "truncated");
 }
 
-TEST_F(Steady, MembersThatReadOnWhileTheyRebalanceAreJudgedByThat) {
+TEST_F(Steady, MembersThatReadDuringARebalanceAreEvaluatedByTheirProgress) {
   story.group("g").reads_on = true;
   intervals(12);
   story.group("g").state = ConsumerState::rebalancing;
@@ -292,7 +292,7 @@ TEST_F(Steady, MembersThatReadOnWhileTheyRebalanceAreJudgedByThat) {
   EXPECT_LE(until("stalled", 0), 3) << "it is not hidden";
 }
 
-TEST_F(Steady, WhatLayInAPartitionWithoutACommitBeforeWeLookedIsUnknown) {
+TEST_F(Steady, TheEarlierBacklogOfAPartitionWithoutACommitIsUnknown) {
   story.log("t", 1);
   story.write("t", 1, 500);
   story.group("g").assigned["t"] = {0, 1};

@@ -28,7 +28,7 @@ TEST_F(LimitedInSize, ALogThatNeverDeletedForetellsNothing) {
   EXPECT_EQ(story.of("retention_seconds"), kNothing);
 }
 
-TEST_F(LimitedInSize, ALogThatIsFullSaysHowLongItsRoomLasts) {
+TEST_F(LimitedInSize, AFullLogShowsHowLongItRetainsMessages) {
   for (int i = 0; i < 60; ++i) interval_with_room(2000, 1);
   EXPECT_EQ(story.of("retention_seconds"), kNothing);
   for (int i = 0; i < 15; ++i) interval_with_room(2000, 0);

@@ -46,7 +46,7 @@ TEST_F(AtRest, AMarkIsNothingToWaitFor) {
   expect_nothing_wrong("at the first look");
 }
 
-TEST_F(AtRest, AMarkThatNobodyMayReadIsNoAlertEither) {
+TEST_F(AtRest, AMarkerRaisesNoAlertWithoutReadPermission) {
   story.may_read = false;
   looks(300);
   expect_nothing_wrong("after 25 minutes");
@@ -97,7 +97,7 @@ TEST_F(AtRest, ASingleMessageThatWaitsIsFoundWhereLogsMayBeRead) {
   EXPECT_EQ(story.of("lost_messages_total"), 1);
 }
 
-TEST_F(AtRest, NobodyIsCalledForWhatMayBeAborted) {
+TEST_F(AtRest, PossiblyAbortedMessagesDoNotPage) {
   story.may_read = false;
   looks(12);
   abort(5);
@@ -109,7 +109,7 @@ TEST_F(AtRest, NobodyIsCalledForWhatMayBeAborted) {
   EXPECT_EQ(story.of("lost_messages_total"), 0);
 }
 
-TEST_F(AtRest, ADeadConsumerIsToldAlthoughNobodyMayRead) {
+TEST_F(AtRest, ADeadConsumerIsReportedWithoutReadPermission) {
   story.may_read = false;
   looks(12);
   story.group("g").leave();
@@ -121,7 +121,7 @@ TEST_F(AtRest, ADeadConsumerIsToldAlthoughNobodyMayRead) {
   EXPECT_NE(story.of("retention_seconds"), kNothing);
 }
 
-TEST_F(AtRest, FewQuestionsAreAskedOfThoseWhoDoNotAnswer) {
+TEST_F(AtRest, FailingReadsAreRarelyRepeated) {
   story.may_read = false;
   for (std::int32_t p = 0; p < 300; ++p) {
     story.transact("t", p, 1, true);

@@ -9,55 +9,55 @@ const std::string kIsolatedA = "leader_isolated{member=a:1}";
 
 /// The primary a:1, at `position`. It lists its replicas unless `lists` is false.
 Look primary_at(double sent, std::uint64_t position, bool lists = true) {
-  Look look(sent, sent + 2);
-  look.leads("a:1", {}, "run").without_vote().stands("a:1", Role::leader, "h", position);
-  look.facts().claims.back().lists_replicas = lists;
-  return look;
+  Look poll(sent, sent + 2);
+  poll.leads("a:1", {}, "run").without_vote().stands("a:1", Role::leader, "h", position);
+  poll.facts().claims.back().lists_replicas = lists;
+  return poll;
 }
 
-Look& acknowledged(Look& look, std::string_view replica, std::uint64_t position) {
-  return look.reports("a:1", replica, Role::replica, "h", position, Link::up);
+Look& acknowledged(Look& poll, std::string_view replica, std::uint64_t position) {
+  return poll.reports("a:1", replica, Role::replica, "h", position, Link::up);
 }
 
-Look& refusing(Look& look, std::string_view member) {
-  look.silent(member).facts().unanswered.back().error = Error(ErrorKind::refused, "connection refused");
-  return look;
+Look& refusing(Look& poll, std::string_view member) {
+  poll.silent(member).facts().unanswered.back().error = Error(ErrorKind::refused, "connection refused");
+  return poll;
 }
 
 Look replicated(double sent, std::uint64_t position, bool lists = true) {
-  auto look = primary_at(sent, position, lists);
+  auto poll = primary_at(sent, position, lists);
   for (const std::string_view replica : {"b:1", "c:1"}) {
-    look.follows(replica, "a:1").without_vote().hearing();
-    if (lists) acknowledged(look, replica, position);
+    poll.follows(replica, "a:1").without_vote().hearing();
+    if (lists) acknowledged(poll, replica, position);
   }
-  return look;
+  return poll;
 }
 
 /// Both replicas time out, and the primary lists them at `theirs`.
-Look replicas_silent(double sent, std::uint64_t position, std::uint64_t theirs) {
-  auto look = primary_at(sent, position);
-  for (const std::string_view replica : {"b:1", "c:1"}) acknowledged(look, replica, theirs).silent(replica);
-  return look;
+Look replicas_unreachable(double sent, std::uint64_t position, std::uint64_t theirs) {
+  auto poll = primary_at(sent, position);
+  for (const std::string_view replica : {"b:1", "c:1"}) acknowledged(poll, replica, theirs).silent(replica);
+  return poll;
 }
 
-Look& with_sentinels(Look& look, std::initializer_list<std::string_view> responding, unsigned heard,
+Look& with_sentinels(Look& poll, std::initializer_list<std::string_view> responding, unsigned heard,
                      std::string_view named = "a:1") {
   for (const std::string_view sentinel : {"a:2", "b:2", "c:2"}) {
     if (std::ranges::find(responding, sentinel) == responding.end()) {
-      look.silent(sentinel);
+      poll.silent(sentinel);
     } else {
-      look.witnesses(sentinel, named, 1).counts_voters(sentinel, 3, heard);
+      poll.witnesses(sentinel, named, 1).counts_voters(sentinel, 3, heard);
     }
   }
-  return look;
+  return poll;
 }
 
 TEST(Isolation, APrimaryWhoseReplicasStopAcknowledgingIsIsolated) {
   Story story(redis());
   story.round({replicated(0, 100)});
-  story.round({replicas_silent(5'000, 200, 150)});
+  story.round({replicas_unreachable(5'000, 200, 150)});
   EXPECT_FALSE(story.value(kIsolatedA)) << "the replicas have advanced since the last round";
-  story.round({replicas_silent(10'000, 300, 150)});
+  story.round({replicas_unreachable(10'000, 300, 150)});
   EXPECT_EQ(story.value(kIsolatedA), 1);
   story.round({replicated(15'000, 400)});
   EXPECT_FALSE(story.value(kIsolatedA));
@@ -67,7 +67,7 @@ TEST(Isolation, ReplicasThatOnlyTheDaemonHasLostDoNotCount) {
   Story story(redis());
   story.round({replicated(0, 100)});
   for (unsigned round = 1; round < 5; ++round) {
-    story.round({replicas_silent(5'000.0 * round, 200 * round, 200 * round - 10)});
+    story.round({replicas_unreachable(5'000.0 * round, 200 * round, 200 * round - 10)});
     EXPECT_FALSE(story.value(kIsolatedA));
   }
 }
@@ -75,8 +75,8 @@ TEST(Isolation, ReplicasThatOnlyTheDaemonHasLostDoNotCount) {
 TEST(Isolation, StoppedReplicasCannotBePromoted) {
   Story story(redis());
   story.round({replicated(0, 100)});
-  auto look = primary_at(5'000, 200);
-  story.round({refusing(refusing(look, "b:1"), "c:1")});
+  auto poll = primary_at(5'000, 200);
+  story.round({refusing(refusing(poll, "b:1"), "c:1")});
   EXPECT_FALSE(story.value(kIsolatedA));
   EXPECT_EQ(story.split_brain("unfenced"), 0);
 }
@@ -98,12 +98,12 @@ TEST(Isolation, APartitionOlderThanTheDaemonIsFound) {
   story.round({primary_at(0, 100).silent("b:1").silent("c:1")});
   EXPECT_EQ(story.value(kIsolatedA), 1);
   Story firewalled(redis());
-  auto look = primary_at(0, 100);
-  firewalled.round({acknowledged(acknowledged(look, "x", 100), "y", 100).silent("b:1").silent("c:1")});
+  auto poll = primary_at(0, 100);
+  firewalled.round({acknowledged(acknowledged(poll, "x", 100), "y", 100).silent("b:1").silent("c:1")});
   EXPECT_FALSE(firewalled.value(kIsolatedA));
 }
 
-TEST(Isolation, WithoutAListOfReplicasOnlyTheLeadersOwnHostCanTell) {
+TEST(Isolation, WithoutAListOfReplicasItIsDetectedOnlyOnTheLeadersHost) {
   for (const std::string_view own_host : {"", "b", "a"}) {
     auto traits = redis();
     traits.own_host = own_host;
@@ -138,21 +138,21 @@ TEST(Isolation, LostSentinelsAloneAreALostQuorum) {
 
 TEST(Isolation, SentinelsThatNameAnUnreachablePrimaryOutvoteTheOldOne) {
   Story story(redis());
-  auto look = primary_at(0, 100).silent("b:1");
-  story.round({with_sentinels(look, {"b:2", "c:2"}, 2, "b:1")});
+  auto poll = primary_at(0, 100).silent("b:1");
+  story.round({with_sentinels(poll, {"b:2", "c:2"}, 2, "b:1")});
   EXPECT_EQ(story.value(kIsolatedA), 1);
 }
 
 TEST(Isolation, AClusterViewDecidesIfThereIsOne) {
   const auto isolated = [](unsigned alive, std::optional<bool> accepts_writes) {
     Story story(redis());
-    auto look = primary_at(0, 100, false).silent("b:1").silent("c:1");
-    look.facts().views.push_back({.member = "a:1",
+    auto poll = primary_at(0, 100, false).silent("b:1").silent("c:1");
+    poll.facts().views.push_back({.member = "a:1",
                                   .asked = asked(0, 2),
                                   .alive = alive,
                                   .nodes = 3,
                                   .accepts_writes = accepts_writes});
-    story.round({look});
+    story.round({poll});
     return story.value(kIsolatedA).has_value();
   };
   EXPECT_TRUE(isolated(1, std::nullopt));
@@ -166,9 +166,9 @@ TEST(Isolation, ALeaderThatCannotWriteAloneIsNotReported) {
   EXPECT_FALSE(raft.value(kIsolatedA));
   EXPECT_FALSE(raft.value("leader_unfenced{member=a:1}"));
   Story story(redis());
-  auto look = primary_at(0, 100).silent("b:1").silent("c:1");
-  look.facts().claims.back().fences_itself = true;
-  story.round({look});
+  auto poll = primary_at(0, 100).silent("b:1").silent("c:1");
+  poll.facts().claims.back().fences_itself = true;
+  story.round({poll});
   EXPECT_FALSE(story.value(kIsolatedA));
 }
 
@@ -181,7 +181,7 @@ TEST(Isolation, AProvenSplitBrainTakesItsPlace) {
   EXPECT_FALSE(story.value(kIsolatedA));
 }
 
-TEST(Isolation, ASplitBrainIsNotRuledOutWhileAMemberThatMayLeadIsSilent) {
+TEST(Isolation, ASplitBrainIsNotRuledOutWhileAPossibleLeaderIsUnreachable) {
   for (const auto& traits : {redis(), etcd()}) {
     Story story(traits);
     story.round({led_by(0)});
@@ -195,7 +195,7 @@ TEST(Isolation, ASplitBrainIsNotRuledOutWhileAMemberThatMayLeadIsSilent) {
   }
 }
 
-TEST(Isolation, ASilentBrokerIsNoControllerOnceAllVotersAreKnown) {
+TEST(Isolation, AnUnreachableBrokerIsNoControllerOnceAllVotersAreKnown) {
   Story story(etcd());
   story.round({led_by(0).silent("broker")});
   EXPECT_EQ(story.split_brain("fenced"), 0);
@@ -203,9 +203,9 @@ TEST(Isolation, ASilentBrokerIsNoControllerOnceAllVotersAreKnown) {
 
 TEST(Isolation, ClustersWithoutALeaderAreUncheckedToo) {
   Story story(redis());
-  Look look(0, 2);
-  look.silent("b").facts().views.push_back({.member = "a", .asked = asked(0, 2), .accepts_writes = true});
-  story.round({look});
+  Look poll(0, 2);
+  poll.silent("b").facts().views.push_back({.member = "a", .asked = asked(0, 2), .accepts_writes = true});
+  story.round({poll});
   EXPECT_EQ(story.split_brain("unfenced"), -1);
   EXPECT_EQ(story.value("split_brain_unchecked{member=b}"), 1);
 }

@@ -40,10 +40,10 @@ Grant expiring(const std::string& holder, Nanoseconds left) {
 class LockTest : public testing::Test {
  protected:
   void see(double second, Grant grant, double round_trip_ms = 0) {
-    Look look(second * 1000, second * 1000 + round_trip_ms);
-    grant.asked = asked(second * 1000, look.end());
-    look.facts().grants.push_back(std::move(grant));
-    story_.round({look});
+    Look poll(second * 1000, second * 1000 + round_trip_ms);
+    grant.asked = asked(second * 1000, poll.end());
+    poll.facts().grants.push_back(std::move(grant));
+    story_.round({poll});
   }
   std::optional<double> of(const std::string& family) const { return story_.value(family + "{scope=l}"); }
   Causes causes() const {
@@ -76,11 +76,11 @@ TEST_F(LockTest, TheAbsenceOfALeaseCountsFromItsExpiry) {
   EXPECT_EQ(causes(), (Causes{0, 1, 0}));
 }
 
-TEST_F(LockTest, AHolderThatWasToldToLetItRunOutHasNotFailed) {
-  auto told = lease("a", 3, 100);
-  told.handing_over = true;
-  see(0, told);
-  see(14, told);
+TEST_F(LockTest, AHolderThatHandsOverHasNotFailed) {
+  auto yielding = lease("a", 3, 100);
+  yielding.handing_over = true;
+  see(0, yielding);
+  see(14, yielding);
   see(19, lease("c", 4, 118));
   EXPECT_EQ(causes(), (Causes{1, 0, 0}));
 }
@@ -136,7 +136,7 @@ TEST_F(LockTest, TheAbsenceOfAnOldLeaseContinuesAfterARestart) {
   EXPECT_NEAR(of("leader_absent_seconds").value_or(0), 7005, 0.01);
 }
 
-TEST_F(LockTest, ALeaseThatExpiredBeforeWeStartedIsAbsentFromTheFirstLook) {
+TEST_F(LockTest, ALeaseThatExpiredBeforeTheStartIsAbsentFromTheFirstPoll) {
   auto old = lease("a", 3, 100);
   old.age = 10min;
   see(0, old);
@@ -152,7 +152,7 @@ TEST_F(LockTest, ATokenThatRisesWithEachRenewalCountsNothing) {
   EXPECT_EQ(causes(), (Causes{1, 0, 0}));
 }
 
-TEST_F(LockTest, CountsChangesBetweenLooksAndNoResetOfTheToken) {
+TEST_F(LockTest, CountsChangesBetweenPollsButNotATokenReset) {
   see(0, session("a", 1));
   see(60, session("a", 48));
   see(61, session("a", 0));
@@ -163,7 +163,7 @@ TEST_F(LockTest, CountsChangesBetweenLooksAndNoResetOfTheToken) {
   EXPECT_EQ(story_.value("leader_elections_recent{scope=l,window=1m}"), 49);
 }
 
-TEST_F(LockTest, NobodyKnowsWhyAHolderWentThatNoLookMet) {
+TEST_F(LockTest, TheDepartureOfAnUnobservedHolderHasNoKnownCause) {
   see(0, session("a", 1));
   see(5, session("", 2));
   see(10, session("a", 3));
@@ -197,7 +197,7 @@ TEST_F(LockTest, OneThatCannotBeReadIsUnknown) {
   EXPECT_FALSE(of("leader_absent_seconds"));
 }
 
-TEST_F(LockTest, TellsSettingsThatMakeTwoLeadersLikely) {
+TEST_F(LockTest, ReportsSettingsThatMakeTwoLeadersLikely) {
   auto risky = session("a", 1);
   risky.ttl = 1s;
   risky.delay = 0s;
@@ -212,9 +212,9 @@ TEST_F(LockTest, TellsSettingsThatMakeTwoLeadersLikely) {
 /// Of the members a and b, those that lead without the lock, which was read a second before.
 std::string without_lock(Story& story, double second, std::string_view leaders, const std::string& holder) {
   const double sent = second * 1000;
-  Look look(sent, sent + 2);
+  Look poll(sent, sent + 2);
   for (const std::string member : {"a", "b"}) {
-    look.facts().lock_claims.push_back({.member = member,
+    poll.facts().lock_claims.push_back({.member = member,
                                         .scope = "l",
                                         .asked = asked(sent, sent + 2),
                                         .leads = leaders.contains(member),
@@ -223,7 +223,7 @@ std::string without_lock(Story& story, double second, std::string_view leaders, 
                                         .holder = holder,
                                         .ttl = 10s});
   }
-  story.round({look});
+  story.round({poll});
   std::string out;
   for (const std::string member : {"a", "b"}) {
     if (story.value("leader_without_lock{member=" + member + ",scope=l}") == 1) out += member;

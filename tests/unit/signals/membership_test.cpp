@@ -65,6 +65,24 @@ TEST_F(ClusterViewsTest, ANodeThatRespondsIsCutOffAndOneThatDoesNotIsDown) {
   EXPECT_EQ(tolerated(), std::nullopt);
 }
 
+TEST_F(ClusterViewsTest, StartingTheResourceOfADeadUnfencedNodeIsATakeover) {
+  const auto takeover = [this](PeerState other, const std::string& node) {
+    sees("a", {{"b", other}}).unfenced_resources = {{node == "a", "vip", node}};
+    rounds(1);
+    return seen_("pacemaker_unfenced_takeover", "scope", "vip");
+  };
+  EXPECT_EQ(takeover(PeerState::alive, "b"), 0);
+  EXPECT_EQ(takeover(PeerState::dead, ""), 0);
+  EXPECT_EQ(takeover(PeerState::dead, "a"), 1);
+  loses("a");
+  rounds(1);
+  others_.unanswered.clear();
+  EXPECT_EQ(takeover(PeerState::dead, "a"), 1) << "an unreachable member keeps its history";
+  views_.clear();
+  rounds(1);
+  EXPECT_EQ(takeover(PeerState::dead, "a"), 0) << "a departed member does not";
+}
+
 TEST_F(ClusterViewsTest, AnotherMembersReportCountsWhenItIsRepeated) {
   sees("a", {{"c", PeerState::dead}});
   sees("b", {{"c", PeerState::alive}});

@@ -47,7 +47,7 @@ class DnsServers : public ::testing::Test {
     out.longest_ttl = 5min;
     return out;
   }
-  void look(std::vector<NameAnswer> answers) {
+  void probe_round(std::vector<NameAnswer> answers) {
     answers_ = std::move(answers);
     pass();
   }
@@ -71,28 +71,28 @@ class DnsServers : public ::testing::Test {
 };
 
 TEST_F(DnsServers, AnOldAnswerCountsOnlyAsLongAsItIsProved) {
-  look({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"}, 3s)});
+  probe_round({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"}, 3s)});
   pass();
   EXPECT_EQ(behind(), 3);
-  look({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"}, 0s)});
+  probe_round({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"}, 0s)});
   EXPECT_EQ(behind(), 60);
-  look({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.2"})});
+  probe_round({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.2"})});
   EXPECT_EQ(behind(), 0);
   EXPECT_EQ(seen_("dns_stale_answers_total"), 1);
 }
 
 TEST_F(DnsServers, ALostQueryDoesNotRestartTheStaleTime) {
-  look({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
-  look({gives("zone", {"10.0.0.2"})});
-  look({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
+  probe_round({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
+  probe_round({gives("zone", {"10.0.0.2"})});
+  probe_round({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
   EXPECT_EQ(behind(), 60);
 }
 
 TEST_F(DnsServers, PartsOfOneSetAreRight) {
-  look({gives("zone", {"10.0.0.1", "10.0.0.2"}), gives("r", {"10.0.0.2", "10.0.0.3"})});
+  probe_round({gives("zone", {"10.0.0.1", "10.0.0.2"}), gives("r", {"10.0.0.2", "10.0.0.3"})});
   EXPECT_EQ(behind(), 0);
   for (const auto* address : {"10.0.0.3", "10.0.0.1", "10.0.0.2"})
-    look({gives("zone", {address}), gives("r", {"10.0.0.3"})});
+    probe_round({gives("zone", {address}), gives("r", {"10.0.0.3"})});
   EXPECT_EQ(behind(), 0);
 }
 
@@ -110,25 +110,25 @@ TEST(DnsViews, AnotherViewIsAHint) {
 }
 
 TEST_F(DnsServers, OnePodIsHeldAgainstTheOthers) {
-  look({gives("p", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
+  probe_round({gives("p", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
   EXPECT_FALSE(behind());
-  look({gives("p", {"10.0.0.2"}), gives("q", {"10.0.0.2"}), gives("r", {})});
+  probe_round({gives("p", {"10.0.0.2"}), gives("q", {"10.0.0.2"}), gives("r", {})});
   EXPECT_GT(behind(), 0);
 }
 
 TEST_F(DnsServers, AllMayAgreeOnTheOldLeader) {
   const NameRecord old_ipv6{NameRecordType::ipv6, "fd00::1"};
   follow("n1", {"10.0.0.1"});
-  look({gives("zone", {"10.0.0.1"}), gives("r", {"10.0.0.1"})});
+  probe_round({gives("zone", {"10.0.0.1"}), gives("r", {"10.0.0.1"})});
   EXPECT_FALSE(seen_("dns_failover_age_seconds", "name", "db"));
   follow("n2", {"10.0.0.2"}, {{NameRecordType::ipv4, "10.0.0.1", true}, old_ipv6});
   pass();
   EXPECT_FALSE(behind()) << "the server was not queried since";
-  look({gives("zone", {"10.0.0.1"}), gives("r", {"10.0.0.1"})});
+  probe_round({gives("zone", {"10.0.0.1"}), gives("r", {"10.0.0.1"})});
   EXPECT_EQ(behind(), 30);
   auto half = gives("r", {"10.0.0.2"});
   half.records.push_back(old_ipv6);
-  look({half});
+  probe_round({half});
   EXPECT_EQ(behind(), 60);
   EXPECT_NEAR(seen_("dns_failover_age_seconds", "name", "db").value_or(0), 60, 1);
   follow("", {});
@@ -137,36 +137,36 @@ TEST_F(DnsServers, AllMayAgreeOnTheOldLeader) {
 }
 
 TEST_F(DnsServers, ANameIsMissingIfNoResolverHasAnAddress) {
-  look({gives("p", {}), gives("r", {})});
+  probe_round({gives("p", {}), gives("r", {})});
   EXPECT_EQ(seen_("dns_name_missing"), 1);
   EXPECT_FALSE(seen_("dns_ttl_seconds"));
-  look({by_alias("zone", {}), by_alias("r", {})});
+  probe_round({by_alias("zone", {}), by_alias("r", {})});
   EXPECT_EQ(seen_("dns_name_missing"), 1) << "the target of the CNAME is gone";
-  look({by_alias("zone", {})});
+  probe_round({by_alias("zone", {})});
   EXPECT_FALSE(seen_("dns_name_missing"));
-  look({gives("p", {"10.0.0.2"}), gives("r", {})});
+  probe_round({gives("p", {"10.0.0.2"}), gives("r", {})});
   EXPECT_EQ(seen_("dns_name_missing"), 0);
   EXPECT_GT(behind(), 0);
 }
 
 TEST_F(DnsServers, ANameIsMissingIfAllResolversFail) {
   name_.resolvers = 2;
-  look({gives("zone", {"10.0.0.2"})});
+  probe_round({gives("zone", {"10.0.0.2"})});
   EXPECT_EQ(seen_("dns_name_missing"), 1);
-  look({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.2"})});
+  probe_round({gives("zone", {"10.0.0.2"}), gives("r", {"10.0.0.2"})});
   EXPECT_EQ(seen_("dns_name_missing"), 0);
   auto other = gives("r", {"10.0.0.3"});
   other.name = "cache";
-  look({other});
+  probe_round({other});
   EXPECT_EQ(seen_("dns_name_missing"), 1) << "SERVFAIL for this name only";
-  look({});
+  probe_round({});
   EXPECT_FALSE(seen_("dns_name_missing")) << "the whole target is down";
 }
 
 TEST_F(DnsServers, TheSerialShowsWhichAuthoritativeServerIsStale) {
   for (int poll = 0; poll < 3; ++poll)
-    look({zone("zone1", {"10.0.0.2"}, 3), zone("zone2", {"10.0.0.1"}, 0xfffffffe), gives("p", {"10.0.0.2"}),
-          gives("r", {"10.0.0.1"})});
+    probe_round({zone("zone1", {"10.0.0.2"}, 3), zone("zone2", {"10.0.0.1"}, 0xfffffffe),
+                 gives("p", {"10.0.0.2"}), gives("r", {"10.0.0.1"})});
   EXPECT_EQ(behind("zone1"), 0);
   EXPECT_EQ(behind("p"), 0);
   EXPECT_EQ(behind("zone2"), 60);
@@ -175,20 +175,20 @@ TEST_F(DnsServers, TheSerialShowsWhichAuthoritativeServerIsStale) {
 }
 
 TEST_F(DnsServers, EqualSerialsBlameNeitherServer) {
-  look({zone("zone1", {"10.0.0.2"}, 1), zone("zone2", {"10.0.0.1"}, 1)});
+  probe_round({zone("zone1", {"10.0.0.2"}, 1), zone("zone2", {"10.0.0.1"}, 1)});
   EXPECT_EQ(seen_("dns_authoritative_conflict"), 1);
   EXPECT_EQ(behind("zone1"), 0);
   EXPECT_EQ(behind("zone2"), 0);
-  look({zone("zone1", {"10.0.0.2"}, 2), zone("zone2", {"10.0.0.2"}, 1)});
+  probe_round({zone("zone1", {"10.0.0.2"}, 2), zone("zone2", {"10.0.0.2"}, 1)});
   EXPECT_EQ(seen_("dns_authoritative_conflict"), 0);
   EXPECT_EQ(behind("zone2"), 0) << "another record of the zone has changed";
 }
 
 TEST_F(DnsServers, TheTtlIsThatOfTheRecordThatAFailoverChanges) {
-  look({by_alias("zone", {}), by_alias("r", {"10.0.0.1"})});
+  probe_round({by_alias("zone", {}), by_alias("r", {"10.0.0.1"})});
   EXPECT_EQ(seen_("dns_ttl_seconds"), 5);
   name_.alias_moves = true;
-  look({by_alias("zone", {}), by_alias("r", {"10.0.0.1"})});
+  probe_round({by_alias("zone", {}), by_alias("r", {"10.0.0.1"})});
   EXPECT_EQ(seen_("dns_ttl_seconds"), 300);
 }
 

@@ -12,27 +12,27 @@ constexpr auto kNothing = std::nullopt;
 TEST(Quorum, CountsHowManyVotersMayFail) {
   struct Case {
     std::string_view name;
-    Look look;
+    Look poll;
     double members, tolerated, two;
   };
-  const auto look = [] { return Look(0, 2); };
+  const auto poll = [] { return Look(0, 2); };
   const Case cases[] = {
-      {"one of three is down", look().leads("a", 1).follows("b", "a", 1).silent("c").counts_voters("a", 3), 3,
+      {"one of three is down", poll().leads("a", 1).follows("b", "a", 1).silent("c").counts_voters("a", 3), 3,
        0, 0},
-      {"two of three are down", look().leads("a", 1).silent("b").silent("c").counts_voters("a", 3), 3, -1, 0},
+      {"two of three are down", poll().leads("a", 1).silent("b").silent("c").counts_voters("a", 3), 3, -1, 0},
       {"one of three follows nobody",
-       look().leads("a", 1).follows("b", "a", 1).has_no_leader("c", 4).counts_voters("a", 3), 3, 0, 0},
+       poll().leads("a", 1).follows("b", "a", 1).has_no_leader("c", 4).counts_voters("a", 3), 3, 0, 0},
       {"an election: all three can vote",
-       look().has_no_leader("a", 1).has_no_leader("b", 1).has_no_leader("c", 1).counts_voters("a", 3), 3, 1,
+       poll().has_no_leader("a", 1).has_no_leader("b", 1).has_no_leader("c", 1).counts_voters("a", 3), 3, 1,
        0},
-      {"two voters tolerate nothing", look().leads("a", 1).follows("b", "a", 1).counts_voters("a", 2), 2, 0,
+      {"two voters tolerate nothing", poll().leads("a", 1).follows("b", "a", 1).counts_voters("a", 2), 2, 0,
        1},
-      {"one voter", look().leads("a", 1).counts_voters("a", 1), 1, 0, 0},
+      {"one voter", poll().leads("a", 1).counts_voters("a", 1), 1, 0, 0},
       {"the leader's view counts, not the others'",
-       look().leads("a", 1).follows("b", "a", 1).silent("c").counts_voters("a", 3).counts_voters("b", 5), 3,
+       poll().leads("a", 1).follows("b", "a", 1).silent("c").counts_voters("a", 3).counts_voters("b", 5), 3,
        0, 0},
       {"without a leader most members' view counts",
-       look()
+       poll()
            .has_no_leader("a", 1)
            .has_no_leader("b", 1)
            .has_no_leader("c", 1)
@@ -41,7 +41,7 @@ TEST(Quorum, CountsHowManyVotersMayFail) {
            .counts_voters("c", 3),
        3, 1, 0},
       {"witnesses count when they answer",
-       look()
+       poll()
            .leads("r", {}, "x")
            .without_vote()
            .witnesses("s1", "r", 0)
@@ -49,7 +49,7 @@ TEST(Quorum, CountsHowManyVotersMayFail) {
            .witnesses("s3", "q", 0),
        3, 1, 0},
       {"five voters",
-       look()
+       poll()
            .leads("a", 1)
            .follows("b", "a", 1)
            .follows("c", "a", 1)
@@ -60,7 +60,7 @@ TEST(Quorum, CountsHowManyVotersMayFail) {
   };
   for (const auto& one : cases) {
     Story story(etcd());
-    story.round({one.look});
+    story.round({one.poll});
     EXPECT_EQ(story.value("quorum_members"), one.members) << one.name;
     EXPECT_EQ(story.value("quorum_failures_tolerated"), one.tolerated) << one.name;
     EXPECT_EQ(story.value("quorum_two_members"), one.two) << one.name;
@@ -73,7 +73,7 @@ TEST(Quorum, DoesNotTakeAMemberThatMayNotNameItsLeaderForADeadOne) {
   EXPECT_EQ(story.value("leaders"), 1);
   EXPECT_EQ(story.value("quorum_members"), 3);
   EXPECT_EQ(story.value("quorum_failures_tolerated"), kNothing);
-  // They may well follow somebody.
+  // They may be following a leader.
   story.round({Look(1000, 1002).silent("a").keeps_its_leader_to_itself("b").keeps_its_leader_to_itself("c")});
   EXPECT_EQ(story.value("leaders"), kNothing);
   story.round({Look(2000, 2002)
@@ -83,7 +83,7 @@ TEST(Quorum, DoesNotTakeAMemberThatMayNotNameItsLeaderForADeadOne) {
   EXPECT_EQ(story.value("leaders"), kNothing);
 }
 
-TEST(Quorum, IsNoneWhereNobodyVotes) {
+TEST(Quorum, IsAbsentWithoutVoters) {
   Story story(redis());
   story.round({Look(0, 1).leads("r1", {}, "x").without_vote().follows("r2", "r1").without_vote()});
   EXPECT_EQ(story.value("quorum_members"), kNothing);
@@ -101,7 +101,7 @@ Look three_of_five(double t, std::optional<unsigned> heard) {
       .counts_voters("a", 5, heard);
 }
 
-TEST(Quorum, VotersThatNobodyAsksAreCountedAsTheirLeaderHearsThem) {
+TEST(Quorum, UnprobedVotersAreCountedByTheLeadersContacts) {
   Story story(etcd());
   story.round({three_of_five(0, 5)});
   EXPECT_EQ(story.value("quorum_members"), 5);
@@ -114,14 +114,14 @@ TEST(Quorum, VotersThatNobodyAsksAreCountedAsTheirLeaderHearsThem) {
 
 TEST(Quorum, IsLostForCertainWhereEvenTheUnknownVotersAreTooFew) {
   Story story(etcd());
-  Look look(0, 2);
-  look.has_no_leader("a", 7).counts_voters("a", 5).silent("b").silent("c").silent("d");
-  story.round({look});
+  Look poll(0, 2);
+  poll.has_no_leader("a", 7).counts_voters("a", 5).silent("b").silent("c").silent("d");
+  story.round({poll});
   EXPECT_EQ(story.value("quorum_failures_tolerated"), -1);
 }
 
 // Two of the first three members were replaced by others, and the configuration was not.
-TEST(Quorum, IsNotKnownToWhoAsksAFollowerOfAStrangerAlone) {
+TEST(Quorum, IsUnknownFromOneFollowerOfAnUnconfiguredLeader) {
   Story story(etcd());
   story.round({Look(0, 2).follows("a", "id:7", 7).hearing().counts_voters("a", 3).silent("b").silent("c")});
   EXPECT_EQ(story.value("quorum_failures_tolerated"), kNothing);
@@ -132,36 +132,36 @@ TEST(Quorum, IsNotKnownToWhoAsksAFollowerOfAStrangerAlone) {
 
 TEST(Quorum, AVoterThatOnlyTheMonitorCannotReachLives) {
   Story story(etcd());
-  const auto look = [](double t, unsigned heard) {
+  const auto poll = [](double t, unsigned heard) {
     return Look(t, t + 2).leads("a", 7).follows("b", "a", 7).silent("c").counts_voters("a", 3, heard);
   };
   story.round({led_by(0)});
-  story.round({look(1000, 3)});
+  story.round({poll(1000, 3)});
   EXPECT_EQ(story.value("quorum_failures_tolerated"), 0) << "it may have died since the leader last heard it";
-  story.round({look(5000, 3)});
+  story.round({poll(5000, 3)});
   EXPECT_EQ(story.value("quorum_failures_tolerated"), 1);
-  story.round({look(6000, 2)});
+  story.round({poll(6000, 2)});
   EXPECT_EQ(story.value("quorum_failures_tolerated"), 0);
 }
 
-TEST(Quorum, ALeaderThatNobodyAsksOrReachesIsHeardByThoseThatFollowIt) {
+TEST(Quorum, AnUnprobedOrUnreachableLeaderIsConfirmedByItsFollowers) {
   Story story(etcd());
-  const auto look = [](double t, std::string_view leader, unsigned voters, unsigned heard) {
+  const auto poll = [](double t, std::string_view leader, unsigned voters, unsigned heard) {
     Look out(t, t + 2);
     for (const std::string_view member : {"b", "c"})
       out.follows(member, leader, 7).hearing().counts_voters(member, voters, heard);
     return out;
   };
-  story.round({look(0, "id:7", 5, 5)});
+  story.round({poll(0, "id:7", 5, 5)});
   EXPECT_EQ(story.value("quorum_failures_tolerated"), 2);
-  story.round({look(1000, "id:7", 5, 3)});
+  story.round({poll(1000, "id:7", 5, 3)});
   EXPECT_EQ(story.value("quorum_failures_tolerated"), 0);
 
   Story cut_off(etcd());
   cut_off.round({led_by(0)});
-  cut_off.round({look(9000, "a", 3, 3).silent("a")});
+  cut_off.round({poll(9000, "a", 3, 3).silent("a")});
   EXPECT_EQ(cut_off.value("quorum_failures_tolerated"), 1) << "only the monitor does not reach it";
-  cut_off.round({look(10'000, "a", 3, 2).silent("a")});
+  cut_off.round({poll(10'000, "a", 3, 2).silent("a")});
   EXPECT_EQ(cut_off.value("quorum_failures_tolerated"), 0);
 }
 
@@ -171,7 +171,7 @@ TEST(Quorum, AVoterThatAnswersTheMonitorAloneIsNoneToCountOn) {
   EXPECT_EQ(story.value("quorum_failures_tolerated"), 0);
 }
 
-TEST(Quorum, IsNotLostWhileAVoterHearsFromALeaderThatOnlyWeCannotReach) {
+TEST(Quorum, IsNotLostWhileOnlyTheDaemonCannotReachTheLeader) {
   Story story(etcd());
   story.round({Look(0, 2).leads("a", 7).follows("b", "a", 7).follows("c", "a", 7)});
   story.round({Look(9000, 9002).silent("a").silent("c").follows("b", "a", 7).hearing()});
@@ -180,29 +180,29 @@ TEST(Quorum, IsNotLostWhileAVoterHearsFromALeaderThatOnlyWeCannotReach) {
   EXPECT_EQ(story.value("quorum_failures_tolerated"), -1);
 }
 
-/// What three Sentinels say: how many of themselves each hears from; nothing: it watches no primary; -1: it
-/// is silent.
+/// The number of Sentinels that each of three is in contact with. Unset: it monitors no primary. -1: it is
+/// unreachable.
 Look sentinels(double t, std::initializer_list<std::optional<int>> heard) {
-  Look look(t, t + 2);
-  look.leads("r1", {}, "x").without_vote();
+  Look poll(t, t + 2);
+  poll.leads("r1", {}, "x").without_vote();
   int number = 0;
   for (const auto& from : heard) {
     const auto name = "s" + std::to_string(++number);
     if (!from) {
-      look.abstains(name);
+      poll.abstains(name);
     } else if (*from < 0) {
-      look.silent(name);
+      poll.silent(name);
     } else {
-      look.witnesses(name, "r1", 0).counts_voters(name, 3, static_cast<unsigned>(*from));
+      poll.witnesses(name, "r1", 0).counts_voters(name, 3, static_cast<unsigned>(*from));
     }
   }
-  return look;
+  return poll;
 }
 
-TEST(Quorum, OfWitnessesIsTheLargestGroupThatHearEachOther) {
+TEST(Quorum, OfWitnessesIsTheLargestConnectedGroup) {
   struct Case {
     std::string_view name;
-    Look look;
+    Look poll;
     double tolerated;
   };
   constexpr std::nullopt_t kWatchesNothing = std::nullopt;
@@ -221,7 +221,7 @@ TEST(Quorum, OfWitnessesIsTheLargestGroupThatHearEachOther) {
     Story story(redis());
     story.round({sentinels(0, {3, 3, 3})});
     story.round({sentinels(59'000, {3, 3, 3})});
-    story.round({one.look});
+    story.round({one.poll});
     EXPECT_EQ(story.value("quorum_failures_tolerated"), one.tolerated) << one.name;
     EXPECT_EQ(story.value("quorum_members"), 3) << one.name;
   }
@@ -229,12 +229,12 @@ TEST(Quorum, OfWitnessesIsTheLargestGroupThatHearEachOther) {
 
 TEST(Quorum, ThatIsSetAboveTheMajorityToleratesLess) {
   Story story(redis());
-  auto look = Look(0, 2).leads("primary").without_vote();
+  auto poll = Look(0, 2).leads("primary").without_vote();
   for (const auto* sentinel : {"s1", "s2", "s3"}) {
-    look.witnesses(sentinel, "primary", 1).counts_voters(sentinel, 3, 3).facts().memberships.back().quorum =
+    poll.witnesses(sentinel, "primary", 1).counts_voters(sentinel, 3, 3).facts().memberships.back().quorum =
         3;
   }
-  story.round({look});
+  story.round({poll});
   EXPECT_EQ(story.value("quorum_failures_tolerated"), 0);
   EXPECT_EQ(story.value("quorum_needed_members"), 3);
 }

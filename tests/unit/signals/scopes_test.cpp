@@ -12,7 +12,7 @@ Traits shards() {
   return traits;
 }
 
-/// The shard "high" is well; the test tells of "low".
+/// The shard "high" is healthy; the test adds the shard "low".
 Look beside_high(double sent) {
   return Look(sent, sent + 2).leads("c", 2).in_scope("high").follows("d", "c").in_scope("high");
 }
@@ -41,7 +41,7 @@ TEST(Scopes, ASharedEpochThatRisesUnderOneLeaderIsNoElection) {
   EXPECT_EQ(story.value("leader_elections_recent{scope=low,window=1m}"), 0);
 }
 
-TEST(Scopes, TwoLeadersOfOneAreAskedAgainAndProven) {
+TEST(Scopes, TwoLeadersOfOneScopeAreConfirmed) {
   Story story(shards());
   story.round({beside_high(0).leads("a", 1).in_scope("low").leads("b", 7).in_scope("low"),
                Look(3, 4).leads("a", 1).in_scope("low"), Look(5, 6).leads("b", 7).in_scope("low")});
@@ -50,7 +50,7 @@ TEST(Scopes, TwoLeadersOfOneAreAskedAgainAndProven) {
   EXPECT_EQ(story.value("leaders{scope=high}"), 1);
 }
 
-TEST(Scopes, OneThatIsGoneHasNoSeriesAndOneThatIsSilentIsUnknown) {
+TEST(Scopes, ADeletedScopeHasNoSeriesAndAnUnreachableOneIsUnknown) {
   Story story(shards());
   story.round({beside_high(0).leads("a", 1).in_scope("low")});
   story.round({beside_high(5000).silent("a")});
@@ -83,11 +83,11 @@ TEST(Scopes, AQueueThatCannotBeListedHasNotLostItsQuorum) {
   }
 }
 
-TEST(Scopes, TwoHundredAreExportedAndThoseInTroubleFirst) {
+TEST(Scopes, TwoHundredAreExportedUnhealthyOnesFirst) {
   Story story(shards());
-  Look look = led_by(0);
-  for (int i = 1000; i < 1999; ++i) look.leads("a", 1).in_scope(std::to_string(i));
-  story.round({look.has_no_leader("a").in_scope("last")});
+  Look poll = led_by(0);
+  for (int i = 1000; i < 1999; ++i) poll.leads("a", 1).in_scope(std::to_string(i));
+  story.round({poll.has_no_leader("a").in_scope("last")});
   EXPECT_EQ(story.value("scopes"), 1000);
   EXPECT_EQ(story.value("scopes_left_out"), 800);
   EXPECT_EQ(story.value("leaders{scope=last}"), 0);
@@ -98,16 +98,16 @@ TEST(Scopes, TwoHundredAreExportedAndThoseInTroubleFirst) {
 
 TEST(Scopes, OneThatToleratesNoFailureIsExportedBeforeHealthyOnes) {
   Story story(shards());
-  Look look = led_by(0);
-  for (int i = 1000; i < 1300; ++i) look.leads("a", 1).in_scope(std::to_string(i));
-  look.leads("a", 1).in_scope("last").follows("b", "a", 1).in_scope("last");
-  look.facts().memberships.push_back(
+  Look poll = led_by(0);
+  for (int i = 1000; i < 1300; ++i) poll.leads("a", 1).in_scope(std::to_string(i));
+  poll.leads("a", 1).in_scope("last").follows("b", "a", 1).in_scope("last");
+  poll.facts().memberships.push_back(
       {.member = "a", .asked = asked(0, 2), .lineage = {}, .voters = 3, .heard_from = 2, .scope = "last"});
-  story.round({look});
+  story.round({poll});
   EXPECT_EQ(story.value("quorum_failures_tolerated{scope=last}"), 0);
 }
 
-TEST(Absence, HasTheLimitOfItsSystemAndOfHowOftenWeLook) {
+TEST(Absence, HasALimitThatDependsOnTheSystemAndTheInterval) {
   auto traits = etcd();
   traits.failover_time = std::chrono::seconds(4);
   Story story(traits);
@@ -120,12 +120,12 @@ TEST(Absence, HasTheLimitOfItsSystemAndOfHowOftenWeLook) {
   EXPECT_GT(story.value("leader_absent_seconds"), story.value("leader_absent_limit_seconds"));
 }
 
-TEST(Progress, StandsStillFromWhenALeaderFirstToldIt) {
+TEST(Progress, IsStalledSinceTheLeaderFirstReportedIt) {
   Story story(redis());
   const auto stalled_after = [&story](double sent, const char* progress) {
-    auto look = Look(sent, sent).leads("a", 1);
-    look.facts().claims.back().progress = progress;
-    story.round({look});
+    auto poll = Look(sent, sent).leads("a", 1);
+    poll.facts().claims.back().progress = progress;
+    story.round({poll});
     return story.value("leader_stalled_seconds{member=a}");
   };
   EXPECT_EQ(stalled_after(0, "52"), 0);
@@ -133,12 +133,12 @@ TEST(Progress, StandsStillFromWhenALeaderFirstToldIt) {
   EXPECT_EQ(stalled_after(405'000, "53"), 0);
 }
 
-TEST(Scopes, OneWithoutALeaderIsJudgedBeyondTheLimit) {
+TEST(Scopes, OneWithoutALeaderIsEvaluatedBeyondTheLimit) {
   Story story(shards());
   for (const double sent : {0, 5000, 10'000}) {
-    Look look = led_by(sent);
-    for (int i = 1000; i < 6000; ++i) look.leads("a", 1).in_scope(std::to_string(i));
-    story.round({look.has_no_leader("a").in_scope("last")});
+    Look poll = led_by(sent);
+    for (int i = 1000; i < 6000; ++i) poll.leads("a", 1).in_scope(std::to_string(i));
+    story.round({poll.has_no_leader("a").in_scope("last")});
     EXPECT_EQ(story.value("leaders{scope=last}"), 0);
   }
   EXPECT_GE(story.value("leader_absent_seconds{scope=last}"), 10);

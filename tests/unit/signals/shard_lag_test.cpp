@@ -7,11 +7,11 @@ namespace {
 
 /// Member b holds replica shards, and has the whole log of the cluster's leader.
 Look with_shards(double now, double polled, std::vector<ShardReplica> behind) {
-  auto look = led_by(now);
-  look.stands("a", Role::leader, "log", 5).in_entries();
-  look.stands("b", Role::replica, "log", 5, Link::up).in_entries();
-  look.facts().shard_replicas.push_back({"b", asked(polled, polled), std::move(behind)});
-  return look;
+  auto responses = led_by(now);
+  responses.stands("a", Role::leader, "log", 5).in_entries();
+  responses.stands("b", Role::replica, "log", 5, Link::up).in_entries();
+  responses.facts().shard_replicas.push_back({"b", asked(polled, polled), std::move(behind)});
+  return responses;
 }
 
 TEST(ShardLag, TheWorstReplicaIsTheLagOfItsMember) {

@@ -17,7 +17,7 @@ class Steady : public testing::Test {
     group.assigned["t"] = {0};
     group.commit("t", 0, 0);
   }
-  /// One interval passes in small steps, then one look.
+  /// Advances one interval in small steps, then polls.
   void interval(double share = 1, double rate = 10) {
     for (double t = 0; t < kInterval; t += 100) {
       story.pass(100);
@@ -32,7 +32,7 @@ class Steady : public testing::Test {
   void intervals(int count, double share = 1, double rate = 10) {
     for (int i = 0; i < count; ++i) interval(share, rate);
   }
-  /// Looks until it is the status; how many.
+  /// Polls until the group has this status, and returns the number of polls.
   int until(const std::string& status, double share, int most = 30) {
     for (int i = 1; i <= most; ++i) {
       interval(share);

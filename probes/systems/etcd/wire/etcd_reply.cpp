@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
 #include "probes/wire/selection.hpp"
@@ -309,12 +310,14 @@ Error read_etcd_refusal(unsigned status, std::string_view body) {
   for (const auto words : kRights) rejected = rejected || message.contains(words);
   auto text = message.empty() ? fmt::format("HTTP status {}", status)
                               : fmt::format("HTTP status {}: {}", status, message);
-  if (message.contains("permission denied")) {
+  const bool denied = message.contains("permission denied");
+  if (denied) {
     text +=
         " (the user lacks the root role, which etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 require for this "
         "request)";
   }
-  return {rejected ? ErrorKind::rejected : ErrorKind::protocol, std::move(text)};
+  return {rejected ? ErrorKind::rejected : ErrorKind::protocol, std::move(text),
+          denied ? std::string(kEtcdPermissionDenied) : codes::http(status)};
 }
 
 }  // namespace qw::wire

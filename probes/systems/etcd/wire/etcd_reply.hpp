@@ -96,6 +96,9 @@ Result<std::vector<EtcdPeer>> parse_etcd_peers(std::string_view body);
 std::string make_etcd_login(std::string_view name, std::string_view password);
 Result<std::string> parse_etcd_token(std::string_view body);
 
+/// The gRPC code for an authenticated user who lacks a permission. Other refusals have their HTTP status.
+inline constexpr std::string_view kEtcdPermissionDenied = "PermissionDenied";
+
 /// Why a reply that is not 200 refuses: `rejected` where rights, names or passwords are the matter, else
 /// `protocol`. The text is etcd's own where there is one, made harmless for logs.
 Error read_etcd_refusal(unsigned status, std::string_view body);

@@ -100,13 +100,13 @@ class StatusReader : public XmlReader {
     if (clone_.depth > 0 && !clone_.promotable) {
       auto& clone = out_.clones[name];
       // An instance that failed to stop is blocked, and reported as unmanaged.
-      clone.wanted |= enabled && (has.is("managed") || (has.is("blocked") && has.is("failed")));
+      clone.should_run |= enabled && (has.is("managed") || (has.is("blocked") && has.is("failed")));
       if (has.is("active") && (!has.is("failed") || has.is("failure_ignored"))) ++clone.instances;
       return;
     }
     auto& resource = out_.resources[name];
     resource.promotable = clone_.promotable;
-    resource.wanted = has.is("managed") && enabled && target != "unpromoted" && target != "slave";
+    resource.should_run = has.is("managed") && enabled && target != "unpromoted" && target != "slave";
     // A machine that migrates runs on two nodes between the steps, too.
     const bool migrates =
         has["nodes_running_on"] == "2" && (agent.ends_with(":VirtualDomain") || agent.ends_with(":Xen"));
@@ -140,23 +140,23 @@ class StatusReader : public XmlReader {
   void excuse_dependents() {
     auto stopped = disabled_bundles_;
     for (const auto& [name, resource] : out_.resources) {
-      if (!resource.wanted && resource.nodes.empty()) stopped.insert(name);
+      if (!resource.should_run && resource.nodes.empty()) stopped.insert(name);
     }
     for (const auto& [name, clone] : out_.clones) {
-      if (!clone.wanted && clone.instances == 0) stopped.insert(name);
+      if (!clone.should_run && clone.instances == 0) stopped.insert(name);
     }
     for (const auto& name : dependencies_.with_dependents(std::move(stopped))) {
-      if (out_.resources.contains(name)) out_.resources.at(name).wanted = false;
-      if (out_.clones.contains(name)) out_.clones.at(name).wanted = false;
+      if (out_.resources.contains(name)) out_.resources.at(name).should_run = false;
+      if (out_.clones.contains(name)) out_.clones.at(name).should_run = false;
     }
   }
 
   struct Group {
-    std::string name = {};  ///< empty: we are in none
+    std::string name = {};  ///< empty outside a group
     std::string last = {};  ///< the member that was read last
   };
   struct Clone {
-    std::size_t depth = 0;  ///< 0: we are in none
+    std::size_t depth = 0;  ///< 0 outside a clone
     bool promotable = false, bundle = false;
     std::string name = {};
   };

@@ -17,16 +17,16 @@ struct PacemakerNode {
 /// What one node at a time runs: a primitive, or the promoted role of a clone.
 struct PacemakerResource {
   std::set<std::string> nodes;  ///< that run it
-  bool wanted = true;   ///< false: it is disabled, removed or not managed, or needs a resource that is
-  bool moving = false;  ///< it starts, stops or migrates
+  bool should_run = true;  ///< false: it is disabled, removed or not managed, or needs a resource that is
+  bool moving = false;     ///< it starts, stops or migrates
   bool promotable = false;
 };
 
 /// A primitive in a clone that is not promotable.
 struct PacemakerClone {
-  unsigned instances = 0;  ///< that are active and have not failed
-  bool wanted = false;     ///< as in PacemakerResource
-  std::string failure;     ///< one of its failed actions
+  unsigned instances = 0;   ///< that are active and have not failed
+  bool should_run = false;  ///< as in PacemakerResource
+  std::string failure;      ///< one of its failed actions
 };
 
 /// The cluster as one node believes it to be.
@@ -41,7 +41,7 @@ struct PacemakerStatus {
   std::map<std::string, PacemakerClone> clones;
   unsigned devices = 0, devices_running = 0;  ///< that fence
   std::vector<std::string> fenced;            ///< by its history, the newest first
-  std::set<std::string> not_fenced;           ///< whom an attempt failed to fence
+  std::set<std::string> not_fenced;           ///< nodes whose fencing failed
 };
 
 /// A line with the node's name, optionally the CIB's <constraints>, then what `crm_mon --output-as=xml`

@@ -13,6 +13,7 @@
 
 #include "config/config.hpp"
 #include "probes/probe.hpp"
+#include "probes/signals/leadership/peer_contacts.hpp"
 #include "tests/support/cpp/patience.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/systems/scripted_http.hpp"
@@ -118,7 +119,7 @@ class EtcdProbe : public ::testing::Test {
     for (const auto& server : servers_) list += (list.empty() ? "" : ", ") + server->address();
     auto maker = configure("members: [" + list + "]" + (more.empty() ? "" : ", " + more));
     ASSERT_TRUE(maker) << maker.error().message();
-    auto made = (*maker)(ProbeContext{.net = net_, .clock = clock_});
+    auto made = (*maker)(ProbeContext{.net = net_, .clock = clock_, .memory = memory_});
     ASSERT_TRUE(made) << made.error().message();
     probe_ = std::move(*made);
   }
@@ -151,6 +152,8 @@ class EtcdProbe : public ::testing::Test {
   net::Net net_{io_.get_executor(), resolver_};
   std::vector<std::unique_ptr<ScriptedHttp>> servers_;
   std::vector<std::unique_ptr<ScriptedHttp>> retired_;
+  ProbeMemory memory_;
+  signals::PeerContacts contacts_;
   std::unique_ptr<Probe> probe_;
 
  private:
@@ -158,6 +161,7 @@ class EtcdProbe : public ::testing::Test {
     auto facts = co_await probe_->ask(std::move(question), deadline);
     EXPECT_TRUE(facts) << (facts ? "" : facts.error().message());
     if (facts) into = std::move(*facts);
+    contacts_.derive(into);
   }
 };
 
@@ -390,6 +394,9 @@ TEST_F(EtcdProbe, OneMemberThatFailsSpoilsNoOther) {
     ASSERT_THAT(facts.unanswered, SizeIs(1));
     EXPECT_EQ(facts.unanswered[0].member, name(0));
     EXPECT_EQ(facts.unanswered[0].error.kind(), one.kind) << facts.unanswered[0].error.message();
+    EXPECT_EQ(facts.unanswered[0].error.step(), ErrorStep::request);
+    ASSERT_THAT(facts.responded, SizeIs(1));
+    EXPECT_EQ(facts.responded[0].member, name(1));
     EXPECT_LE(facts.unanswered[0].asked.sent, facts.unanswered[0].asked.received);
     ASSERT_THAT(facts.claims, SizeIs(1));
     EXPECT_EQ(facts.claims[0].member, name(1));
@@ -420,17 +427,20 @@ TEST_F(EtcdProbe, AProbeWithOtherMembersKnowsThoseThatStay) {
     return reply;
   });
   serve(always(member("follower")));
+  memory_ = ProbeMemory::for_new_target();
   make();
   EXPECT_THAT(ask().claims, SizeIs(2));
   answers = false;
-  const auto before = std::move(probe_);
   make();
-  EXPECT_NE(ask().claims.at(0).follows, name(0)) << "it has not met the leader";
-  make();
-  probe_->inherit(*before);
   const Facts facts = ask();
   ASSERT_THAT(facts.claims, SizeIs(1));
   EXPECT_EQ(facts.claims[0].follows, name(0));
+
+  const auto departed = name(0);
+  retired_.push_back(std::move(servers_.front()));
+  servers_.erase(servers_.begin());
+  make();
+  EXPECT_NE(ask().claims.at(0).follows, departed);
 }
 
 TEST_F(EtcdProbe, AMemberListThatHangsSpoilsNothingElse) {
@@ -679,6 +689,21 @@ TEST_F(EtcdProbe, WhereNoLeaderIsAskedEachVoterTellsWithWhomItIsConnected) {
   EXPECT_EQ(ask().memberships.at(0).heard_from, 2U);
 }
 
+TEST_F(EtcdProbe, ReportsTrafficCountersOnlyIfRepliesAreExpected) {
+  for (const std::string_view role : {"leader", "follower"}) {
+    auto replies = member(role);
+    at(replies, "GET /metrics").body =
+        connected({"4999ba532caeb48b"}) +
+        "etcd_network_peer_received_bytes_total{From=\"4999ba532caeb48b\"} 469\n";
+    retire_servers();
+    serve(always(replies));
+    make();
+    const auto traffic = ask().peer_traffic.at(0);
+    EXPECT_EQ(traffic.longest_pause, 15s);
+    EXPECT_EQ(traffic.connections.at(0).received, role == "leader" ? "469" : "");
+  }
+}
+
 TEST_F(EtcdProbe, AsksNoLeaderForItsConnectionsWhomAllVotersFollow) {
   serve_pair();
   auto third = member("follower");
@@ -825,10 +850,9 @@ TEST_F(EtcdProbeWithUsers, LogsInOnceForAllMembersAndKeepsTheToken) {
 }
 
 TEST_F(EtcdProbeWithUsers, AReloadKeepsTheTokenOnlyIfThePasswordIsTheSame) {
+  memory_ = ProbeMemory::for_new_target();
   const auto reload = [this] {
-    const auto before = std::move(probe_);
     make("username: monitor, password_file: env:QW_TEST_ETCD_PASSWORD");
-    if (before) probe_->inherit(*before);
     ask();
   };
   reload();
@@ -871,6 +895,17 @@ TEST_F(EtcdProbeWithUsers, AWrongPasswordIsSaidAndNotTriedAgainAtOnce) {
                                           HasSubstr("more members")));
   }
   EXPECT_EQ(logins(), 1U);
+}
+
+TEST_F(EtcdProbeWithUsers, AFailedLoginHasItsStepAndCode) {
+  guard_.password = "changed";
+  servers_[0]->set_script([this](const ScriptedRequest& request) {
+    return request.line == kVars ? always({})(request) : guard_(request, "leader");
+  });
+  make("username: monitor, password_file: env:QW_TEST_ETCD_PASSWORD");
+  const auto error = ask().unanswered.at(0).error;
+  EXPECT_EQ(error.step(), ErrorStep::login);
+  EXPECT_EQ(error.code(), "HTTP_400");
 }
 
 TEST_F(EtcdProbeWithUsers, WithoutAUserTheRefusalIsSaid) {

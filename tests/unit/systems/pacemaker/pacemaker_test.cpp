@@ -15,83 +15,95 @@ std::string vip_on(const std::string& node, const std::string& more = R"(role="S
 
 class PacemakerNodes : public ::testing::Test {
  protected:
-  void says(const std::string& self, const std::string& resources,
-            std::string_view other = R"(online="true")", bool quorate = true) {
+  void reports(const std::string& self, const std::string& resources,
+               std::string_view other = R"(online="true")", bool quorate = true) {
     const auto text = fmt::format(R"({0}
-<pacemaker-result><summary><current_dc with_quorum="{4}"/><cluster_options fencing-enabled="true"/></summary>
+<pacemaker-result><summary><current_dc with_quorum="{4}"/><cluster_options fencing-enabled="{5}"/></summary>
 <nodes><node name="{0}" online="true"/><node name="{1}" {2}/></nodes><resources>{3}</resources>
 <failures><failure op_key="vip_monitor_0" node="a"/></failures></pacemaker-result>)",
-                                  self, self == "a" ? "b" : "a", other, resources, quorate);
+                                  self, self == "a" ? "b" : "a", other, resources, quorate, fencing_);
     answers_.push_back({self, {}, wire::parse_pacemaker_status(text).value()});
   }
-  void look() {
+  void probe_twice() {
     for (int i = 0; i < 2; ++i) {
-      for (auto& answer : answers_) answer.asked = seen_.asked();
-      seen_.round(cluster_.read(answers_));
+      for (auto& answer : answers_) answer.times = seen_.asked();
+      seen_.round(pacemaker_facts(answers_));
     }
     answers_.clear();
   }
 
   std::vector<Answer<wire::PacemakerStatus>> answers_;
-  PacemakerCluster cluster_;
+  bool fencing_ = true;
   Judged seen_;
 };
 
 TEST_F(PacemakerNodes, TwoQuorateSidesThatWaitForFencingAreNoSplit) {
-  for (const auto* self : {"a", "b"}) says(self, vip_on("a"), R"(unclean="true")");
-  look();
+  for (const auto* self : {"a", "b"}) reports(self, vip_on("a"), R"(unclean="true")");
+  probe_twice();
   EXPECT_EQ(seen_("leaders"), 1);
   EXPECT_EQ(seen_("pacemaker_unclean_nodes"), 2);
   EXPECT_EQ(seen_("split_brain"), 0);
   EXPECT_FALSE(seen_("quorum_failures_tolerated"));
 }
 
+TEST_F(PacemakerNodes, ATakeoverIsReportedOnlyWithoutFencing) {
+  for (const bool fencing : {true, false}) {
+    fencing_ = fencing;
+    reports("a", vip_on("b"));
+    probe_twice();
+    reports("a", vip_on("a"), R"(online="false" expected_up="true")");
+    probe_twice();
+    EXPECT_EQ(seen_("pacemaker_unfenced_takeover", "scope", "vip"),
+              fencing ? std::nullopt : std::optional(1.0));
+  }
+}
+
 TEST_F(PacemakerNodes, ANodeWithoutQuorumKnowsNothingOfTheOthers) {
-  says("a", vip_on(""), "", false);
-  look();
+  reports("a", vip_on(""), "", false);
+  probe_twice();
   EXPECT_FALSE(seen_("leader_absent_seconds"));
 }
 
-TEST_F(PacemakerNodes, AResourceOfANodeThatIsNotAskedIsMissedOnceItStops) {
-  says("a", vip_on("b"));
-  look();
+TEST_F(PacemakerNodes, AResourceOfAnUnprobedNodeIsAbsentOnceItStops) {
+  reports("a", vip_on("b"));
+  probe_twice();
   EXPECT_EQ(seen_("leader_absent_seconds"), 0);
-  says("a", vip_on(""));
-  look();
+  reports("a", vip_on(""));
+  probe_twice();
   EXPECT_GT(seen_("leader_absent_seconds"), 0);
-  says("a", vip_on("", R"(target_role="Stopped")"), R"(online="true" standby="true")");
-  look();
+  reports("a", vip_on("", R"(target_role="Stopped")"), R"(online="true" standby="true")");
+  probe_twice();
   EXPECT_FALSE(seen_("leader_absent_seconds"));
   EXPECT_EQ(seen_("pacemaker_standby_nodes"), 1);
 }
 
 TEST_F(PacemakerNodes, OfAClonesInstancesOnlyThePromotedOneLeads) {
-  for (const auto* self : {"a", "b"}) says(self, "<clone>" + vip_on("a") + vip_on("b") + "</clone>");
-  look();
+  for (const auto* self : {"a", "b"}) reports(self, "<clone>" + vip_on("a") + vip_on("b") + "</clone>");
+  probe_twice();
   EXPECT_FALSE(seen_("leaders"));
-  says("a", R"(<clone multi_state="true">)" + vip_on("a", R"(role="Master")") +
-                vip_on("b", R"(role="Slave")") + "</clone>");
-  says("b", R"(<clone multi_state="true">)" + vip_on("b", R"(role="Promoted")") + "</clone>");
-  look();
+  reports("a", R"(<clone multi_state="true">)" + vip_on("a", R"(role="Master")") +
+                   vip_on("b", R"(role="Slave")") + "</clone>");
+  reports("b", R"(<clone multi_state="true">)" + vip_on("b", R"(role="Promoted")") + "</clone>");
+  probe_twice();
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
 TEST_F(PacemakerNodes, ADeviceThatIsStoppedCannotFence) {
-  says("a", R"(<resource id="ipmi" resource_agent="stonith:fence_ipmilan" active="false"/>)");
-  look();
+  reports("a", R"(<resource id="ipmi" resource_agent="stonith:fence_ipmilan" active="false"/>)");
+  probe_twice();
   EXPECT_EQ(seen_("pacemaker_fencing_ready"), 0);
 }
 
 TEST_F(PacemakerNodes, ACloneCountsItsWorkingInstancesWhileTheNodeHasQuorum) {
   const auto failed = vip_on("a", R"(active="true" failed="true")");
-  says("a", "<clone>" + failed + vip_on("b", R"(active="true")") + "</clone>");
-  look();
+  reports("a", "<clone>" + failed + vip_on("b", R"(active="true")") + "</clone>");
+  probe_twice();
   EXPECT_EQ(seen_("pacemaker_clone_instances", "scope", "vip"), 1);
-  says("a", "<clone>" + failed + vip_on("") + "</clone>");
-  look();
+  reports("a", "<clone>" + failed + vip_on("") + "</clone>");
+  probe_twice();
   EXPECT_EQ(seen_("pacemaker_clone_instances", "scope", "vip"), 0);
-  says("a", "<clone>" + vip_on("") + "</clone>", "", false);
-  look();
+  reports("a", "<clone>" + vip_on("") + "</clone>", "", false);
+  probe_twice();
   EXPECT_FALSE(seen_("pacemaker_clone_instances"));
 }
 
@@ -110,8 +122,8 @@ std::string missed_resources(std::string_view constraints) {
                                                                stopped("cloned")))
                           .value();
   std::string out;
-  for (const auto& [name, resource] : status.resources) out += resource.wanted ? name + " " : "";
-  return out + (status.clones.at("cloned").wanted ? "cloned" : "");
+  for (const auto& [name, resource] : status.resources) out += resource.should_run ? name + " " : "";
+  return out + (status.clones.at("cloned").should_run ? "cloned" : "");
 }
 
 TEST(PacemakerStatus, WhatNeedsADisabledResourceIsStoppedOnPurpose) {
@@ -148,7 +160,7 @@ TEST(PacemakerQuorum, FollowsWhatTheClusterReports) {
     const std::vector<Answer<wire::PacemakerStatus>> answers{
         {"a", {}, wire::parse_pacemaker_status(text).value()}};
     Judged seen;
-    seen.round(PacemakerCluster().read(answers));
+    seen.round(pacemaker_facts(answers));
     return seen("quorum_failures_tolerated");
   };
   EXPECT_EQ(tolerated(R"(present="true" with_quorum="true")", true), 0);

@@ -1,4 +1,5 @@
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
+#include "daemon/base/error_codes.hpp"
 
 #include <gtest/gtest.h>
 
@@ -372,8 +373,10 @@ TEST(EtcdRefusal, TellsRightsFromOtherTrouble) {
       {500, R"({"message":{"a":1}})", "HTTP status 500", ErrorKind::protocol},
       {301, "", "HTTP status 301", ErrorKind::protocol},
   };
-  for (const auto& one : cases)
-    EXPECT_EQ(read_etcd_refusal(one.status, one.body), Error(one.kind, one.message));
+  for (const auto& one : cases) {
+    const auto code = one.body.contains("permission denied") ? "PermissionDenied" : codes::http(one.status);
+    EXPECT_EQ(read_etcd_refusal(one.status, one.body), Error(one.kind, one.message, code));
+  }
 }
 
 }  // namespace
