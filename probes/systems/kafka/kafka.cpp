@@ -8,9 +8,10 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
-
 #include <list>
+#include <memory>
+#include <set>
+
 #include "daemon/base/log.hpp"
 #include "daemon/base/text.hpp"
 #include "probes/common/bookmarks.hpp"
@@ -61,28 +62,14 @@ class Kafka final : public Probe {
         traits_(kafka_traits(options)),
         bootstrap_(options.bootstrap_at),
         groups_filter_(options.groups),
-        cluster_(options.topics),
+        kept_(context.memory.keep<Kept>("", context, options)),
         brokers_(access_, options.bootstrap_at),
         broker_names_(context, "brokers"),
-        controllers_(access_, options.controllers_at, options.quorum_fetch_timeout) {
-    if (options.canary.enabled) canary_ = std::make_unique<KafkaCanary>(kafka_canary(options));
-    for (const auto& one : options.events) events_.emplace_back(context, one);
-  }
-
-  /// The brokers were learnt from the cluster and not from the list, so the canary may go on as it is.
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Kafka*>(&before);
-    if (!other) return;
-    cluster_ = std::move(other->cluster_);
-    broker_names_.values() = other->broker_names_.values();
-    rights_ = std::move(other->rights_);
-    cooperative_ = std::move(other->cooperative_);
-    share_places_ = std::move(other->share_places_);
-    controllers_.inherit(other->controllers_);
-    canary_ = std::move(other->canary_);
-    events_.swap(other->events_);
-    canary_news_ = other->canary_news_;
-    canary_sings_ = other->canary_sings_;
+        controllers_(access_, options.controllers_at, options.quorum_fetch_timeout, context.memory) {
+    // The canary learns the brokers from the cluster, so only a new password requires a new canary.
+    if (options.canary.enabled)
+      canary_ = context.memory.keep<Canary>(std::to_string(stable_hash(options.sasl.password.value.reveal())),
+                                            kafka_canary(options));
   }
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
@@ -94,7 +81,7 @@ class Kafka final : public Probe {
     }
     if (!question.reads.empty()) {
       KafkaReads reads(cluster_, brokers_, rights_);
-      co_await reads.ask(question.reads, facts, deadline);
+      co_await reads.query(question.reads, facts, deadline);
       co_return facts;
     }
     const SteadyTime controllers_until =
@@ -119,10 +106,41 @@ class Kafka final : public Probe {
       reassignments_.add_warnings(facts);
       named_controller_.add_warnings(facts);
     }
+    add_responded(question, facts);
     co_return facts;
   }
 
  private:
+  /// Outlasts a change of the bootstrap addresses or the controllers.
+  struct Kept {
+    Kept(const ProbeContext& context, const KafkaOptions& options) : cluster(options.topics) {
+      for (const auto& topic : options.events) events.emplace_back(context, topic);
+    }
+    KafkaCluster cluster;
+    KafkaRights rights;
+    KafkaCooperative cooperative;
+    KafkaSharePlaces share_places;
+    std::list<KafkaEvents> events;
+  };
+  struct Canary : KafkaCanary {
+    explicit Canary(KafkaCanaryOptions options) : KafkaCanary(std::move(options)) {}
+    KafkaCanaryNews news;
+    bool started = false;
+  };
+
+  /// A broker has no round trip if it is throttling us or has just come back. A bootstrap address does not
+  /// count.
+  void add_responded(const Question& question, Facts& facts) {
+    std::set<std::string> members;
+    for (const auto& trip : facts.round_trips) members.insert(trip.member);
+    for (const auto& claim : facts.claims) members.insert(claim.member);
+    for (const auto* broker : brokers_.all()) {
+      if (question.only.empty() && broker->well && broker->reached) members.insert(broker->name());
+    }
+    if (members.empty() && !facts.groups.empty()) members.insert(facts.groups.front().coordinator);
+    for (const auto& member : members) facts.responded.push_back({member});
+  }
+
   SteadyTime part(SteadyTime deadline, int percent) const {
     const SteadyTime now = clock_.steady();
     return now + (deadline - now) / 100 * percent;
@@ -130,8 +148,8 @@ class Kafka final : public Probe {
 
   /// Each topic has its share of the time that is left.
   Task<void> read_events(Facts& facts, SteadyTime deadline) {
-    auto left = std::ssize(events_);
-    for (auto& topic : events_) {
+    auto left = std::ssize(kept_->events);
+    for (auto& topic : kept_->events) {
       const auto now = clock_.steady();
       co_await topic.read(cluster_, brokers_, facts, now + (deadline - now) / left--);
     }
@@ -170,19 +188,17 @@ class Kafka final : public Probe {
     co_await async::all(std::move(tasks));
     brokers_.add_unanswered(facts);
     if (canary_) {
-      // In every round, because an inherited canary still reads the tokens of the previous probe.
+      // In every round, because a kept canary still reads the tokens of the previous probe.
       if (access_.login->uses_token()) canary_->use_tokens(access_.login->token_reader());
       // Not in the first look: `check` makes the target and `once` asks a single time, and neither is to
       // write.
-      if (!canary_sings_ && cluster_.round() > 1) canary_->start();
-      canary_sings_ = canary_sings_ || cluster_.round() > 1;
+      if (cluster_.round() > 1 && !std::exchange(canary_->started, true)) canary_->start();
       tell_of_canary();
     }
     co_return facts;
   }
 
-  /// What we know ourselves, and would know of a cluster that is gone too: it must not pass for an answer
-  /// (truth rule 1). The canary counts on meanwhile.
+  /// The probe's own readings are left out if no broker or controller responded. The canary keeps counting.
   void add_own_readings(Facts& facts) {
     // Who tells something has a round trip, but for a broker that has just come back. A bootstrap address
     // alone is no answer: it tells of brokers, and nothing of groups or offsets.
@@ -200,7 +216,7 @@ class Kafka final : public Probe {
 
   /// A reading has no words, and without them nobody knows what to mend.
   void tell_of_canary() {
-    const auto news = canary_news_.take(canary_->said(), clock_.steady());
+    const auto news = canary_->news.take(canary_->said(), clock_.steady());
     if (!news) return;
     const std::string bootstrap = bootstrap_.empty() ? "" : bootstrap_.front().print();
     if (news->empty()) {
@@ -215,7 +231,7 @@ class Kafka final : public Probe {
     const SteadyTime metadata_until = part(deadline, kMetadataPercent);
     const SteadyTime late_until = part(deadline, kLatePercent);
     const SteadyTime groups_until = part(deadline, kGroupsPercent);
-    KafkaGroups groups(groups_filter_, cluster_, brokers_, cooperative_, share_places_, rights_);
+    KafkaGroups groups(groups_filter_, cluster_, brokers_, kept_->cooperative, kept_->share_places, rights_);
     co_await greet_all(groups, facts, part(deadline, kGreetPercent), true);
     co_await read_large_metadata();
     co_await find_metadata(facts, metadata_until);
@@ -224,10 +240,10 @@ class Kafka final : public Probe {
     const auto listing_started = clock_.steady();
     std::vector<Task<bool>> tasks;
     tasks.push_back(groups.ask(adviser(), groups_until));
-    tasks.push_back(reassignments_.ask(cluster_, brokers_, part(groups_until, kReassignmentsPercent)));
+    tasks.push_back(reassignments_.query(cluster_, brokers_, part(groups_until, kReassignmentsPercent)));
     co_await async::all(std::move(tasks));
     KafkaEnds ends(cluster_, brokers_, rights_);
-    for (const auto& topic : events_) topic.want_ends(cluster_);
+    for (const auto& topic : kept_->events) topic.request_ends(cluster_);
     const std::size_t moved = co_await ends.ask(adviser(), deadline);
     auto* const other = adviser();
     if (moved > 0 && other) {
@@ -331,10 +347,8 @@ class Kafka final : public Probe {
   Result<void> take_groups(KafkaBroker& broker, const KafkaReply& reply, KafkaGroups& groups) {
     const auto read = kafka::ListGroupsReply::read(reply.body, reply.version);
     if (!read) return std::unexpected(read.error());
-    if (read->error != kafka::ErrorCode::none) {
-      const Error error(ErrorKind::rejected, kafka::describe(read->error));
-      brokers_.refused(broker, "listing groups", reply.asked, error);
-    }
+    if (read->error != kafka::ErrorCode::none)
+      brokers_.refused(broker, "listing groups", reply.asked, kafka::to_error(read->error));
     // Some of them may be there while others are still being loaded.
     groups.take_list(broker, *read);
     return {};
@@ -424,24 +438,20 @@ class Kafka final : public Probe {
   Traits traits_;
   std::vector<net::HostPort> bootstrap_;
   NameFilter groups_filter_;
-  KafkaCluster cluster_;
+  std::shared_ptr<Kept> kept_;
+  KafkaCluster& cluster_ = kept_->cluster;
+  KafkaRights& rights_ = kept_->rights;
   KafkaBrokers brokers_;
   Bookmarks broker_names_;
-  KafkaRights rights_;
   KafkaNamedController named_controller_;
-  KafkaCooperative cooperative_;
-  KafkaSharePlaces share_places_;
   KafkaReassignments reassignments_;
   KafkaControllers controllers_;
-  std::unique_ptr<KafkaCanary> canary_;
-  std::list<KafkaEvents> events_;
-  KafkaCanaryNews canary_news_;
+  std::shared_ptr<Canary> canary_;
   ListingPace pace_;                                                    ///< of the groups and their offsets
   bool defers_groups_ = false;                                          ///< in this round
   std::optional<std::pair<std::string, std::int16_t>> large_metadata_;  ///< body and version, not yet decoded
   std::optional<Error> metadata_error_;                                 ///< of a large reply in this round
   bool has_large_metadata_ = false;
-  bool canary_sings_ = false;
   bool no_topic_ = false;  ///< the last metadata named none
 };
 

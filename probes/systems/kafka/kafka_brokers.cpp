@@ -125,7 +125,7 @@ Task<bool> KafkaBrokers::open(KafkaBroker& broker, std::string_view what, Steady
                        std::ranges::find(configured_, broker.connection.address()) == configured_.end();
   const auto& error = opened.error();
   fail_broker(broker, what, since,
-              strange ? Error(error.kind(), error.message() + std::string(kAdvertised)) : error);
+              strange ? error.reworded(error.message() + std::string(kAdvertised)) : error);
   co_return false;
 }
 

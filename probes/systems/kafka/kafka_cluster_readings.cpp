@@ -1,4 +1,4 @@
-// What is counted of a cluster (kafka_cluster.hpp).
+// The broker and partition counts of KafkaCluster.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -74,7 +74,7 @@ namespace {
 struct Counts {
   std::uint64_t partitions = 0;
   std::uint64_t leaderless = 0;
-  std::uint64_t hidden = 0;  ///< the leader lives, and cannot be reached by our listener
+  std::uint64_t hidden = 0;  ///< the leader is live, but lacks the listener that we use
   std::uint64_t under_replicated = 0;
   std::uint64_t under_min_isr = 0;
   std::uint64_t min_isr_unknown = 0;  ///< with a replica that is not in sync
@@ -93,7 +93,7 @@ void count(const KafkaTopic& topic, const KafkaPartition& partition, Counts& cou
     if (partition.preferred >= 0 && partition.preferred != partition.leader) ++counts.not_preferred;
   }
   if (partition.in_sync + partition.adding < partition.replicas) ++counts.under_replicated;
-  // Without a leader nothing can be written at all, which is another count.
+  // Leaderless partitions are counted separately.
   if (!partition.lacks_replicas() || (partition.leader < 0 && !partition.hidden)) return;
   if (!topic.min_in_sync) {
     ++counts.min_isr_unknown;
@@ -117,7 +117,7 @@ void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std
   add(kKafkaPartitions, counts.partitions);
   add(kKafkaLeaderless, counts.leaderless);
   add(kKafkaUnderReplicated, counts.under_replicated);
-  // Some that are known are enough to know that writes fail.
+  // A partial count is enough to show that writes fail.
   if (counts.under_min_isr > 0 || counts.min_isr_unknown == 0) add(kKafkaUnderMinIsr, counts.under_min_isr);
   add(kKafkaNotPreferred, counts.not_preferred);
   for (const auto& [id, led] : counts.led)

@@ -29,15 +29,6 @@ std::size_t most_bytes(kafka::Api api) {
   return small ? kMostSmallReplyBytes : kMostReplyBytes;
 }
 
-/// What the worker that derives the key has to itself.
-struct Scram {
-  Scram(net::ScramHash hash, std::string_view username, const Secret& password, std::string_view nonce)
-      : client(hash, username, password, nonce) {}
-  net::ScramClient client;
-  std::string challenge;
-  Result<std::string> proof;
-};
-
 }  // namespace
 
 KafkaConnection::KafkaConnection(const Clock& clock, Connector connector,
@@ -71,7 +62,7 @@ Task<Result<void>> KafkaConnection::open(SteadyTime deadline) {
   if (stream_ && (!stream_->quiet() || begin_ != end_)) close();
   if (stream_ && !session_is_ending(deadline)) co_return Result<void>();
   if (login_->uses_token()) {
-    auto token = co_await login_->token(deadline);
+    auto token = co_await login_->token(clock_, deadline);
     if (!token) {
       close();
       co_return std::unexpected(token.error());
@@ -82,7 +73,8 @@ Task<Result<void>> KafkaConnection::open(SteadyTime deadline) {
     // Re-authentication (KIP-368). If the principal has changed, as it does on MSK with EKS Pod Identity,
     // only a new connection can log in.
     const auto renewed = co_await log_in(deadline);
-    if (renewed || renewed.error().kind() == ErrorKind::timeout) co_return renewed;
+    if (renewed) co_return renewed;
+    if (renewed.error().kind() == ErrorKind::timeout) co_return fail_at(ErrorStep::login, renewed.error());
   }
   close();
   co_return co_await connect(deadline);
@@ -96,6 +88,7 @@ Task<Result<void>> KafkaConnection::connect(SteadyTime deadline) {
   auto ready = co_await learn_versions(deadline);
   if (ready && !login_->mechanism.empty()) {
     ready = co_await log_in(deadline);
+    if (!ready) ready = fail_at(ErrorStep::login, ready.error());
     if (!ready && ready.error().kind() == ErrorKind::rejected) {
       connector_.login_rejected(ready.error());
       if (login_->tokens) login_->tokens->rejected();
@@ -136,7 +129,7 @@ Task<Result<void>> KafkaConnection::ask_versions(std::int16_t version, SteadyTim
   }
   const bool fine =
       versions_.error == kafka::ErrorCode::none || versions_.error == kafka::ErrorCode::unsupported_version;
-  if (!fine) co_return fail(ErrorKind::rejected, "ApiVersions: " + kafka::describe(versions_.error));
+  if (!fine) co_return std::unexpected(kafka::to_error(versions_.error).within("ApiVersions"));
   co_return told;
 }
 
@@ -169,9 +162,10 @@ Task<Result<void>> KafkaConnection::shake_hands(SteadyTime deadline) {
     for (const auto mechanism : read->mechanisms) {
       if (offered.size() < 100) offered += (offered.empty() ? "" : ", ") + sanitize(mechanism, 30);
     }
-    return fail(ErrorKind::rejected,
-                fmt::format("{}: {} (the broker supports {})", login_->mechanism,
-                            kafka::describe(read->error), offered.empty() ? "none" : offered));
+    return std::unexpected(
+        kafka::to_error(read->error)
+            .reworded(fmt::format("{}: {} (the broker supports {})", login_->mechanism,
+                                  kafka::describe(read->error), offered.empty() ? "none" : offered)));
   };
   co_return co_await exchange(std::move(requests), take, deadline);
 }
@@ -180,16 +174,18 @@ Task<Result<void>> KafkaConnection::log_in_with_scram(SteadyTime deadline) {
   const auto hash = login_->mechanism == "SCRAM-SHA-512" ? net::ScramHash::sha512 : net::ScramHash::sha256;
   auto nonce = net::make_scram_nonce();
   if (!nonce) co_return std::unexpected(nonce.error());
-  auto scram = std::make_shared<Scram>(hash, login_->username, login_->password, *nonce);
-  auto challenge = co_await authenticate(Secret(scram->client.first()), deadline);
+  const auto scram = std::make_shared<net::ScramClient>(hash, login_->username, login_->password, *nonce);
+  auto challenge = co_await authenticate(Secret(scram->first()), deadline);
   if (!challenge) co_return std::unexpected(challenge.error());
-  scram->challenge = std::move(*challenge);
-  // A job that outlives us owns what it works on.
-  co_await login_->workers->run([scram] { scram->proof = scram->client.finish(scram->challenge); });
-  if (!scram->proof) co_return std::unexpected(scram->proof.error().within(login_->mechanism));
-  auto verdict = co_await authenticate(Secret(*scram->proof), deadline);
+  // Deriving the keys takes too long for the event loop.
+  auto derive =
+      async::run(login_->pool, [scram, text = std::move(*challenge)] { return scram->finish(text); },
+                 {.timeout = deadline - clock_.steady()});
+  const auto proof = co_await std::move(derive);
+  if (!proof) co_return std::unexpected(proof.error().within(login_->mechanism));
+  auto verdict = co_await authenticate(Secret(*proof), deadline);
   if (!verdict) co_return std::unexpected(verdict.error());
-  auto genuine = scram->client.verify(*verdict);
+  auto genuine = scram->verify(*verdict);
   if (!genuine) co_return std::unexpected(genuine.error().within(login_->mechanism));
   co_return Result<void>();
 }
@@ -205,8 +201,9 @@ Task<Result<std::string>> KafkaConnection::authenticate(Secret token, SteadyTime
     if (!read) return std::unexpected(read.error());
     if (read->error != kafka::ErrorCode::none) {
       const std::string why = masked(read->message);
-      return fail(ErrorKind::rejected,
-                  fmt::format("{}: {}", login_->mechanism, why.empty() ? kafka::describe(read->error) : why));
+      return std::unexpected(kafka::to_error(read->error)
+                                 .reworded(fmt::format("{}: {}", login_->mechanism,
+                                                       why.empty() ? kafka::describe(read->error) : why)));
     }
     answer = read->token;
     if (read->session_lifetime_ms > 0) {
@@ -225,6 +222,7 @@ Task<Result<void>> KafkaConnection::exchange(std::vector<KafkaRequest> requests,
   auto done = co_await talk(requests, take, deadline);
   if (!done) close();
   if (begin_ == end_ && buffer_.size() > kKeptBuffer) buffer_ = std::string();
+  if (!done) co_return fail_at(ErrorStep::request, done.error());
   co_return done;
 }
 

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
+#include "daemon/base/name_some.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "probes/systems/kafka/wire/kafka_cluster.hpp"
@@ -11,12 +13,6 @@
 namespace qw::probes {
 
 namespace kafka = wire::kafka;
-
-namespace {
-
-constexpr std::size_t kMostNamed = 5;
-
-}  // namespace
 
 struct KafkaControllers::Said {
   const Controller* controller = nullptr;
@@ -28,17 +24,10 @@ struct KafkaControllers::Said {
 };
 
 KafkaControllers::KafkaControllers(const KafkaAccess& access, const std::vector<net::HostPort>& members,
-                                   Nanoseconds fetch_timeout)
+                                   Nanoseconds fetch_timeout, const ProbeMemory& memory)
     : clock_(access.clock), fetch_timeout_(fetch_timeout) {
   for (const auto& member : members)
-    controllers_.push_back(std::make_unique<Controller>(member.print(), access.connect(member)));
-}
-
-void KafkaControllers::inherit(const KafkaControllers& before) {
-  for (const auto& [id, name] : before.names_) {
-    const bool stays = std::ranges::any_of(controllers_, [&](const auto& one) { return one->name == name; });
-    if (stays) names_.emplace(id, name);
-  }
+    controllers_.push_back(std::make_unique<Controller>(member.print(), access.connect(member), memory));
 }
 
 bool KafkaControllers::include(const Question& question) const {
@@ -74,7 +63,8 @@ Task<KafkaControllers::Said> KafkaControllers::ask_one(Controller& controller, b
   if (done && !second_look && (is_new || controller.cluster_id.empty()))
     done = co_await query_cluster(controller, deadline);
   if (done && !controller.connection.version(kafka::Api::describe_quorum))
-    done = fail(ErrorKind::protocol, "not a KRaft controller: DescribeQuorum is not supported");
+    done = fail_at(ErrorStep::request,
+                   Error(ErrorKind::protocol, "not a KRaft controller: DescribeQuorum is not supported"));
   if (done) {
     std::vector<KafkaRequest> requests;
     requests.push_back(controller.connection.prepare(kafka::DescribeQuorumRequest()));
@@ -133,13 +123,21 @@ Task<Result<void>> KafkaControllers::query_cluster(Controller& controller, Stead
 
 void KafkaControllers::learn(std::int32_t id, std::string_view name) {
   if (id < 0) return;
-  std::erase_if(names_, [name](const auto& known) { return known.second == name; });
-  names_[id] = name;
+  for (const auto& controller : controllers_) {
+    if (controller->id->value == id) controller->id->value.reset();
+    if (controller->name == name) controller->id->value = id;
+  }
+}
+
+const KafkaControllers::Controller* KafkaControllers::find(std::int32_t id) const {
+  const auto found =
+      std::ranges::find_if(controllers_, [id](const auto& one) { return one->id->value == id; });
+  return found == controllers_.end() ? nullptr : found->get();
 }
 
 std::string KafkaControllers::name_of(std::int32_t id) const {
-  const auto known = names_.find(id);
-  return known == names_.end() ? fmt::format("controller {}", id) : known->second;
+  const auto* const known = find(id);
+  return known ? known->name : fmt::format("controller {}", id);
 }
 
 void KafkaControllers::add_facts(const Said& said, Facts& into) const {
@@ -160,8 +158,7 @@ void KafkaControllers::add_facts(const Said& said, Facts& into) const {
     add_quorum(said, into);
   } else if (said.quorum->error != kafka::ErrorCode::not_leader_or_follower) {
     into.unanswered.push_back(
-        {name, said.quorum_asked,
-         Error(ErrorKind::rejected, "DescribeQuorum: " + kafka::describe(said.quorum->error))});
+        {name, said.quorum_asked, kafka::to_error(said.quorum->error).within("DescribeQuorum")});
     return;
   } else if (!said.view || (said.view->error != kafka::ErrorCode::none &&
                             said.view->error != kafka::ErrorCode::not_leader_or_follower &&
@@ -226,25 +223,22 @@ std::optional<unsigned> KafkaControllers::heard_from(const kafka::DescribeQuorum
 
 /// Voters that nobody has configured are asked by nobody: what they believe is not known.
 void KafkaControllers::warn_of_strangers(const Said& said, Facts& into) const {
-  std::vector<std::int32_t> strangers;
+  std::vector<std::string> strangers;
   for (const auto& voter : said.quorum->voters) {
-    if (!names_.contains(voter.id)) strangers.push_back(voter.id);
+    if (find(voter.id)) continue;
+    const auto address = said.addresses.find(voter.id);
+    strangers.push_back(name_of(voter.id) +
+                        (address == said.addresses.end() ? "" : " at " + address->second));
   }
   // Some of them may be configured ones that have not told their ids yet.
-  const std::size_t nameless = controllers_.size() - names_.size();
+  const auto nameless = static_cast<std::size_t>(
+      std::ranges::count_if(controllers_, [](const auto& one) { return !one->id->value; }));
   if (strangers.size() <= nameless) return;
-  std::string names;
-  for (std::size_t i = 0; i < strangers.size() && i < kMostNamed; ++i) {
-    names += (i ? ", " : "") + name_of(strangers[i]);
-    const auto address = said.addresses.find(strangers[i]);
-    if (address != said.addresses.end()) names += " at " + address->second;
-  }
-  if (strangers.size() > kMostNamed) names += fmt::format(" and {} more", strangers.size() - kMostNamed);
   const std::size_t missing = strangers.size() - nameless;
   into.warnings.push_back(hint(fmt::format(
       "{} of {} voters in the KRaft quorum {} not monitored ({}{}): list every controller in `controllers`",
       missing, said.quorum->voters.size(), missing == 1 ? "is" : "are", nameless > 0 ? "among " : "",
-      names)));
+      name_some(strangers))));
 }
 
 }  // namespace qw::probes

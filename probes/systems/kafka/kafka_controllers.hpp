@@ -1,6 +1,6 @@
 #pragma once
-#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,21 +16,24 @@ class KafkaControllers {
  public:
   /// A voter that has not fetched for `fetch_timeout` is one that the leader does not hear from.
   KafkaControllers(const KafkaAccess& access, const std::vector<net::HostPort>& members,
-                   Nanoseconds fetch_timeout);
+                   Nanoseconds fetch_timeout, const ProbeMemory& memory = {});
 
-  /// Who goes by which id, for one that does not answer just now.
-  void inherit(const KafkaControllers& before);
   bool empty() const { return controllers_.empty(); }
   bool include(const Question& question) const;
   /// Claims, positions and memberships of those in question.
   Task<Facts> ask(Question question, SteadyTime deadline);
 
  private:
+  /// Kept across a change of members, because the controller may be unreachable by then.
+  struct NodeId {
+    std::optional<std::int32_t> value;
+  };
   struct Controller {
-    Controller(std::string its_name, KafkaConnection its_connection)
-        : name(std::move(its_name)), connection(std::move(its_connection)) {}
+    Controller(std::string its_name, KafkaConnection its_connection, const ProbeMemory& memory)
+        : name(std::move(its_name)), connection(std::move(its_connection)), id(memory.keep<NodeId>(name)) {}
     std::string name;  ///< as configured
     KafkaConnection connection;
+    std::shared_ptr<NodeId> id;
     std::string cluster_id;  ///< as it said itself
   };
   /// What one controller said.
@@ -39,6 +42,7 @@ class KafkaControllers {
   Task<Said> ask_one(Controller& controller, bool second_look, SteadyTime deadline);
   Task<Result<void>> query_cluster(Controller& controller, SteadyTime deadline);
   void learn(std::int32_t id, std::string_view name);
+  const Controller* find(std::int32_t id) const;
   std::string name_of(std::int32_t id) const;
   void add_facts(const Said& said, Facts& into) const;
   void add_quorum(const Said& said, Facts& into) const;
@@ -48,7 +52,6 @@ class KafkaControllers {
   const Clock& clock_;
   Nanoseconds fetch_timeout_;
   std::vector<std::unique_ptr<Controller>> controllers_;
-  std::map<std::int32_t, std::string> names_;  ///< configured ones, by the id that they go by
 };
 
 }  // namespace qw::probes

@@ -13,10 +13,10 @@ std::string print_offset(EventPlace place) {
   return fmt::format("offset {} of partition {}", place.second, place.first);
 }
 
-/// A reply, for a worker.
+/// A Fetch response, shared with a worker.
 struct Fetched {
   std::string body;
-  wire::kafka::FetchReply reply;  ///< looks into `body`
+  wire::kafka::FetchReply reply;  ///< points into `body`
   wire::kafka::MessagesRead read;
 };
 
@@ -25,7 +25,7 @@ struct Fetched {
 KafkaEvents::KafkaEvents(const ProbeContext& context, const EventOptions& options)
     : clock_(context.clock), check_(context, options, &print_offset) {}
 
-void KafkaEvents::want_ends(KafkaCluster& cluster) const {
+void KafkaEvents::request_ends(KafkaCluster& cluster) const {
   if (auto* const topic = cluster.find(check_.options().topic)) cluster.want(*topic);
 }
 
@@ -85,7 +85,7 @@ Task<Result<bool>> KafkaEvents::read_all(std::vector<Unread> all, KafkaBrokers& 
     const auto fetched = co_await fetch(*one, brokers.aside(*one->leader), deadline);
     if (!fetched) outcome = std::unexpected(fetched.error());
     check_.places()[std::to_string(one->partition)] = std::to_string(one->from);
-    // Nothing comes where a transaction is open.
+    // An open transaction blocks further progress.
     if (one->from == before || one->from >= one->end) all.erase(one);
   }
   co_return outcome;
@@ -121,8 +121,8 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
     co_return done;
   }
   if (error == ErrorCode::topic_authorization_failed)
-    co_return fail(ErrorKind::rejected, "the user lacks Read on the topic");
-  if (error != ErrorCode::none) co_return fail(ErrorKind::rejected, wire::kafka::describe(error));
+    co_return std::unexpected(wire::kafka::to_error(error).reworded("the user lacks Read on the topic"));
+  if (error != ErrorCode::none) co_return std::unexpected(wire::kafka::to_error(error));
   co_await check_.enter(
       fetched->body.size(), [fetched, unread, entered = entered_](
                                 EventLedger& ledger, const wire::EventPointers& pointers, SteadyTime now) {

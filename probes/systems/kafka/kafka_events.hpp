@@ -5,21 +5,20 @@
 
 namespace qw::probes {
 
-/// Reads one topic of `events` from the leaders of its partitions, as a reader of committed messages and
-/// without a group.
+/// Reads one topic of `events` from its partition leaders, with read_committed and without a consumer group.
 class KafkaEvents {
  public:
   KafkaEvents(const ProbeContext& context, const EventOptions& options);
 
-  /// Before the ends are asked for.
-  void want_ends(KafkaCluster& cluster) const;
-  /// After it.
+  /// Call it before the log end offsets are fetched.
+  void request_ends(KafkaCluster& cluster) const;
+  /// Call it after they have been fetched.
   Task<void> read(KafkaCluster& cluster, KafkaBrokers& brokers, Facts& into, SteadyTime deadline);
 
  private:
   struct Unread {
     std::int32_t partition;
-    KafkaBroker* leader;  ///< null: it does not answer
+    KafkaBroker* leader;  ///< null if unknown
     std::int64_t from, end;
   };
   std::vector<Unread> find_unread(const KafkaTopic& topic, KafkaBrokers& brokers);

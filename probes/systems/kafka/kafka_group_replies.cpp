@@ -24,10 +24,6 @@ constexpr std::uint64_t kForgetRounds = 1000;
 /// An expression that would take longer than a moment to compile is somebody's mistake.
 constexpr std::size_t kMostPatternBytes = 1000;
 
-Error error_of(kafka::ErrorCode code) {
-  return {ErrorKind::rejected, kafka::describe(code)};
-}
-
 GroupTopic& topic_of(ConsumerGroup& group, std::string_view name) {
   const auto found = std::ranges::find(group.topics, name, &GroupTopic::topic);
   if (found != group.topics.end()) return *found;
@@ -286,7 +282,7 @@ bool KafkaGroups::told_commits(Share& share, Group& group, kafka::ErrorCode erro
   } else if (error == kafka::ErrorCode::group_authorization_failed) {
     note_rights(group, error);
   } else {
-    brokers_.refused(*share.broker, kWhatCommits, reply.asked, error_of(error));
+    brokers_.refused(*share.broker, kWhatCommits, reply.asked, kafka::to_error(error));
   }
   return false;
 }

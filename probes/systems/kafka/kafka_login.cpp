@@ -85,7 +85,8 @@ Result<std::shared_ptr<const KafkaLogin>> KafkaLogin::make(const ProbeContext& c
   login->password = sasl.password.value;
   login->token_file = sasl.token_file.value;
   login->extensions = sasl.extensions;
-  if (sasl.mechanism.starts_with("SCRAM-")) login->workers = std::make_shared<async::WorkerPool>(1);
+  login->pool = context.pool;
+  login->disk = context.disk;
   login->tokens = make_aws_tokens(context, sasl.aws_iam, msk_signer(sasl.aws_iam.region));
   if (sasl.oauth.enabled) {
     auto tokens = make_oauth_tokens(context, sasl.oauth);
@@ -95,9 +96,14 @@ Result<std::shared_ptr<const KafkaLogin>> KafkaLogin::make(const ProbeContext& c
   return login;
 }
 
-Task<Result<Secret>> KafkaLogin::token(SteadyTime deadline) const {
-  if (!tokens) co_return read_bearer_token(token_file);
-  co_return co_await tokens->get({}, deadline);
+Task<Result<Secret>> KafkaLogin::token(const Clock& clock, SteadyTime deadline) const {
+  if (tokens) co_return co_await tokens->get({}, deadline);
+  auto reading = async::run(disk, token_reader(), {.lane = token_file, .timeout = deadline - clock.steady()});
+  auto bearer = co_await std::move(reading);
+  if (!bearer && bearer.error().kind() == ErrorKind::timeout)
+    co_return fail(ErrorKind::credentials,
+                   fmt::format("token_file: {}: reading the file timed out", sanitize(token_file, 4096)));
+  co_return bearer;
 }
 
 std::function<Result<Secret>()> KafkaLogin::token_reader() const {

@@ -33,7 +33,7 @@ struct KafkaLogin {
 
   bool uses_token() const { return mechanism == "OAUTHBEARER"; }
   /// The bearer token for the next login.
-  Task<Result<Secret>> token(SteadyTime deadline) const;
+  Task<Result<Secret>> token(const Clock& clock, SteadyTime deadline) const;
   /// The same for the canary's thread. The function may outlive this object.
   std::function<Result<Secret>()> token_reader() const;
 
@@ -43,8 +43,8 @@ struct KafkaLogin {
   std::string token_file;               ///< read at each login, since tokens are short-lived
   std::shared_ptr<LoginTokens> tokens;  ///< null with `token_file`
   std::map<std::string, std::string> extensions;
-  /// Derives the keys of SCRAM, which takes too long for the event loop. Only with SCRAM.
-  std::shared_ptr<async::WorkerPool> workers;
+  async::WorkerPool* pool = nullptr;  ///< as in ProbeContext
+  async::WorkerPool* disk = nullptr;
 };
 
 }  // namespace qw::probes

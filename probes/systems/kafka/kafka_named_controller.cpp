@@ -8,7 +8,7 @@ namespace kafka = wire::kafka;
 
 kafka::MetadataRequest KafkaNamedController::request() {
   kafka::MetadataRequest request;
-  request.topics.emplace();  // of none
+  request.topics.emplace();  // no topics
   return request;
 }
 

@@ -7,12 +7,12 @@
 
 namespace qw::probes {
 
-/// The controller of a cluster in ZooKeeper mode, as each broker names it. On KRaft brokers name anybody:
-/// those that came with it know DescribeQuorum and are not asked; those that are on their way from ZooKeeper
-/// are found out by asking them several times at once.
+/// The controller of a cluster in ZooKeeper mode, as each broker reports it. KRaft brokers report a random
+/// broker instead. Those that support DescribeQuorum are not queried, and those that are migrating from
+/// ZooKeeper are detected by repeating the request.
 class KafkaNamedController {
  public:
-  /// How often each broker is asked in a round.
+  /// Requests to each broker in a round.
   static constexpr int kTimes = 3;
 
   void begin_round() { ++round_; }
@@ -20,17 +20,17 @@ class KafkaNamedController {
     return !connection.version(wire::kafka::Api::describe_quorum);
   }
   static wire::kafka::MetadataRequest request();
-  /// One answer of those that a broker gives; the last of them makes a claim of what all said.
+  /// Takes one of a broker's responses. The last one adds a claim, unless the responses differed.
   Result<void> take(KafkaBroker& broker, const KafkaReply& reply, bool last, Facts& into);
   void add_warnings(Facts& into) const;
 
  private:
   bool is_random() const { return random_ && round_ - *random_ < kRandomRounds; }
 
-  /// For so long nobody is believed after one has named two at once.
+  /// How long all brokers are ignored after inconsistent responses.
   static constexpr std::uint64_t kRandomRounds = 60;
   std::uint64_t round_ = 0;
-  std::optional<std::uint64_t> random_;  ///< the last round in which somebody named two at once
+  std::optional<std::uint64_t> random_;  ///< the last round with inconsistent responses
 };
 
 }  // namespace qw::probes

@@ -11,14 +11,14 @@ namespace kafka = wire::kafka;
 
 namespace {
 
-/// One reply, but for a first batch that is larger.
+/// The limit of a response. Its first batch may exceed it.
 constexpr std::int32_t kMostBytes = 64 << 10;
-/// Of one leader in one look: the others have their turn in the next one.
+/// Per leader and poll. The rest wait for the next poll.
 constexpr std::size_t kMostQuestions = 64;
 
 }  // namespace
 
-Task<void> KafkaReads::ask(const std::vector<ReadQuestion>& questions, Facts& into, SteadyTime deadline) {
+Task<void> KafkaReads::query(const std::vector<ReadQuestion>& questions, Facts& into, SteadyTime deadline) {
   std::map<std::int32_t, std::vector<const ReadQuestion*>> shares;
   for (const auto& question : questions) {
     const auto* const partition = cluster_.find(question.topic, question.partition);
@@ -33,13 +33,13 @@ Task<void> KafkaReads::ask(const std::vector<ReadQuestion>& questions, Facts& in
   for (auto& [leader, share] : shares) {
     auto* const broker = brokers_.find(leader);
     if (broker && broker->well)
-      tasks.push_back(ask_share(brokers_.aside(*broker), std::move(share), into, deadline));
+      tasks.push_back(query_leader(brokers_.aside(*broker), std::move(share), into, deadline));
   }
   co_await async::all(std::move(tasks));
 }
 
-Task<bool> KafkaReads::ask_share(KafkaConnection& connection, std::vector<const ReadQuestion*> questions,
-                                 Facts& into, SteadyTime deadline) {
+Task<bool> KafkaReads::query_leader(KafkaConnection& connection, std::vector<const ReadQuestion*> questions,
+                                    Facts& into, SteadyTime deadline) {
   const auto opened = co_await connection.open(deadline);
   if (!opened || !connection.version_of<kafka::FetchRequest>()) co_return false;
   std::vector<KafkaRequest> requests;

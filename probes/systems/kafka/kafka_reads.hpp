@@ -6,19 +6,18 @@
 
 namespace qw::probes {
 
-/// Looks into logs for the first message that a reader of committed messages gets. A question that the
-/// partition's leader does not answer in time is left unanswered, and the leader is none the worse for it:
-/// old messages may lie on a slow disk or far away.
+/// Finds the first message that a read_committed consumer would receive. A slow response does not make the
+/// partition leader unreachable, because old messages may be on a slow disk or in remote storage.
 class KafkaReads {
  public:
   KafkaReads(KafkaCluster& cluster, KafkaBrokers& brokers, KafkaRights& rights)
       : cluster_(cluster), brokers_(brokers), rights_(rights) {}
 
-  Task<void> ask(const std::vector<ReadQuestion>& questions, Facts& into, SteadyTime deadline);
+  Task<void> query(const std::vector<ReadQuestion>& questions, Facts& into, SteadyTime deadline);
 
  private:
-  Task<bool> ask_share(KafkaConnection& connection, std::vector<const ReadQuestion*> questions, Facts& into,
-                       SteadyTime deadline);
+  Task<bool> query_leader(KafkaConnection& connection, std::vector<const ReadQuestion*> questions,
+                          Facts& into, SteadyTime deadline);
 
   KafkaCluster& cluster_;
   KafkaBrokers& brokers_;

@@ -8,17 +8,17 @@ namespace kafka = wire::kafka;
 
 namespace {
 
-/// Without an answer: nobody leads the controllers, or our user may not ask.
-constexpr std::uint64_t kPause = 12;
+/// After a failure, which means that there is no active controller or that the user lacks permission.
+constexpr std::uint64_t kRetryAfterRounds = 12;
 
 }  // namespace
 
-Task<bool> KafkaReassignments::ask(KafkaCluster& cluster, KafkaBrokers& brokers, SteadyTime deadline) {
+Task<bool> KafkaReassignments::query(KafkaCluster& cluster, KafkaBrokers& brokers, SteadyTime deadline) {
   refused_ = refused_ && cluster.lacks_replicas();
   if (cluster.round() < not_before_ || !cluster.is_fresh() || !cluster.lacks_replicas()) co_return false;
   auto* const broker = brokers.find(cluster.controller());
   if (!broker || !broker->well) co_return false;
-  not_before_ = cluster.round() + kPause;
+  not_before_ = cluster.round() + kRetryAfterRounds;
   auto& connection = brokers.aside(*broker);
   const auto opened = co_await connection.open(deadline);
   if (!opened || !connection.version(kafka::Api::list_partition_reassignments)) co_return false;

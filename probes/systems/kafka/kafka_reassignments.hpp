@@ -3,17 +3,17 @@
 
 namespace qw::probes {
 
-/// Which replicas are on their way to another broker, so that nobody misses them. Asked only while some
-/// replica is not in sync.
+/// Finds the replicas that are being reassigned, so that they do not count as missing. Sends requests only
+/// while a replica is out of sync.
 class KafkaReassignments {
  public:
-  /// Into the cluster's partitions; what was last known stays where nobody answers.
-  Task<bool> ask(KafkaCluster& cluster, KafkaBrokers& brokers, SteadyTime deadline);
+  /// Updates the cluster's partitions. If the request fails, they keep their last known values.
+  Task<bool> query(KafkaCluster& cluster, KafkaBrokers& brokers, SteadyTime deadline);
   void add_warnings(Facts& into) const;
 
  private:
-  bool refused_ = false;          ///< and some replica is still not in sync
-  std::uint64_t not_before_ = 0;  ///< the next round in which it is worth while
+  bool refused_ = false;          ///< reset when all replicas are in sync
+  std::uint64_t not_before_ = 0;  ///< the earliest round for the next request
 };
 
 }  // namespace qw::probes

@@ -11,22 +11,22 @@
 namespace qw::probes {
 namespace {
 
-/// Somebody may have allowed it meanwhile.
-constexpr std::uint64_t kAskAgainRounds = 60;
+/// The permission may have been granted in the meantime.
+constexpr std::uint64_t kRetryRefusedAfterRounds = 60;
 /// More than these are not counted.
 constexpr std::size_t kMostNames = 100'000;
 constexpr std::size_t kNamed = 3;
 
-struct Words {
-  std::uint64_t rounds;  ///< for which a refusal is told, when nobody asks again
+struct RightWarning {
+  std::uint64_t rounds;  ///< how long the warning stays after the last refusal
   std::string_view one, many;
   std::string_view missing;
-  std::string_view cure;
+  std::string_view fix;
   std::optional<GapPart> hides;
 };
 
-/// By right. What is asked rarely is told for long, so that its warning does not come and go.
-constexpr Words kWords[] = {
+/// Indexed by Right. The warnings of rare requests last longer, so that they do not flap.
+constexpr RightWarning kRightWarnings[] = {
     {720, "topic", "topics",
      "cannot be read, so transaction markers cannot be distinguished from unconsumed messages",
      "allow Read on topics (optional)", std::nullopt},
@@ -61,14 +61,14 @@ void KafkaRights::granted(Right right, std::string_view name) {
 bool KafkaRights::is_refused(Right right, std::string_view name) const {
   const auto& rounds = refused_[std::to_underlying(right)];
   const auto known = rounds.find(name);
-  return known != rounds.end() && round_ - known->second < kAskAgainRounds;
+  return known != rounds.end() && round_ - known->second < kRetryRefusedAfterRounds;
 }
 
 void KafkaRights::add_warnings(Facts& into) {
   for (std::size_t i = 0; i < kRights; ++i) {
-    const auto& words = kWords[i];
+    const auto& warning = kRightWarnings[i];
     auto& rounds = refused_[i];
-    std::erase_if(rounds, [&](const auto& entry) { return round_ - entry.second >= words.rounds; });
+    std::erase_if(rounds, [&](const auto& entry) { return round_ - entry.second >= warning.rounds; });
     if (rounds.empty()) continue;
     std::string names;
     std::size_t named = 0;
@@ -77,10 +77,11 @@ void KafkaRights::add_warnings(Facts& into) {
       names += (named++ ? ", " : "") + sanitize(name);
     }
     if (rounds.size() > named) names += fmt::format(" and {} more", rounds.size() - named);
-    auto text = fmt::format("{} {} ({}) {}: {}", rounds.size(), rounds.size() == 1 ? words.one : words.many,
-                            names, words.missing, words.cure);
-    into.warnings.push_back(words.hides ? gap(*words.hides, GapReason::permission, std::move(text))
-                                        : hint(std::move(text)));
+    auto text =
+        fmt::format("{} {} ({}) {}: {}", rounds.size(), rounds.size() == 1 ? warning.one : warning.many,
+                    names, warning.missing, warning.fix);
+    into.warnings.push_back(warning.hides ? gap(*warning.hides, GapReason::permission, std::move(text))
+                                          : hint(std::move(text)));
   }
 }
 

@@ -10,7 +10,7 @@
 
 namespace qw::probes {
 
-/// What Kafka refuses to our user, told as one warning a right with what to allow.
+/// Tracks the ACLs that the user lacks, and reports one warning for each kind.
 class KafkaRights {
  public:
   enum class Right : std::uint8_t {
@@ -21,10 +21,10 @@ class KafkaRights {
   };
 
   void begin_round() { ++round_; }
-  /// `name` is of a topic or group, as the broker has it.
+  /// `name` is the unsanitized name of a topic or group.
   void refused(Right right, std::string_view name);
   void granted(Right right, std::string_view name);
-  /// Whether it was refused so lately that asking again is of no use.
+  /// Whether the last refusal is too recent for a retry.
   bool is_refused(Right right, std::string_view name) const;
   void add_warnings(Facts& into);
 

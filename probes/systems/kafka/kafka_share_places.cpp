@@ -5,17 +5,17 @@
 namespace qw::probes {
 namespace {
 
-/// A place that nobody has told for so long is forgotten.
+/// An entry expires after this many rounds without an update.
 constexpr std::uint64_t kForgetRounds = 1000;
 
 }  // namespace
 
-std::uint64_t KafkaSharePlaces::settle(std::string_view key, const Told& told, std::uint64_t round) {
+std::uint64_t KafkaSharePlaces::settle(std::string_view key, const Offsets& offsets, std::uint64_t round) {
   auto& place = places_[std::string(key)];
-  const bool goes_on = place.round != 0 && told.start >= place.start;
-  const std::uint64_t now = told.end - std::min(told.waiting, told.end);
-  place.committed = std::min(goes_on ? std::max(now, place.committed) : now, told.end);
-  place.start = told.start;
+  const bool continues = place.round != 0 && offsets.start >= place.start;
+  const std::uint64_t now = offsets.end - std::min(offsets.waiting, offsets.end);
+  place.committed = std::min(continues ? std::max(now, place.committed) : now, offsets.end);
+  place.start = offsets.start;
   place.round = round;
   const std::uint64_t committed = place.committed;
   if (round - swept_ >= kForgetRounds) {

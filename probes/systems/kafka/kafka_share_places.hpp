@@ -6,18 +6,18 @@
 
 namespace qw::probes {
 
-/// How far share groups have got. Kafka tells how many messages wait for one, and no place in the log: the
-/// end, which is asked a moment later, makes it one. So it is a little too far on while messages come, each
-/// time by another number; as a group goes back only when somebody resets it, the farthest one counts.
+/// Estimates the committed offsets of share groups. Kafka reports only their lag, which is subtracted from a
+/// log end offset that is fetched slightly later, so the estimate jitters while messages arrive. A group
+/// moves back only when it is reset, so the highest estimate is used.
 class KafkaSharePlaces {
  public:
-  struct Told {
-    std::int64_t start = -1;    ///< everything before it is done; it goes back with a reset
+  struct Offsets {
+    std::int64_t start = -1;    ///< the share-partition start offset; it decreases after a reset
     std::uint64_t waiting = 0;  ///< messages
     std::uint64_t end = 0;      ///< of the log
   };
-  /// `key` names group, topic and partition.
-  std::uint64_t settle(std::string_view key, const Told& told, std::uint64_t round);
+  /// Returns the estimate. `key` identifies the group, topic and partition.
+  std::uint64_t settle(std::string_view key, const Offsets& offsets, std::uint64_t round);
 
  private:
   struct Place {

@@ -11,7 +11,7 @@ using qw::testing::Api;
 using KafkaDeadline = KafkaFixture;
 using KafkaControllersDeadline = KafkaControllersTest;
 
-TEST_F(KafkaControllersDeadline, ASilentControllerLeavesTimeForASecondProbe) {
+TEST_F(KafkaControllersDeadline, AnUnresponsiveControllerLeavesTimeForASecondProbe) {
   watch_controllers();
   ask();
   controller(0).silent = {Api::describe_quorum};
@@ -20,7 +20,7 @@ TEST_F(KafkaControllersDeadline, ASilentControllerLeavesTimeForASecondProbe) {
   EXPECT_LT(clock_.steady() - begin, 300ms);
 }
 
-TEST_F(KafkaDeadline, ASilentBrokerDoesNotUseUpTheRound) {
+TEST_F(KafkaDeadline, AnUnresponsiveBrokerDoesNotUseUpTheRound) {
   topic("orders", {1, 2});
   group(broker(1), "shop", "orders", 40);
   group(broker(2), "billing", "orders", 60);

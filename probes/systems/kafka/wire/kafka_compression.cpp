@@ -16,7 +16,7 @@ constexpr std::size_t kMostUnpacked = std::size_t{1} << kMostUnpackedLog;
 using Unpacked = std::array<char, 16 << 10>;
 
 bool unpack_gzip(std::string_view packed, std::string& out) {
-  // A piece grows a thousandfold at most.
+  // Deflate expands its input at most a thousandfold.
   constexpr std::size_t kPiece = 1024;
   Gunzip gunzip;
   for (std::size_t at = 0; at < packed.size(); at += kPiece) {
@@ -37,7 +37,7 @@ bool unpack_snappy_block(std::string_view packed, std::string& out) {
   return snappy_uncompress(packed.data(), packed.size(), out.data() + at, &size) == SNAPPY_OK;
 }
 
-/// librdkafka writes one block; Java's producer a head of 16 bytes, and blocks with their sizes.
+/// librdkafka writes one block. The Java producer writes a 16-byte header and size-prefixed blocks.
 bool unpack_snappy(std::string_view packed, std::string& out) {
   constexpr std::size_t kHead = 16;
   if (packed.size() < kHead || !packed.starts_with("\x82SNAPPY")) return unpack_snappy_block(packed, out);
@@ -56,11 +56,11 @@ bool unpack_lz4(std::string_view packed, std::string& out) {
   Unpacked block{};
   while (out.size() <= kMostUnpacked) {
     auto taken = packed.size(), given = block.size();
-    const auto wanted = LZ4F_decompress(made, block.data(), &given, packed.data(), &taken, nullptr);
-    if (LZ4F_isError(wanted) != 0 || taken + given == 0) break;
+    const auto remaining = LZ4F_decompress(made, block.data(), &given, packed.data(), &taken, nullptr);
+    if (LZ4F_isError(remaining) != 0 || taken + given == 0) break;
     out.append(block.data(), given);
     packed.remove_prefix(taken);
-    if (wanted == 0) return true;
+    if (remaining == 0) return true;
   }
   return false;
 }
@@ -73,10 +73,10 @@ bool unpack_zstd(std::string_view packed, std::string& out) {
   Unpacked block{};
   while (out.size() <= kMostUnpacked) {
     ZSTD_outBuffer to{block.data(), block.size(), 0};
-    const auto wanted = ZSTD_decompressStream(context.get(), &to, &from);
-    if (ZSTD_isError(wanted) != 0) break;
+    const auto remaining = ZSTD_decompressStream(context.get(), &to, &from);
+    if (ZSTD_isError(remaining) != 0) break;
     out.append(block.data(), to.pos);
-    if (from.pos == from.size && (wanted == 0 || to.pos < to.size)) return wanted == 0;
+    if (from.pos == from.size && (remaining == 0 || to.pos < to.size)) return remaining == 0;
   }
   return false;
 }

@@ -5,8 +5,8 @@
 
 namespace qw::wire::kafka {
 
-/// The records of a batch as its producer packed them: `codec` 1 is gzip, 2 snappy, 3 lz4, 4 zstd. Nothing:
-/// they are damaged, or more than 32 MiB.
+/// Decompresses the records of a batch. `codec` 1 is gzip, 2 snappy, 3 lz4 and 4 zstd. Nullopt if they are
+/// corrupt or exceed 32 MiB.
 std::optional<std::string> unpack_records(std::string_view packed, int codec);
 
 }  // namespace qw::wire::kafka

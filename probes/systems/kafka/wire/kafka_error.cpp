@@ -65,43 +65,9 @@ std::string describe(ErrorCode code) {
   return name(code).empty() ? fmt::format("error {}", number) : fmt::format("{} ({})", name(code), number);
 }
 
-bool is_passing(ErrorCode code) {
-  switch (code) {
-    case ErrorCode::leader_not_available:
-    case ErrorCode::not_leader_or_follower:
-    case ErrorCode::request_timed_out:
-    case ErrorCode::broker_not_available:
-    case ErrorCode::replica_not_available:
-    case ErrorCode::network_exception:
-    case ErrorCode::coordinator_load_in_progress:
-    case ErrorCode::coordinator_not_available:
-    case ErrorCode::not_coordinator:
-    case ErrorCode::not_controller:
-    case ErrorCode::kafka_storage_error:
-    case ErrorCode::listener_not_found:
-    case ErrorCode::fenced_leader_epoch:
-    case ErrorCode::unknown_leader_epoch:
-    case ErrorCode::offset_not_available:
-    case ErrorCode::unstable_offset_commit:
-    case ErrorCode::throttling_quota_exceeded:
-    case ErrorCode::unknown_topic_id:
-      return true;
-    default:
-      return false;
-  }
-}
-
-bool is_refusal(ErrorCode code) {
-  switch (code) {
-    case ErrorCode::topic_authorization_failed:
-    case ErrorCode::group_authorization_failed:
-    case ErrorCode::cluster_authorization_failed:
-    case ErrorCode::unsupported_sasl_mechanism:
-    case ErrorCode::sasl_authentication_failed:
-      return true;
-    default:
-      return false;
-  }
+Error to_error(ErrorCode code) {
+  const auto id = name(code).empty() ? std::to_string(std::to_underlying(code)) : std::string(name(code));
+  return Error(ErrorKind::rejected, describe(code), id).at(ErrorStep::request);
 }
 
 }  // namespace qw::wire::kafka

@@ -3,6 +3,8 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/base/error.hpp"
+
 namespace qw::wire::kafka {
 
 /// The error codes of the Kafka protocol that matter to one who only reads; others keep their number.
@@ -50,9 +52,7 @@ enum class ErrorCode : std::int16_t {
 std::string_view name(ErrorCode code);
 /// "NOT_COORDINATOR (16)", "error 87": for messages.
 std::string describe(ErrorCode code);
-/// Whether asking another broker, or the same one a moment later, can help: somebody moved or is starting.
-bool is_passing(ErrorCode code);
-/// Whether the user lacks a right, or is not who it says.
-bool is_refusal(ErrorCode code);
+/// A rejected request. The error's code is the name, or the number if the name is unknown.
+Error to_error(ErrorCode code);
 
 }  // namespace qw::wire::kafka

@@ -6,7 +6,7 @@ namespace qw::wire::kafka {
 namespace {
 
 void read_partition(Reader& in, FetchReply& reply) {
-  in.int32();  // its number
+  in.int32();  // partition index
   const auto error = static_cast<ErrorCode>(in.int16());
   if (reply.error == ErrorCode::none) reply.error = error;
   for (int i = 0; i < 3; ++i) in.int64();  // high watermark, last stable offset, start
@@ -16,7 +16,7 @@ void read_partition(Reader& in, FetchReply& reply) {
     aborted.first_offset = in.int64();
     in.skip_tags();
   }
-  in.int32();  // a nearer replica
+  in.int32();  // preferred read replica
   reply.records = in.bytes();
   in.skip_tags();
 }
@@ -24,25 +24,25 @@ void read_partition(Reader& in, FetchReply& reply) {
 }  // namespace
 
 void FetchRequest::write(Writer& out, std::int16_t version) const {
-  out.int32(-1);          // we are no replica
-  out.int32(0);           // longest wait
-  out.int32(0);           // least bytes
+  out.int32(-1);          // replica ID
+  out.int32(0);           // max wait
+  out.int32(0);           // min bytes
   out.int32(most_bytes);  // of the reply
   out.int8(std::to_underlying(isolation));
   out.int32(0);   // no session
-  out.int32(-1);  // and none to be made
+  out.int32(-1);  // session epoch: do not create a session
   out.array(1);
   out.text(topic);
   out.array(1);
   out.int32(partition);
   out.int32(-1);  // leader epoch: a fresh one is refused by brokers that lag behind
   out.int64(from);
-  if (version >= 12) out.int32(-1);  // epoch of what was fetched last
-  out.int64(-1);                     // a follower's start
+  if (version >= 12) out.int32(-1);  // last fetched epoch
+  out.int64(-1);                     // log start offset, only for followers
   out.int32(most_bytes);             // of the partition
   out.no_tags();
   out.no_tags();
-  out.array(0);  // nothing to forget
+  out.array(0);  // forgotten topics
   out.text("");  // rack
   out.no_tags();
 }

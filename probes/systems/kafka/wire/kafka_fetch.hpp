@@ -9,11 +9,11 @@
 
 namespace qw::wire::kafka {
 
-/// Messages of one partition, from an offset on. Ask its leader; needs the right Read on the topic. The reply
-/// begins with a whole batch, however large, and only then counts `most_bytes`.
+/// Fetches one partition from its leader. Requires Read on the topic. The first batch is returned in full
+/// even if it exceeds `most_bytes`.
 struct FetchRequest {
   static constexpr Api kApi = Api::fetch;
-  static constexpr VersionRange kVersions{11, 12};  ///< the last that take a topic by its name
+  static constexpr VersionRange kVersions{11, 12};  ///< the last versions that identify topics by name
   std::string_view topic;
   std::int32_t partition = 0;
   std::int64_t from = 0;
@@ -23,34 +23,32 @@ struct FetchRequest {
 };
 
 struct FetchReply {
-  /// A transaction that was aborted: what its producer wrote from here to its next mark is not to be read.
+  /// An aborted transaction. Its producer's records are skipped from here to the next control batch.
   struct Aborted {
     std::int64_t producer = -1;
     std::int64_t first_offset = 0;
   };
-  ErrorCode error = ErrorCode::none;  ///< of the whole or of the partition; then nothing else counts
+  ErrorCode error = ErrorCode::none;  ///< of the response or the partition; invalidates the rest
   std::vector<Aborted> aborted;       ///< only of what was fetched
   std::string_view records;           ///< batches, the last of which may be cut off
 
-  /// Errors too: no partition, which is what a broker says that throttles us.
+  /// Also fails if the partition is missing, as it is in a throttled response.
   static Result<FetchReply> read(std::string_view body, std::int16_t version,
                                  std::size_t max_elements = kMaxElements);
 };
 
-/// The first message at or after an offset that a reader of committed messages gets.
+/// The first message at or after an offset that a read_committed consumer receives.
 struct FirstMessage {
-  /// Nothing: there is none before `until`. Where compaction has taken messages out of its batch, it may be a
-  /// little later than this.
+  /// Nullopt if there is none before `until`. In a compacted batch, the message may be slightly later.
   std::optional<std::int64_t> offset;
-  std::int64_t until = 0;  ///< the offset after the last one that was looked at; never before `from`
+  std::int64_t until = 0;  ///< the offset after the last one examined; at least `from`
 };
-/// Looks at the heads of the batches only: no message is read or unpacked. What makes no sense ends it, and
-/// is not counted as looked at.
+/// Reads only the batch headers, and stops before the first invalid one.
 FirstMessage find_first_message(const FetchReply& reply, std::int64_t from);
 
 struct MessagesRead {
-  std::int64_t until = 0;  ///< where to go on
-  bool damaged = false;    ///< the last batch before that could not be read, or is of Kafka 0.10
+  std::int64_t until = 0;  ///< the next offset to fetch
+  bool damaged = false;    ///< the last batch before `until` is corrupt or in the Kafka 0.10 format
 };
 using TakeMessage = std::function<void(std::int64_t offset, const EventRecord& record)>;
 /// Passes each committed message at or after `from` to `take`. Stops early after 8 MiB of messages.

@@ -92,13 +92,6 @@ std::int32_t read_throttle_ms(Api api, std::int16_t version, std::string_view bo
   return std::max(in.int32(), 0);
 }
 
-Result<std::int32_t> read_correlation(std::string_view frame) {
-  Reader in(frame, false);
-  const std::int32_t correlation = in.int32();
-  if (!in.ok()) return std::unexpected(in.end("reply header").error());
-  return correlation;
-}
-
 Writer begin_request(Api api, std::int16_t version, std::int32_t correlation, std::string_view client_id) {
   Writer out(is_flexible(api, version));
   out.int32(0);  // the size, when it is known

@@ -87,8 +87,6 @@ struct ReplyHead {
 Result<ReplyHead> read_reply_head(Api api, std::int16_t version, std::string_view frame);
 /// For how long the broker reads nothing more from this connection, since we are beyond a quota.
 std::int32_t read_throttle_ms(Api api, std::int16_t version, std::string_view body);
-/// Only the correlation number, for whoever has several requests on their way.
-Result<std::int32_t> read_correlation(std::string_view frame);
 
 /// A run of elements in a vector that holds those of many owners: a reply of 50,000 offsets is three vectors
 /// rather than thousands.

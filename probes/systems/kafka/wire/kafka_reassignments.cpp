@@ -15,7 +15,7 @@ Result<ListPartitionReassignmentsReply> ListPartitionReassignmentsReply::read(st
   ListPartitionReassignmentsReply reply;
   in.int32();  // throttle time
   reply.error = static_cast<ErrorCode>(in.int16());
-  in.skip_text();  // the error in words
+  in.skip_text();  // error message
   for (std::size_t topics = in.array(3); topics > 0 && in.ok(); --topics) {
     Topic topic;
     topic.name = in.text();
@@ -26,7 +26,7 @@ Result<ListPartitionReassignmentsReply> ListPartitionReassignmentsReply::read(st
       in.skip_int32s();  // all replicas
       partition.adding = static_cast<std::uint32_t>(in.array(4));
       for (std::uint32_t i = 0; i < partition.adding && in.ok(); ++i) in.int32();
-      in.skip_int32s();  // those that will go
+      in.skip_int32s();  // removing replicas
       in.skip_tags();
     }
     in.skip_tags();

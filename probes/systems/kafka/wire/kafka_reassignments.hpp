@@ -8,9 +8,8 @@
 
 namespace qw::wire::kafka {
 
-/// Partitions whose replicas are on their way to other brokers. The active controller answers: on KRaft every
-/// broker passes the question on, and waits for as long as the controller does; on ZooKeeper another broker
-/// says NOT_CONTROLLER.
+/// Lists the partitions that are being reassigned. With KRaft, any broker forwards the request to the active
+/// controller and waits for it. With ZooKeeper, brokers other than the controller return NOT_CONTROLLER.
 struct ListPartitionReassignmentsRequest {
   static constexpr Api kApi = Api::list_partition_reassignments;
   std::int32_t timeout_ms = 1000;
@@ -20,7 +19,7 @@ struct ListPartitionReassignmentsRequest {
 struct ListPartitionReassignmentsReply {
   struct Partition {
     std::int32_t index = 0;
-    std::uint32_t adding = 0;  ///< replicas that are new, and count among its replicas already
+    std::uint32_t adding = 0;  ///< new replicas, which the replica list already includes
   };
   struct Topic {
     std::string_view name;

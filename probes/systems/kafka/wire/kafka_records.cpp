@@ -1,4 +1,4 @@
-// Record batches, the log's half of kafka_fetch.hpp.
+// Reads the record batches of a Fetch response (kafka_fetch.hpp).
 #include <algorithm>
 #include <limits>
 #include <set>
@@ -22,13 +22,12 @@ struct Batch {
   std::int64_t last = 0;
   std::int64_t producer = -1;
   bool transactional = false;
-  bool marks = false;         ///< the end of a transaction, and no message
-  std::int32_t messages = 0;  ///< fewer than offsets where compaction has taken some away
-  int codec = -1;             ///< 0: not packed; -1: an old format
+  bool marks = false;         ///< a control batch, which ends a transaction
+  std::int32_t messages = 0;  ///< fewer than the offsets in a compacted batch
+  int codec = -1;             ///< 0: uncompressed; -1: an old format
 };
 
-/// The batch at the beginning of `records`, and the bytes that it takes there; nothing: it makes no sense, or
-/// its head is cut off.
+/// The first batch in `records` and its size in bytes. Nullopt if its header is invalid or truncated.
 std::optional<std::pair<Batch, std::size_t>> read_head(std::string_view records) {
   Reader in(records, false);
   Batch batch;
@@ -51,7 +50,7 @@ std::optional<std::pair<Batch, std::size_t>> read_head(std::string_view records)
     batch.codec = attributes & kCodec;
     batch.marks = (attributes & kControl) != 0;
   } else {
-    // Until Kafka 0.11: one message, or a packed set of them that bears the offset of its last.
+    // Before Kafka 0.11: one message, or a compressed set with the offset of its last message.
     batch.messages = 1;
   }
   const bool sound = in.ok() && format >= 0 && format <= 2 && size > 0 && more >= 0 && batch.messages >= 0 &&
@@ -61,7 +60,7 @@ std::optional<std::pair<Batch, std::size_t>> read_head(std::string_view records)
   return std::pair(batch, kSizedFrom + static_cast<std::size_t>(size));
 }
 
-/// Which batches a reader of committed messages gets, when it is asked about each in turn.
+/// Decides which batches a read_committed consumer receives. Pass the batches in order.
 class Transactions {
  public:
   explicit Transactions(const FetchReply& reply) : aborted_(reply.aborted) {
@@ -69,18 +68,18 @@ class Transactions {
   }
   bool lets_pass(const Batch& batch) {
     for (; begun_ < aborted_.size() && aborted_[begun_].first_offset <= batch.last; ++begun_)
-      in_vain_.insert(aborted_[begun_].producer);
-    if (batch.marks) in_vain_.erase(batch.producer);
-    return !batch.marks && batch.messages > 0 && !(batch.transactional && in_vain_.contains(batch.producer));
+      aborting_.insert(aborted_[begun_].producer);
+    if (batch.marks) aborting_.erase(batch.producer);
+    return !batch.marks && batch.messages > 0 && !(batch.transactional && aborting_.contains(batch.producer));
   }
 
  private:
   std::vector<FetchReply::Aborted> aborted_;
   std::size_t begun_ = 0;
-  std::set<std::int64_t> in_vain_;  ///< producers within an aborted transaction
+  std::set<std::int64_t> aborting_;  ///< producers within an aborted transaction
 };
 
-/// A number in zigzag encoding, from the front of `rest`; -1 where there is none.
+/// Takes a zigzag varint from the front of `rest`. Returns -1 if there is none.
 std::int64_t take_zigzag(std::string_view& rest) {
   std::uint64_t value = 0;
   for (unsigned shift = 0; shift < 64 && !rest.empty(); shift += 7) {
@@ -92,7 +91,7 @@ std::int64_t take_zigzag(std::string_view& rest) {
   return -1;
 }
 
-/// Bytes after their size; nothing: null, or cut off.
+/// Takes size-prefixed bytes. Nullopt if they are null or truncated.
 std::optional<std::string_view> take_sized(std::string_view& rest) {
   const auto size = static_cast<std::size_t>(take_zigzag(rest));
   if (size > rest.size()) return std::nullopt;
@@ -139,8 +138,8 @@ FirstMessage find_first_message(const FetchReply& reply, std::int64_t from) {
   while (const auto head = read_head(records)) {
     const auto& [batch, bytes] = *head;
     if (transactions.lets_pass(batch) && batch.last >= from) {
-      // Which offsets compaction has left stands within, perhaps packed: whether one is at or after `from` is
-      // not known then.
+      // The header does not show which offsets survived compaction, so it is unknown whether a message is
+      // at or after `from`.
       const bool whole = batch.messages > batch.last - batch.first;
       if (!whole && batch.first < from) return found;
       found.offset = std::max(batch.first, from);

@@ -17,7 +17,7 @@ Reply::Topic read_topic(Reader& in, std::int16_t version, std::vector<Reply::Par
     in.int32();  // leader epoch
     if (version >= 1) partition.lag = in.int64();
     partition.error = static_cast<ErrorCode>(in.int16());
-    in.skip_text();  // the error in words
+    in.skip_text();  // error message
     in.skip_tags();
   }
   in.skip_tags();
@@ -48,7 +48,7 @@ Result<Reply> Reply::read(std::string_view body, std::int16_t version, std::size
       reply.all_topics.push_back(read_topic(in, version, reply.all_partitions));
     }
     group.error = static_cast<ErrorCode>(in.int16());
-    in.skip_text();  // the error in words
+    in.skip_text();  // error message
     in.skip_tags();
     reply.groups.push_back(group);
   }

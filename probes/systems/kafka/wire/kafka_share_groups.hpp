@@ -8,9 +8,8 @@
 
 namespace qw::wire::kafka {
 
-/// How far share groups have got (KIP-932; Kafka 4.1 and newer): before its start offset a group is done with
-/// every message of the partition; behind it some are done, too, often all. Ask the coordinator of the
-/// groups.
+/// The progress of share groups (KIP-932; Kafka 4.1 and later). A group has processed all messages before its
+/// start offset, and possibly some after it. Send the request to the groups' coordinator.
 struct DescribeShareGroupOffsetsRequest {
   static constexpr Api kApi = Api::describe_share_group_offsets;
   std::vector<std::string_view> groups;
@@ -19,8 +18,8 @@ struct DescribeShareGroupOffsetsRequest {
 
 struct DescribeShareGroupOffsetsReply {
   struct Partition {
-    std::int64_t start = -1;  ///< -1: the group has not begun with it
-    std::int64_t lag = -1;    ///< messages that wait for it; -1: not told (v0)
+    std::int64_t start = -1;  ///< -1: the group has not consumed this partition
+    std::int64_t lag = -1;    ///< in messages; -1: not reported (v0)
     std::int32_t index = 0;
     ErrorCode error = ErrorCode::none;
   };

@@ -18,7 +18,7 @@ void skip_pairs(Reader& in) {
   }
 }
 
-/// Topics that Streams makes for itself; `reply` nothing: their names do not matter.
+/// Reads internal topics. Skips them if `reply` is null.
 void read_own_topics(Reader& in, Reply* reply) {
   for (std::size_t count = in.array(9); count > 0 && in.ok(); --count) {
     const std::string_view name = in.text();
@@ -40,8 +40,8 @@ void read_topology(Reader& in, Reply& reply) {
     for (std::size_t topics = in.array(1); topics > 0 && in.ok(); --topics)
       reply.all_sources.push_back(in.text());
     for (std::size_t sinks = in.array(1); sinks > 0 && in.ok(); --sinks) in.skip_text();
-    read_own_topics(in, nullptr);  // logs of its state
-    read_own_topics(in, &reply);   // what another part wrote for it
+    read_own_topics(in, nullptr);  // state changelog topics
+    read_own_topics(in, &reply);   // repartition source topics
     part.sources.count = size_of(reply.all_sources) - part.sources.first;
     in.skip_tags();
     reply.all_parts.push_back(part);
@@ -49,7 +49,7 @@ void read_topology(Reader& in, Reply& reply) {
   in.skip_tags();
 }
 
-/// `reply` nothing: they do not matter.
+/// Skips the tasks if `reply` is null.
 void read_tasks(Reader& in, Reply* reply) {
   for (std::size_t count = in.array(3); count > 0 && in.ok(); --count) {
     Reply::Tasks tasks;
@@ -105,15 +105,15 @@ void read_member(Reader& in, Reply& reply) {
     tasks.client_id = client_id;
     tasks.client_host = client_host;
   }
-  read_assignment(in, nullptr);  // what it is to have
-  in.boolean();                  // whether it still speaks the classic protocol
+  read_assignment(in, nullptr);  // target assignment
+  in.boolean();                  // whether the member uses the classic protocol
   in.skip_tags();
 }
 
 Reply::Group read_group(Reader& in, Reply& reply) {
   Reply::Group group;
   group.error = static_cast<ErrorCode>(in.int16());
-  in.skip_text();  // the error in words
+  in.skip_text();  // error message
   group.name = in.text();
   group.state = read_group_state(in.text());
   in.int32();  // epoch

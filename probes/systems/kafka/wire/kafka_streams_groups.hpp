@@ -7,8 +7,8 @@
 
 namespace qw::wire::kafka {
 
-/// Groups of Kafka Streams' own protocol (KIP-1071; Kafka 4.1 and newer). They answer Dead to
-/// DescribeGroupsRequest while they live.
+/// Groups that use the Streams rebalance protocol (KIP-1071; Kafka 4.1 and later). DescribeGroupsRequest
+/// reports them as Dead.
 struct StreamsGroupDescribeRequest {
   static constexpr Api kApi = Api::streams_group_describe;
   std::vector<std::string_view> groups;
@@ -16,12 +16,12 @@ struct StreamsGroupDescribeRequest {
 };
 
 struct StreamsGroupDescribeReply {
-  /// A part of the application that is worked at partition by partition.
+  /// A subtopology.
   struct Part {
     std::string_view id;
-    Run sources;  ///< in all_sources: topics that it reads, those between parts among them
+    Run sources;  ///< in all_sources: its source topics, including repartition topics
   };
-  /// Partitions of a part's sources that a member works at.
+  /// The partitions of a subtopology that are assigned to a member.
   struct Tasks {
     std::string_view part;
     Run partitions;
@@ -29,12 +29,12 @@ struct StreamsGroupDescribeReply {
     std::string_view client_host;
   };
   struct Group {
-    ErrorCode error = ErrorCode::none;  ///< then the name counts and nothing else
+    ErrorCode error = ErrorCode::none;  ///< invalidates all fields but the name
     std::string_view name;
     GroupState state = GroupState::unknown;
     std::int32_t assignment_epoch = -1;  ///< the epoch that the target assignment was made for
     std::uint32_t members = 0;
-    Run parts;  ///< none: no member has told yet what the application is
+    Run parts;  ///< empty until a member has sent the topology
     Run tasks;  ///< of all members
   };
   std::vector<Group> groups;

@@ -142,6 +142,18 @@ TEST_F(KafkaControllersTest, BeforeDescribeClusterTheIdsAreLearntFromWhoLeads) {
   EXPECT_NE(find_in(facts.positions, &ReplicaPosition::member, std::string("controller 102")), nullptr);
 }
 
+TEST_F(KafkaControllersTest, TheNextProbeKnowsTheIdsOfTheControllersThatStayed) {
+  memory_ = ProbeMemory::for_new_target();
+  watch_controllers();
+  ask();
+  watch("controllers: [" + controller(0).address() + ", " + controller(1).address() + "]");
+  for (const std::size_t i : {0U, 1U, 2U}) controller(i).versions[Api::describe_cluster] = {0, 0};
+  watch_controllers();
+  const Facts facts = ask();
+  EXPECT_EQ(facts.positions.at(1).member, controller(1).address());
+  EXPECT_EQ(facts.positions.at(2).member, "controller 103");
+}
+
 TEST_F(KafkaControllersTest, ABrokerListedAsAControllerIsToldApart) {
   controller(0).versions[Api::describe_quorum] = {0, -1};
   watch_controllers();

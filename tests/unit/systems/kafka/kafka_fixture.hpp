@@ -74,7 +74,8 @@ class KafkaFixture : public ::testing::Test {
     std::vector<std::string> problems;
     for (const auto& problem : loaded.problems) problems.push_back(problem.path + ": " + problem.text);
     if (!problems.empty()) return problems;
-    auto made = std::any_cast<ProbeMaker>(loaded.config.targets.at(0).plan)(ProbeContext{net_, clock_});
+    auto made = std::any_cast<ProbeMaker>(loaded.config.targets.at(0).plan)(
+        ProbeContext{.net = net_, .clock = clock_, .disk = disk_, .memory = memory_});
     EXPECT_TRUE(made) << made.error().message();
     if (made) probe_ = std::move(*made);
     return problems;
@@ -110,6 +111,8 @@ class KafkaFixture : public ::testing::Test {
   net::Net net_{io_.get_executor(), resolver_};
   qw::testing::ScriptedCluster cluster_;
   std::map<std::int32_t, std::unique_ptr<Scripted>> brokers_;
+  async::WorkerPool* disk_ = nullptr;
+  ProbeMemory memory_;  ///< by default, each probe starts without state
   std::unique_ptr<Probe> probe_;
   async::TaskGroup tasks_{io_.get_executor(), [](std::string_view task, const std::string& what) {
                             ADD_FAILURE() << task << ": " << what;

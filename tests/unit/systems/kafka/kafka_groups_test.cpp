@@ -1,4 +1,4 @@
-// What brokers say of groups and topics, and which facts come of it.
+// The facts that the Kafka probe reports about groups and topics.
 #include <gmock/gmock.h>
 
 #include <set>
@@ -24,14 +24,14 @@ class KafkaGroupsTest : public KafkaFixture {
     return made;
   }
   static std::optional<bool> subscribed(const Facts& facts, const std::string& topic) {
-    const auto* told = group_in(facts, "shop");
-    const auto* found = told ? find_in(told->topics, &GroupTopic::topic, topic) : nullptr;
+    const auto* reported = group_in(facts, "shop");
+    const auto* found = reported ? find_in(reported->topics, &GroupTopic::topic, topic) : nullptr;
     EXPECT_NE(found, nullptr) << topic;
     return found ? found->subscribed : std::nullopt;
   }
 };
 
-TEST_F(KafkaGroupsTest, TellsWhichTopicsNobodyWantsToReadAnyMore) {
+TEST_F(KafkaGroupsTest, ReportsTopicsWithoutASubscription) {
   auto& made = shop();
   for (const std::string type : {"classic", "consumer"}) {
     made.type = type;
@@ -68,7 +68,7 @@ TEST_F(KafkaGroupsTest, ReportsTheOwnersOfPartitionsInEveryProtocol) {
   }
 }
 
-TEST_F(KafkaGroupsTest, AGroupThatNobodyEverJoinedHasNoStateToTell) {
+TEST_F(KafkaGroupsTest, AGroupThatNeverHadMembersHasAnUnknownState) {
   auto& made = shop();
   made.members.clear();
   made.state = "Empty";
@@ -80,22 +80,22 @@ TEST_F(KafkaGroupsTest, AGroupThatNobodyEverJoinedHasNoStateToTell) {
   EXPECT_EQ(group_in(facts, "shop")->members, 0U);
 }
 
-TEST_F(KafkaGroupsTest, NamesThatLookAlikeOnceTheyAreFitToBeShownStayTwo) {
+TEST_F(KafkaGroupsTest, SanitizedNamesStayDistinct) {
   topic("orders", {1});
   const std::string longest(300, 'x');
   for (const std::string& name : {longest + "1", longest + "2", std::string("a\nb"), std::string("a b")})
     group(broker(1), name, "orders", 40);
   watch();
   std::set<std::string> names;
-  for (const auto& told : ask().groups) {
-    names.insert(told.name);
-    EXPECT_LE(told.name.size(), 255U);
+  for (const auto& reported : ask().groups) {
+    names.insert(reported.name);
+    EXPECT_LE(reported.name.size(), 255U);
   }
   EXPECT_EQ(names.size(), 4U);
   EXPECT_TRUE(names.contains("a b"));
 }
 
-TEST_F(KafkaGroupsTest, AClassicGroupSaysWhatItWantsOnlyWhileItIsStable) {
+TEST_F(KafkaGroupsTest, AClassicGroupReportsSubscriptionsOnlyWhileItIsStable) {
   shop().state = "PreparingRebalance";
   watch();
   EXPECT_EQ(subscribed(ask(), "legacy"), std::nullopt);
@@ -113,7 +113,7 @@ TEST_F(KafkaGroupsTest, ASubscriptionMayBeAnExpression) {
   EXPECT_EQ(subscribed(ask(), "legacy"), std::nullopt);
 }
 
-TEST_F(KafkaGroupsTest, KnowsWhoReadsOnWhileTheGroupRebalances) {
+TEST_F(KafkaGroupsTest, DetectsCooperativeRebalancing) {
   auto& made = shop();
   watch();
   EXPECT_FALSE(group_in(ask(), "shop")->reads_on);
@@ -142,18 +142,18 @@ TEST_F(KafkaGroupsTest, AnApplicationOfKafkaStreamsIsAGroupLikeOthers) {
   pricing.type = pricing.protocol_type = "streams";
   watch();
   Facts facts = ask();
-  const auto* told = group_in(facts, "pricing");
-  ASSERT_NE(told, nullptr);
+  const auto* reported = group_in(facts, "pricing");
+  ASSERT_NE(reported, nullptr);
   EXPECT_EQ(broker(1).count(Api::describe_groups), 0U) << "it is dead to this question";
-  EXPECT_EQ(told->state, ConsumerState::stable);
-  EXPECT_EQ(told->members, 1U);
-  EXPECT_EQ(told->generation, 1U);
-  EXPECT_TRUE(told->reads_on);
-  const auto* orders = find_in(told->topics, &GroupTopic::topic, std::string("orders"));
+  EXPECT_EQ(reported->state, ConsumerState::stable);
+  EXPECT_EQ(reported->members, 1U);
+  EXPECT_EQ(reported->generation, 1U);
+  EXPECT_TRUE(reported->reads_on);
+  const auto* orders = find_in(reported->topics, &GroupTopic::topic, std::string("orders"));
   ASSERT_NE(orders, nullptr);
   EXPECT_EQ(orders->commits.at(0).committed, 90U);
   EXPECT_THAT(orders->assigned, ::testing::ElementsAre(0));
-  EXPECT_EQ(find_in(told->topics, &GroupTopic::topic, std::string("legacy"))->subscribed, false);
+  EXPECT_EQ(find_in(reported->topics, &GroupTopic::topic, std::string("legacy"))->subscribed, false);
 
   pricing.state = "NotReady";
   EXPECT_EQ(group_in(ask(), "pricing")->state, ConsumerState::unknown);
@@ -170,10 +170,10 @@ TEST_F(KafkaGroupsTest, AnApplicationOfKafkaStreamsIsAGroupLikeOthers) {
   EXPECT_EQ(group_in(facts, "pricing")->state, ConsumerState::empty) << "the list tells it, too";
 }
 
-TEST_F(KafkaGroupsTest, AShareGroupIsAsFarAsTheMessagesThatWaitForItSay) {
+TEST_F(KafkaGroupsTest, AShareGroupsOffsetIsDerivedFromItsLag) {
   auto& orders = topic("orders", {1, 1});
-  auto& queue = group(broker(1), "queue", "orders", 30);  // so many wait
-  queue.commits["orders"][1] = -1;                        // it has not begun with this one
+  auto& queue = group(broker(1), "queue", "orders", 30);  // its lag
+  queue.commits["orders"][1] = -1;                        // not consumed yet
   queue.type = queue.protocol_type = "share";
   group(broker(1), "shop", "orders", 40);
   watch();
@@ -184,19 +184,19 @@ TEST_F(KafkaGroupsTest, AShareGroupIsAsFarAsTheMessagesThatWaitForItSay) {
   EXPECT_EQ(group_in(facts, "queue")->members, std::nullopt);
   EXPECT_EQ(committed_in(facts, "shop"), 40U);
 
-  orders.partitions[0].end = 110;  // these came after it had been asked
+  orders.partitions[0].end = 110;  // produced after the lag was fetched
   EXPECT_EQ(committed_in(ask(), "queue"), 80U);
   queue.commits["orders"][0] = 40;
   EXPECT_EQ(committed_in(ask(), "queue"), 80U) << "it does not go back";
   queue.commits["orders"][0] = 110;
-  queue.epoch = 0;  // the scripted start: somebody has reset it
+  queue.epoch = 0;  // the scripted start offset, as after a reset
   EXPECT_EQ(committed_in(ask(), "queue"), 0U);
   broker(1).versions[Api::describe_share_group_offsets] = {0, 0};
   broker(1).hang_up();
   EXPECT_TRUE(group_in(ask(), "queue")->topics.empty()) << "version 0 does not tell what waits";
 }
 
-TEST_F(KafkaGroupsTest, TellsHowMessagesAreDeletedAndWhoStampsThem) {
+TEST_F(KafkaGroupsTest, ReportsRetentionAndTimestampType) {
   auto& orders = topic("orders", {1});
   group(broker(1), "shop", "orders", 40);
   orders.retention_ms = "-1";
@@ -228,7 +228,7 @@ TEST_F(KafkaGroupsTest, TellsHowMessagesAreDeletedAndWhoStampsThem) {
   EXPECT_EQ(ask().topics.at(0).producers_stamp, std::nullopt);
 }
 
-TEST_F(KafkaGroupsTest, AGroupThatIsHiddenIsNoTroubleOfItsCoordinator) {
+TEST_F(KafkaGroupsTest, AHiddenGroupDoesNotFailItsCoordinator) {
   topic("orders", {1});
   group(broker(1), "shop", "orders", 40);
   for (const std::string name : {"a", "b", "c", "d"}) {
@@ -245,13 +245,13 @@ TEST_F(KafkaGroupsTest, AGroupThatIsHiddenIsNoTroubleOfItsCoordinator) {
             "Describe on groups");
 }
 
-TEST_F(KafkaGroupsTest, AGroupThatReadsAHiddenTopicDoesNotTellItsMembers) {
+TEST_F(KafkaGroupsTest, AGroupThatReadsAHiddenTopicHasUnknownMembers) {
   topic("orders", {1});
   group(broker(1), "shop", "orders", 40).type = "consumer";
   broker(1).groups["shop"].members.clear();
   watch();
   ask();
-  // DescribeConfigs and OffsetFetch answer; ConsumerGroupDescribe says TOPIC_AUTHORIZATION_FAILED.
+  // Only ConsumerGroupDescribe fails, with TOPIC_AUTHORIZATION_FAILED.
   broker(1).error[Api::consumer_group_describe] = 29;
   Facts facts = ask();
   EXPECT_EQ(committed_in(facts, "shop"), 40U);
@@ -282,7 +282,7 @@ class KafkaReadsTest : public KafkaFixture {
   }
 };
 
-TEST_F(KafkaReadsTest, TellsWhetherAMessageWaits) {
+TEST_F(KafkaReadsTest, FindsTheFirstReadableMessage) {
   const auto answers = read({{"orders", 0, 90}, {"orders", 1, 95}, {"orders", 7, 1}, {"none", 0, 1}});
   ASSERT_EQ(answers.size(), 2U);
   const auto* aborted = find_in(answers, &FirstReadable::question, ReadQuestion{"orders", 0, 90});
@@ -294,19 +294,19 @@ TEST_F(KafkaReadsTest, TellsWhetherAMessageWaits) {
   EXPECT_EQ(waits->offset, 95U);
 }
 
-TEST_F(KafkaReadsTest, WhoMayNotReadIsToldOnceAndNotAskedAgain) {
+TEST_F(KafkaReadsTest, ARefusedFetchIsReportedOnceAndNotRepeated) {
   broker(1).error[Api::fetch] = 29;  // TOPIC_AUTHORIZATION_FAILED
   EXPECT_TRUE(read({{"orders", 0, 90}, {"orders", 0, 91}}).empty());
-  const auto asked = broker(1).count(Api::fetch);
+  const auto fetches = broker(1).count(Api::fetch);
   EXPECT_TRUE(read({{"orders", 0, 90}}).empty());
-  EXPECT_EQ(broker(1).count(Api::fetch), asked);
+  EXPECT_EQ(broker(1).count(Api::fetch), fetches);
   const Facts facts = ask();
   EXPECT_TRUE(facts.unanswered.empty());
   ASSERT_EQ(facts.warnings.size(), 1U);
   EXPECT_THAT(facts.warnings[0].text, HasSubstr("1 topic (orders) cannot be read"));
 }
 
-TEST_F(KafkaReadsTest, ALeaderThatIsSlowToReadIsNoneTheWorse) {
+TEST_F(KafkaReadsTest, ASlowFetchDoesNotMakeTheLeaderUnreachable) {
   broker(2).silent = {Api::fetch};
   EXPECT_EQ(read({{"orders", 0, 90}, {"orders", 1, 90}}).size(), 1U);
   const Facts facts = ask();

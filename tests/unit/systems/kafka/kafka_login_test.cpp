@@ -3,6 +3,7 @@
 
 #include <cstdio>
 #include <fstream>
+#include <future>
 
 #include "tests/unit/systems/kafka/kafka_fixture.hpp"
 
@@ -46,6 +47,8 @@ TEST_F(KafkaLoginTest, AWrongPasswordIsToldInTheBrokersWordsWithoutTheSecret) {
   const Facts facts = ask();
   ASSERT_EQ(facts.unanswered.size(), 1U);
   EXPECT_EQ(facts.unanswered[0].error.kind(), ErrorKind::rejected);
+  EXPECT_EQ(facts.unanswered[0].error.step(), ErrorStep::login);
+  EXPECT_EQ(facts.unanswered[0].error.code(), "SASL_AUTHENTICATION_FAILED");
   EXPECT_THAT(facts.unanswered[0].error.message(), HasSubstr("Invalid username or password"));
   EXPECT_THAT(facts.unanswered[0].error.message(), Not(HasSubstr("other-word")));
 }
@@ -73,7 +76,22 @@ TEST_F(KafkaLoginTest, ATokenFileThatHasGoneIsTold) {
   const std::string token = file("passing", "secret-word");
   watch("sasl: {mechanism: OAUTHBEARER, token_file: " + token + "}");
   std::remove(token.c_str());
-  EXPECT_THAT(ask().unanswered.at(0).error.message(), HasSubstr(token + ": no such file"));
+  const Error error = ask().unanswered.at(0).error;
+  EXPECT_THAT(error.message(), HasSubstr(token + ": no such file"));
+  EXPECT_EQ(error.step(), ErrorStep::unknown);
+}
+
+TEST_F(KafkaLoginTest, ATokenFileThatHangsDoesNotBlockTheRound) {
+  expect_login("OAUTHBEARER");
+  async::WorkerPool disk(1);
+  std::promise<void> release;
+  disk.post([released = release.get_future().share()] { released.wait(); });
+  disk_ = &disk;
+  watch("sasl: {mechanism: OAUTHBEARER, token_file: " + file("hanging", "secret-word") + "}");
+  const Facts facts = ask(200ms);
+  release.set_value();
+  EXPECT_EQ(facts.unanswered.at(0).error.kind(), ErrorKind::credentials);
+  EXPECT_EQ(committed_in(ask(), "shop"), 40U);
 }
 
 TEST_F(KafkaLoginTest, ASessionThatIsAboutToEndIsRenewed) {

@@ -50,6 +50,7 @@ TEST_F(KafkaRound, TellsGroupsCommitsAndEnds) {
   EXPECT_EQ(facts.topics[0].retention, Nanoseconds(168h));
   EXPECT_FALSE(facts.topics[0].compacted);
   EXPECT_EQ(facts.round_trips.size(), 2U);
+  EXPECT_EQ(facts.responded.size(), 2U);
 }
 
 TEST_F(KafkaRound, AsksCommitsBeforeEndsSoThatNoLagIsBelowZero) {
@@ -284,6 +285,8 @@ TEST_F(KafkaRound, AnErrorOfTheCoordinatorLeavesItsGroupsOutAndSaysSo) {
   EXPECT_TRUE(facts.groups.empty());
   ASSERT_NE(silent_in(facts, broker(1).address()), nullptr);
   EXPECT_THAT(silent_in(facts, broker(1).address())->error.message(), HasSubstr("LOAD_IN_PROGRESS"));
+  EXPECT_EQ(silent_in(facts, broker(1).address())->error.step(), ErrorStep::request);
+  EXPECT_EQ(silent_in(facts, broker(1).address())->error.code(), "COORDINATOR_LOAD_IN_PROGRESS");
 }
 
 TEST_F(KafkaRound, SpeaksToBrokersOfVersion2) {
@@ -433,19 +436,30 @@ TEST_F(KafkaRound, ADeadBrokerKeepsItsNameInTheNextProbe) {
   auto& partition = topic("orders", {1}).partitions[0];
   partition.replicas = partition.in_sync = {2, 1};
   const auto name = broker(2).address();
+  memory_ = ProbeMemory::for_new_target();
   watch();
   ask();
   cluster_.alive.erase(2);
   partition.in_sync = {1};
   for (int reload = 0; reload < 2; ++reload) {
-    const auto before = std::move(probe_);
     watch();
-    probe_->inherit(*before);
     const Facts facts = ask();
     EXPECT_NE(silent_in(facts, name), nullptr);
     EXPECT_EQ(silent_in(facts, "broker 2"), nullptr);
     EXPECT_EQ(reading_in(facts, "quorumwatch_kafka_broker_up", name), 0);
   }
+}
+
+TEST_F(KafkaRound, TheNextProbeRemembersTheAssignorOfARebalancingGroup) {
+  topic("orders", {1});
+  auto& shop = group(broker(1), "shop", "orders", 40);
+  shop.assignor = "cooperative-sticky";
+  memory_ = ProbeMemory::for_new_target();
+  watch();
+  ask();
+  shop.state = "PreparingRebalance";
+  watch();
+  EXPECT_TRUE(ask().groups.at(0).reads_on);
 }
 
 TEST_F(KafkaRound, CountsPartitionsThatRefuseSafeWrites) {
@@ -553,6 +567,7 @@ TEST_F(KafkaRound, ABootstrapAddressAloneIsNoAnswer) {
   EXPECT_EQ(facts.unanswered.size(), 1U);
   EXPECT_TRUE(facts.readings.empty() && facts.topics.empty() && facts.round_trips.empty() &&
               facts.claims.empty());
+  EXPECT_TRUE(facts.responded.empty());
 }
 
 TEST_F(KafkaRound, ABrokerThatTheClusterHasLostIsStillAsked) {
@@ -617,6 +632,8 @@ TEST_F(KafkaRound, BeginsAtAnyBootstrapAddressThatAnswers) {
   EXPECT_EQ(committed_in(facts, "shop"), 40U);
   ASSERT_NE(silent_in(facts, closed), nullptr);
   EXPECT_THAT(silent_in(facts, closed)->error.message(), HasSubstr("connection refused"));
+  EXPECT_EQ(silent_in(facts, closed)->error.step(), ErrorStep::connect);
+  EXPECT_EQ(silent_in(facts, closed)->error.code(), "ECONNREFUSED");
 }
 
 TEST_F(KafkaRound, OnAZooKeeperClusterEachBrokerNamesTheController) {

@@ -11,13 +11,13 @@ struct TestBatch {
   std::int64_t last = 0;
   std::int64_t producer = -1;
   std::int16_t attributes = 0;  ///< 0x10: transactional, 0x20: the mark at the end of a transaction
-  std::int32_t messages = -1;   ///< -1: one an offset
+  std::int32_t messages = -1;   ///< -1: one for each offset
   std::int8_t format = 2;
 };
 inline constexpr std::int16_t kInTransaction = 0x10;
 inline constexpr std::int16_t kMark = 0x30;
 
-/// With a content that nobody is to look at.
+/// The records themselves are filler bytes.
 inline std::string print(const TestBatch& batch) {
   constexpr std::string_view kContent = "content";
   Writer out(false);

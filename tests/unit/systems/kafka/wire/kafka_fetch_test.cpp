@@ -94,7 +94,7 @@ TEST(KafkaFetch, MessagesFromBeforeTransactionsAreMessages) {
   EXPECT_EQ(find_first_message(reply, 13).offset, std::nullopt);
 }
 
-TEST(KafkaFetch, BytesThatMakeNoSenseAreNotLookedAt) {
+TEST(KafkaFetch, InvalidBytesEndTheSearch) {
   for (const TestBatch& batch : {TestBatch{.first = -5, .last = 20}, TestBatch{.first = 10, .last = 9},
                                  TestBatch{.first = 10, .last = 14, .format = 3},
                                  TestBatch{.first = INT64_MAX - 1, .last = INT64_MAX}}) {

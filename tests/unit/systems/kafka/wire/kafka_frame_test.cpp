@@ -63,8 +63,6 @@ TEST(KafkaFrame, ReadsHeadersByTheVersionOfTheRequest) {
   EXPECT_EQ(versions->body.size(), 2U);
   EXPECT_FALSE(read_reply_head(Api::metadata, 9, from_hex("0000002a")));
   EXPECT_FALSE(read_reply_head(Api::metadata, 8, from_hex("0000")));
-  EXPECT_EQ(read_correlation(from_hex("0000002a ff")), 42);
-  EXPECT_FALSE(read_correlation(from_hex("00002a")));
 }
 
 TEST(KafkaFrame, PicksTheHighestVersionThatBothSpeak) {
@@ -92,9 +90,8 @@ TEST(KafkaFrame, KnowsEachRequestOnce) {
 TEST(KafkaError, SaysNameAndNumber) {
   EXPECT_EQ(describe(ErrorCode::not_coordinator), "NOT_COORDINATOR (16)");
   EXPECT_EQ(describe(ErrorCode{999}), "error 999");
-  EXPECT_TRUE(is_passing(ErrorCode::not_coordinator));
-  EXPECT_FALSE(is_passing(ErrorCode::group_authorization_failed));
-  EXPECT_TRUE(is_refusal(ErrorCode::group_authorization_failed));
+  EXPECT_EQ(to_error(ErrorCode::not_coordinator).code(), "NOT_COORDINATOR");
+  EXPECT_EQ(to_error(ErrorCode{999}).code(), "999");
 }
 
 // Every version that 3.9.2 and 4.3.1 share with us, as they answered.
