@@ -1,6 +1,6 @@
-// Measures who leads the meta group and each stream of NATS JetStream, and the backlog of consumers and
-// mirrors. Asks the monitoring port of every server, which has no login. Cannot see streams whose servers are
-// all not asked.
+// Monitors the leaders of the JetStream meta group and of each stream, and the backlogs of consumers and
+// mirrors. Queries the monitoring port of every server, which has no login. A stream is visible only if one
+// of its servers is a member of the target.
 #include <set>
 #include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
@@ -20,7 +20,7 @@ namespace {
 
 // A leader sends a heartbeat each second, and gives up after 10 to 20 s without a quorum.
 constexpr Nanoseconds kLostAfter = std::chrono::seconds(10);
-/// Each costs a request; the streams of further ones are judged without terms.
+/// Each account costs a request. The streams of further accounts are evaluated without terms.
 constexpr std::size_t kMostAccounts = 32;
 /// With more consumers on a server, terms are requested stream by stream, as for that many accounts.
 constexpr std::uint64_t kMostRaftsListed = 1000;
@@ -31,39 +31,36 @@ constexpr std::size_t kManyStreams = 300;
 struct NatsOptions {
   Access access;
   std::string path;
-  NameFilter wanted;
+  NameFilter filter;
   QueueOptions queues;
   std::string clock_profile = "queues";
 };
 
-bool is_heard(const wire::NatsPeer& peer) {
-  return !peer.offline && peer.silent > Nanoseconds{} && peer.silent < kLostAfter;
+bool is_nats_peer_active(const wire::NatsPeer& peer) {
+  return !peer.offline && peer.inactive_for > Nanoseconds{} && peer.inactive_for < kLostAfter;
 }
 
-class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
+class NatsServers final : public MemberProbe<HttpMember, NatsState> {
  public:
   NatsServers(const ProbeContext& context, std::deque<HttpMember> members, const NatsOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         pool_(context.pool),
         options_(options),
-        same_(options.access) {}
+        same_(options.access, context.memory),
+        servers_(context.memory.keep_each<std::optional<Server>>(options.access.member_names())) {}
 
   /// Where the next answers go; null for follow-up requests, which do not list consumers.
   void set_round(NatsRound* round) { round_ = round; }
 
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<NatsServers*>(&before);
-    if (other == nullptr) return;
-    for (const auto& member : options_.access.members)
-      servers_.insert(other->servers_.extract(member.print()));
-  }
-
  private:
-  using Said = Answer<NatsSaid>;
+  using ServerAnswer = Answer<NatsState>;
   struct Server {
     std::string id, name, domain;
     std::vector<std::string> alone;  ///< streams of which it has the only replica
   };
+
+  /// Only for a member that has responded.
+  Server& server_of(const std::string& member) const { return servers_.at(member)->value(); }
 
   bool has_few_consumers() const {
     return clock().steady() >= few_again_ &&
@@ -76,15 +73,16 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
   }
 
   /// Requests as much as the server is known to deliver quickly. Sets `with_consumers` if they are included.
-  Task<Result<HttpMember::Response<wire::NatsJetStream>>> ask_state(HttpMember& member, bool& with_consumers,
-                                                                    SteadyTime deadline) {
+  Task<Result<HttpMember::Response<wire::NatsJetStream>>> fetch_jetstream(HttpMember& member,
+                                                                          bool& with_consumers,
+                                                                          SteadyTime deadline) {
     const auto now = clock().steady();
     if (const auto refused = too_large_.find(member.name());
         refused != too_large_.end() && refused->second <= now)
       too_large_.erase(refused);
     const auto streams = options_.path + std::string(kNatsStreamsPage) + "&config=1";
-    const auto is_too_large = [](const auto& told) {
-      return !told && told.error().kind() == ErrorKind::too_large;
+    const auto is_too_large = [](const auto& response) {
+      return !response && response.error().kind() == ErrorKind::too_large;
     };
     while (true) {
       const bool bare = too_large_.contains(member.name());
@@ -105,37 +103,37 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     }
   }
 
-  Task<Result<Said>> query_member(HttpMember& member, bool is_confirmation, SteadyTime deadline) override {
+  Task<Result<ServerAnswer>> query_member(HttpMember& member, bool is_confirmation,
+                                          SteadyTime deadline) override {
     bool with_consumers = false;
-    auto asking = is_confirmation
-                      ? member.get(page_without_consumers(member), &wire::parse_nats_jsz, deadline)
-                      : ask_state(member, with_consumers, deadline);
-    auto state = co_await std::move(asking);
+    auto request = is_confirmation
+                       ? member.get(page_without_consumers(member), &wire::parse_nats_jsz, deadline)
+                       : fetch_jetstream(member, with_consumers, deadline);
+    auto state = co_await std::move(request);
     if (!state) co_return std::unexpected(state.error());
-    if (const auto known = servers_.find(member.name());
-        known == servers_.end() || known->second.id != state->value.server_id) {
+    auto& server = *servers_.at(member.name());
+    if (!server || server->id != state->value.server_id) {
       const auto name = co_await member.get(options_.path + "/varz", &wire::parse_nats_name, deadline);
       if (!name) co_return std::unexpected(name.error());
-      servers_[member.name()] = {
+      server = Server{
           state->value.server_id, name->value, state->value.meta ? state->value.domain : member.name(), {}};
     }
-    const auto& server = servers_.at(member.name());
-    Said answer{member.name(), state->asked, {server.name, std::move(state->value)}};
+    ServerAnswer answer{member.name(), state->times, {server->name, std::move(state->value)}};
     answer.state.with_consumers = with_consumers;
-    co_await async::run_borrowed(worker_for({&answer, 1}), [&] { answer.state.narrow(options_.wanted); });
-    if (!answer.state.state.meta) co_return answer;
-    auto done = co_await ask_terms(member, answer, deadline);
-    if (done) done = balancers_.observe(member, server.name);
+    co_await async::run_borrowed(worker_for({&answer, 1}), [&] { answer.state.narrow(options_.filter); });
+    if (!answer.state.jetstream.meta) co_return answer;
+    auto done = co_await fetch_terms(member, answer, deadline);
+    if (done) done = balancers_.observe(member, server->name);
     if (!done) co_return std::unexpected(done.error());
     co_return answer;
   }
 
-  /// Without an account it tells of the system's, whatever that is called.
-  Task<Result<void>> ask_terms(HttpMember& member, Said& answer, SteadyTime deadline) const {
+  /// Without `acc`, /raftz reports the system account, whatever its name is.
+  Task<Result<void>> fetch_terms(HttpMember& member, ServerAnswer& answer, SteadyTime deadline) const {
     std::set<std::string> queries{""};
     // The page of an account has the groups of all its consumers too.
-    const bool by_stream = answer.state.state.consumers > kMostRaftsListed;
-    for (const auto& stream : answer.state.state.streams) {
+    const bool by_stream = answer.state.jetstream.consumers > kMostRaftsListed;
+    for (const auto& stream : answer.state.jetstream.streams) {
       if (queries.size() > kMostAccounts) break;
       const auto account = "?acc=" + net::encode_part(stream.account_id);
       if (!by_stream) {
@@ -145,25 +143,27 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
       }
     }
     for (const auto& query : queries) {
-      auto told = co_await member.get(options_.path + "/raftz" + query, &wire::parse_nats_raftz, deadline);
-      if (!told && told.error().kind() == ErrorKind::protocol) break;  // too old
-      if (!told && told.error().kind() == ErrorKind::too_large) continue;
-      if (!told) co_return std::unexpected(told.error());
-      answer.state.rafts.merge(told->value);
-      answer.asked.received = told->asked.received;
+      auto response =
+          co_await member.get(options_.path + "/raftz" + query, &wire::parse_nats_raftz, deadline);
+      if (!response && response.error().kind() == ErrorKind::protocol)
+        break;  // the server is too old for /raftz
+      if (!response && response.error().kind() == ErrorKind::too_large) continue;
+      if (!response) co_return std::unexpected(response.error());
+      answer.state.rafts.merge(response->value);
+      answer.times.received = response->times.received;
     }
     co_return Result<void>();
   }
 
-  async::WorkerPool* worker_for(std::span<const Said> answers) const override {
+  async::WorkerPool* worker_for(std::span<const ServerAnswer> answers) const override {
     std::size_t size = 0;
     for (const auto& answer : answers)
-      size += answer.state.state.streams.size() +
-              (answer.state.with_consumers ? answer.state.state.consumers / 2 : 0);
+      size += answer.state.jetstream.streams.size() +
+              (answer.state.with_consumers ? answer.state.jetstream.consumers / 2 : 0);
     return size > kManyStreams ? pool_ : nullptr;
   }
 
-  Facts read(std::span<const Said> answers) override {
+  Facts read(std::span<const ServerAnswer> answers) override {
     Facts facts;
     facts.traits = {.fencing = Fencing::fenced,
                     .failure_detection = std::chrono::seconds(4),
@@ -172,13 +172,15 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
                     .clock_profile = options_.clock_profile,
                     .failover_time = 3 * kLostAfter,
                     .shows_causes = false};
-    const bool several = std::ranges::any_of(
-        servers_, [this](const auto& one) { return one.second.domain != servers_.begin()->second.domain; });
-    std::vector<Said> all(answers.begin(), answers.end());
+    std::set<std::string_view> domains;
+    for (const auto& [member, server] : servers_) {
+      if (*server) domains.insert((*server)->domain);
+    }
+    std::vector<ServerAnswer> all(answers.begin(), answers.end());
     for (auto& answer : all) {
-      const auto& domain = servers_[answer.member].domain;
-      if (several && !domain.empty()) answer.state.prefix = domain + "/";
-      same_.observe(answer.member, answer.state.state.server_id);
+      const auto& domain = server_of(answer.member).domain;
+      if (domains.size() > 1 && !domain.empty()) answer.state.prefix = domain + "/";
+      same_.observe(answer.member, answer.state.jetstream.server_id);
       if (too_large_.contains(answer.member))
         facts.warnings.push_back(
             gap(GapPart::queues, GapReason::limit,
@@ -186,10 +188,10 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
                 "16 MiB (about 8,000 streams): delete unused streams, or spread them over more servers",
                 answer.member));
       add_nats_alarms(answer, !too_large_.contains(answer.member), facts);
-      if (answer.state.state.meta) add_groups(answer, facts);
+      if (answer.state.jetstream.meta) add_groups(answer, facts);
     }
     for (const auto& answer : all) {
-      if (answer.state.state.meta && answer.state.leads(answer.state.state.meta))
+      if (answer.state.jetstream.meta && answer.state.leads(answer.state.jetstream.meta))
         add_lost_peers(answer, answers, facts);
     }
     if (round_ == nullptr) return facts;
@@ -201,77 +203,81 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
   }
 
   /// Only when every server has listed its streams.
-  void add_missing(std::span<const Said> answers, Facts& facts) const {
-    if (answers.empty() || options_.wanted.plain_names().empty()) return;
+  void add_missing(std::span<const ServerAnswer> answers, Facts& facts) const {
+    if (answers.empty() || options_.filter.plain_names().empty()) return;
     std::vector<std::string> topics;
     for (const auto& answer : answers) {
-      for (const auto& stream : answer.state.state.streams)
+      for (const auto& stream : answer.state.jetstream.streams)
         topics.push_back(answer.state.topic(stream.account, stream.name));
     }
-    if (const auto missing = options_.wanted.missing_from(std::move(topics)); !missing.empty())
+    if (const auto missing = options_.filter.missing_from(std::move(topics)); !missing.empty())
       facts.warnings.push_back(gap(GapPart::queues, GapReason::missing,
                                    "no server has a stream named " + name_some(missing) +
                                        ": create the stream, or remove it from 'streams.include'"));
   }
 
-  NatsMembers find_unlisted(std::span<const Said> answers) {
+  NatsMembers find_unlisted(std::span<const ServerAnswer> answers) {
     NatsMembers out;
     for (const auto& client : clients()) {
       if (too_large_.contains(client.name()) ||
-          std::ranges::count(answers, client.name(), &Said::member) == 0)
+          std::ranges::count(answers, client.name(), &ServerAnswer::member) == 0)
         out.unlisted.insert(client.name());
     }
     for (const auto& answer : answers) {
-      if (!answer.state.state.meta || !answer.state.leads(answer.state.state.meta)) continue;
-      for (const auto& peer : answer.state.state.meta->peers) {
-        if (!is_heard(peer)) out.offline.insert(peer.name);
+      if (!answer.state.jetstream.meta || !answer.state.leads(answer.state.jetstream.meta)) continue;
+      for (const auto& peer : answer.state.jetstream.meta->peers) {
+        if (!is_nats_peer_active(peer)) out.offline.insert(peer.name);
       }
     }
     return out;
   }
 
-  void add_groups(const Said& answer, Facts& facts) {
-    const auto& said = answer.state;
-    add_claim(answer, *said.state.meta, said.prefix.empty() ? "" : said.prefix + "_meta_", facts);
-    facts.memberships.back().voters = said.state.meta_size;
-    auto& alone = servers_[answer.member].alone;
+  void add_groups(const ServerAnswer& answer, Facts& facts) {
+    const auto& state = answer.state;
+    add_claim(answer, *state.jetstream.meta, state.prefix.empty() ? "" : state.prefix + "_meta_", facts);
+    facts.memberships.back().voters = state.jetstream.meta_size;
+    auto& alone = server_of(answer.member).alone;
     alone.clear();
-    for (const auto& stream : said.state.streams) {
+    for (const auto& stream : state.jetstream.streams) {
       if (!stream.group) continue;
-      const auto topic = said.topic(stream.account, stream.name);
+      const auto topic = state.topic(stream.account, stream.name);
       add_claim(answer, *stream.group, topic, facts);
       facts.positions.push_back(raft_position(facts.claims.back(), topic, stream.last));
       if (stream.group->peers.empty()) alone.push_back(topic);
-      if (stream.group->leader.empty()) add_silent_replicas(answer, *stream.group, topic, facts);
+      if (stream.group->leader.empty()) add_unreachable_replicas(answer, *stream.group, topic, facts);
     }
   }
 
   /// A member that has never responded has no known server name, so it cannot be matched to a replica. If all
-  /// servers of the cluster are members, though, a replica with an unknown name is one of the silent ones.
-  void add_silent_replicas(const Said& answer, const wire::NatsGroup& group, const std::string& scope,
-                           Facts& facts) const {
-    const auto& domain = servers_.at(answer.member).domain;
+  /// servers of the cluster are members, though, a replica with an unknown name is an unreachable member.
+  void add_unreachable_replicas(const ServerAnswer& answer, const wire::NatsGroup& group,
+                                const std::string& scope, Facts& facts) const {
+    const auto& domain = server_of(answer.member).domain;
     std::set<std::string_view> named;
+    std::size_t unnamed = 0;
     for (const auto& [member, server] : servers_) {
-      if (server.domain == domain) named.insert(server.name);
+      if (!*server) {
+        ++unnamed;
+      } else if ((*server)->domain == domain) {
+        named.insert((*server)->name);
+      }
     }
-    const auto unnamed = size() - servers_.size();
-    if (unnamed == 0 || named.size() + unnamed < answer.state.state.meta_size) return;
+    if (unnamed == 0 || named.size() + unnamed < answer.state.jetstream.meta_size) return;
     for (const auto& peer : group.peers) {
       if (named.contains(peer.name)) continue;
       auto& claim = facts.claims.emplace_back();
       claim.member = peer.name;
-      claim.asked = answer.asked;
+      claim.asked = answer.times;
       claim.abstains = true;
       claim.scope = scope;
     }
   }
 
-  void add_claim(const Said& answer, const wire::NatsGroup& group, const std::string& scope,
+  void add_claim(const ServerAnswer& answer, const wire::NatsGroup& group, const std::string& scope,
                  Facts& facts) const {
     auto& claim = facts.claims.emplace_back();
     claim.member = answer.member;
-    claim.asked = answer.asked;
+    claim.asked = answer.times;
     claim.scope = scope;
     auto leader = group.leader;
     if (const auto raft = answer.state.rafts.find(group.id); raft != answer.state.rafts.end()) {
@@ -283,28 +289,30 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
     claim.hears_leader = claim.claim != Claim::leader && !leader.empty();
     if (claim.hears_leader) claim.follows = member_named(leader);
     facts.memberships.push_back({.member = answer.member,
-                                 .asked = answer.asked,
+                                 .asked = answer.times,
                                  .lineage = {},
                                  .voters = static_cast<unsigned>(group.peers.size()) + 1,
                                  .scope = scope});
     if (group.leader == answer.state.name)
-      facts.memberships.back().heard_from = 1 + std::ranges::count_if(group.peers, is_heard);
+      facts.memberships.back().heard_from = 1 + std::ranges::count_if(group.peers, is_nats_peer_active);
   }
 
-  /// Nobody lists a stream whose only server is gone. The meta leader knows that it is.
-  void add_lost_peers(const Said& leader, std::span<const Said> answers, Facts& facts) const {
+  /// No server lists a stream whose only replica is offline, but the meta leader reports that peer as
+  /// offline.
+  void add_lost_peers(const ServerAnswer& leader, std::span<const ServerAnswer> answers, Facts& facts) const {
     std::vector<std::string> gone;
-    for (const auto& peer : leader.state.state.meta->peers) {
+    for (const auto& peer : leader.state.jetstream.meta->peers) {
       const auto member = member_named(peer.name);
-      if (is_heard(peer) || std::ranges::count(answers, member, &Said::member) > 0) continue;
+      if (is_nats_peer_active(peer) || std::ranges::count(answers, member, &ServerAnswer::member) > 0)
+        continue;
       const auto server = servers_.find(member);
-      if (server == servers_.end()) {
+      if (server == servers_.end() || !*server->second) {
         if (peer.offline) gone.push_back(peer.name);
         continue;
       }
-      for (const auto& topic : server->second.alone) {
+      for (const auto& topic : server_of(member).alone) {
         facts.claims.push_back({.member = leader.member,
-                                .asked = leader.asked,
+                                .asked = leader.times,
                                 .claim = Claim::not_leader,
                                 .tenure = {},
                                 .follows = {},
@@ -319,8 +327,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
   }
 
   std::string member_named(const std::string& name) const {
-    const auto known =
-        std::ranges::find_if(servers_, [&name](const auto& one) { return one.second.name == name; });
+    const auto known = std::ranges::find_if(
+        servers_, [&name](const auto& one) { return *one.second && (*one.second)->name == name; });
     return known == servers_.end() ? name : known->first;
   }
 
@@ -338,15 +346,16 @@ class NatsServers final : public MemberProbe<HttpMember, NatsSaid> {
   std::map<std::string, SteadyTime> too_large_;
   std::map<std::string, std::uint64_t> consumers_;  ///< how many each member last had
   SteadyTime few_again_;  ///< until then the consumers count as many, because a list of them was too large
-  std::map<std::string, Server> servers_;  ///< by member
+  ProbeMemory::ByMember<std::optional<Server>> servers_;  ///< nullopt until the member has responded
 };
 
-/// Adds the consumers to what the servers say in each round.
+/// Adds the consumers to the servers' responses in each round.
 class Nats final : public Probe {
  public:
   Nats(const ProbeContext& context, std::deque<HttpMember> members, const NatsOptions& options)
       : servers_(context, std::move(members), options),
-        listing_(std::make_unique<NatsListing>(context, options.path, options.wanted, options.queues)) {}
+        listing_(
+            context.memory.keep<NatsListing>("", context, options.path, options.filter, options.queues)) {}
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
     const bool whole = question.only.empty();
@@ -359,16 +368,9 @@ class Nats final : public Probe {
     co_return facts;
   }
 
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Nats*>(&before);
-    if (other == nullptr) return;
-    servers_.inherit(other->servers_);
-    std::swap(listing_, other->listing_);
-  }
-
  private:
   NatsServers servers_;
-  std::unique_ptr<NatsListing> listing_;
+  std::shared_ptr<NatsListing> listing_;
   bool in_round_ = false;  ///< stays set if the round is canceled
 };
 
@@ -379,7 +381,7 @@ ProbeMaker read_nats(config::Fields& fields) {
   fields.optional("path", &options.path, "The servers' http_base_path, if set.");
   fields.check("path", options.path.empty() || options.path.starts_with('/'), "must start with '/'");
   options.path = net::encode_path(options.path.substr(0, options.path.find_last_not_of('/') + 1));
-  options.wanted = read_name_filter(
+  options.filter = read_name_filter(
       fields, "streams",
       "Streams to monitor, by name. Use `account/stream` for an account other than the global one.");
   options.queues = read_queue_options(fields);

@@ -24,16 +24,16 @@ bool is_stream_full(const wire::NatsStream& stream) {
 
 }  // namespace
 
-void add_nats_alarms(const Answer<NatsSaid>& answer, bool with_config, Facts& into) {
-  const auto& said = answer.state;
+void add_nats_alarms(const Answer<NatsState>& answer, bool with_config, Facts& into) {
+  const auto& state = answer.state;
   const auto out = Readings(into).of("member", answer.member);
-  out.of("alarm", "memory").add(kAlarmActive, is_storage_full(said.state.memory));
-  out.of("alarm", "storage").add(kAlarmActive, is_storage_full(said.state.files));
+  out.of("alarm", "memory").add(kAlarmActive, is_storage_full(state.jetstream.memory));
+  out.of("alarm", "storage").add(kAlarmActive, is_storage_full(state.jetstream.files));
   if (!with_config) return;
   std::vector<std::string> full;
-  for (const auto& stream : said.state.streams) {
-    if (said.leads(stream.group) && is_stream_full(stream))
-      full.push_back(said.topic(stream.account, stream.name));
+  for (const auto& stream : state.jetstream.streams) {
+    if (state.leads(stream.group) && is_stream_full(stream))
+      full.push_back(state.topic(stream.account, stream.name));
   }
   out.of("alarm", "stream_full").add(kAlarmActive, !full.empty(), name_some(full));
 }

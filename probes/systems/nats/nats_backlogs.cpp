@@ -8,14 +8,14 @@ namespace {
 /// The origin of a mirror or source sends a heartbeat every second or two.
 constexpr Nanoseconds kLinkDownAfter = std::chrono::seconds(20);
 
-using NatsReplica = std::pair<const Answer<NatsSaid>*, const wire::NatsStream*>;
+using NatsReplica = std::pair<const Answer<NatsState>*, const wire::NatsStream*>;
 /// By topic.
 using LedStreams = std::map<std::string, NatsReplica>;
 
-LedStreams find_led_streams(std::span<const Answer<NatsSaid>> answers) {
+LedStreams find_led_streams(std::span<const Answer<NatsState>> answers) {
   LedStreams led;
   for (const auto& answer : answers) {
-    for (const auto& stream : answer.state.state.streams) {
+    for (const auto& stream : answer.state.jetstream.streams) {
       if (answer.state.leads(stream.group))
         led[answer.state.topic(stream.account, stream.name)] = {&answer, &stream};
     }
@@ -37,12 +37,12 @@ void add_copies(const LedStreams& led, Facts& into) {
           into.backlogs.emplace_back(Backlog{.topic = answer->state.topic(copy->account, source.name),
                                              .group = (source.mirror ? "mirror " : "stream ") + copy->name,
                                              .member = answer->member,
-                                             .asked = answer->asked,
+                                             .asked = answer->times,
                                              .waiting = source.lag,
                                              .unacknowledged = 0});
       if (source.mirror) backlog.done = copy->last;
-      // `lag` is only what the copy last heard.
-      if (source.failed || source.silent > kLinkDownAfter) backlog.state = QueueState::down;
+      // `lag` is stale while the link is down.
+      if (source.failed || source.inactive_for > kLinkDownAfter) backlog.state = QueueState::down;
       const auto origin = led.find(backlog.topic);
       if (source.whole && origin != led.end())
         backlog.waiting = count_uncopied(*copy, *origin->second.second);
@@ -56,10 +56,10 @@ struct WorkQueueReplicas {
   bool any_consumer = false;
 };
 
-std::map<std::string, WorkQueueReplicas> find_work_queues(std::span<const Answer<NatsSaid>> answers) {
+std::map<std::string, WorkQueueReplicas> find_work_queues(std::span<const Answer<NatsState>> answers) {
   std::map<std::string, WorkQueueReplicas> out;
   for (const auto& answer : answers) {
-    for (const auto& stream : answer.state.state.streams) {
+    for (const auto& stream : answer.state.jetstream.streams) {
       if (!stream.work_queue) continue;
       auto& replicas = out[answer.state.topic(stream.account, stream.name)];
       ++replicas.count;
@@ -76,7 +76,7 @@ Task<void> NatsBacklogs::load(WallTime now) {
   co_await consumers_.load();
 }
 
-void NatsBacklogs::add(std::span<const Answer<NatsSaid>> answers, const NatsMembers& members, WallTime now,
+void NatsBacklogs::add(std::span<const Answer<NatsState>> answers, const NatsMembers& members, WallTime now,
                        Facts& into) {
   if (answers.empty()) return;
   consumers_.add(answers, members, into);
@@ -97,11 +97,11 @@ void NatsBacklogs::add(std::span<const Answer<NatsSaid>> answers, const NatsMemb
   for (auto& backlog : into.backlogs) backlog.had_consumer.reset();
 }
 
-Backlog NatsBacklogs::describe_unread(const std::string& topic, const Answer<NatsSaid>& leader,
+Backlog NatsBacklogs::describe_unread(const std::string& topic, const Answer<NatsState>& leader,
                                       const wire::NatsStream& stream) const {
   return {.topic = topic,
           .member = leader.member,
-          .asked = leader.asked,
+          .asked = leader.times,
           .use = worked_.wants(topic) ? QueueUse::work : QueueUse::parking,
           .waiting = stream.messages,
           .consumers = 0,
@@ -109,9 +109,9 @@ Backlog NatsBacklogs::describe_unread(const std::string& topic, const Answer<Nat
           .done = 0};
 }
 
-Task<void> NatsBacklogs::store(Facts& facts) {
+void NatsBacklogs::save(Facts& facts) {
   memory_.save(facts);
-  co_await consumers_.store(facts);
+  consumers_.save(facts);
 }
 
 }  // namespace qw::probes

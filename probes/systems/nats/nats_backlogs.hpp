@@ -12,11 +12,11 @@ class NatsBacklogs {
 
   /// A probe round calls these three in order. add() does no I/O.
   Task<void> load(WallTime now);
-  void add(std::span<const Answer<NatsSaid>> answers, const NatsMembers& members, WallTime now, Facts& into);
-  Task<void> store(Facts& facts);
+  void add(std::span<const Answer<NatsState>> answers, const NatsMembers& members, WallTime now, Facts& into);
+  void save(Facts& facts);
 
  private:
-  Backlog describe_unread(const std::string& topic, const Answer<NatsSaid>& leader,
+  Backlog describe_unread(const std::string& topic, const Answer<NatsState>& leader,
                           const wire::NatsStream& stream) const;
 
   NameFilter worked_;

@@ -55,7 +55,6 @@ Task<void> NatsConsumers::load() {
 
 void NatsConsumers::update_bookmarks() {
   if (!std::exchange(changed_, false)) return;
-  unsaved_ = true;
   bookmarks_.values().clear();
   for (const auto& [key, known] : known_) {
     if (known.alone_on.empty()) continue;
@@ -64,18 +63,11 @@ void NatsConsumers::update_bookmarks() {
   }
 }
 
-Task<void> NatsConsumers::store(Facts& facts) {
-  if (!unsaved_) co_return;
-  const auto warnings = facts.warnings.size();
-  bookmarks_.save(facts);
-  unsaved_ = facts.warnings.size() != warnings;
-}
-
 std::map<NatsConsumers::Key, NatsConsumers::Listed> NatsConsumers::list(
-    std::span<const Answer<NatsSaid>> answers) {
+    std::span<const Answer<NatsState>> answers) {
   std::map<Key, Listed> out;
   for (const auto& answer : answers) {
-    for (const auto& stream : answer.state.state.streams) {
+    for (const auto& stream : answer.state.jetstream.streams) {
       const auto topic = answer.state.topic(stream.account, stream.name);
       for (const auto& name : stream.led_elsewhere) out[{topic, name}].leader_named = true;
       for (const auto& consumer : stream.consumers) {
@@ -91,9 +83,9 @@ std::map<NatsConsumers::Key, NatsConsumers::Listed> NatsConsumers::list(
   return out;
 }
 
-void NatsConsumers::add(std::span<const Answer<NatsSaid>> answers, const NatsMembers& members, Facts& into) {
+void NatsConsumers::add(std::span<const Answer<NatsState>> answers, const NatsMembers& members, Facts& into) {
   const auto& any = answers.front();
-  const auto now = any.asked.received;
+  const auto now = any.times.received;
   const auto all = list(answers);
   into.backlogs.reserve(all.size());
   for (const auto& [key, listed] : all) {
@@ -102,18 +94,18 @@ void NatsConsumers::add(std::span<const Answer<NatsSaid>> answers, const NatsMem
     if (known.led == SteadyTime()) known.led = now;
     if (listed.leader == nullptr) continue;
     const auto& leader = *listed.leader;
-    const auto alone_on = leader.state.state.meta && listed.consumer->alone ? leader.state.name : "";
+    const auto alone_on = leader.state.jetstream.meta && listed.consumer->alone ? leader.state.name : "";
     changed_ = changed_ || known.alone_on != alone_on;
     known.alone_on = alone_on;
     known.member = leader.member;
     known.led = now;
     describe(listed, known,
              into.backlogs.emplace_back(Backlog{
-                 .topic = key.first, .group = key.second, .member = leader.member, .asked = leader.asked}));
+                 .topic = key.first, .group = key.second, .member = leader.member, .asked = leader.times}));
   }
   std::map<std::string, const wire::NatsStream*> streams;
   for (const auto& answer : answers) {
-    for (const auto& stream : answer.state.state.streams)
+    for (const auto& stream : answer.state.jetstream.streams)
       streams[answer.state.topic(stream.account, stream.name)] = &stream;
   }
   std::erase_if(known_, [&](const auto& entry) {
@@ -128,7 +120,7 @@ void NatsConsumers::add(std::span<const Answer<NatsSaid>> answers, const NatsMem
       into.backlogs.push_back({.topic = key.first,
                                .group = key.second,
                                .member = any.member,
-                               .asked = any.asked,
+                               .asked = any.times,
                                .state = *state});
     const bool forget = !state && now - known.led > kCountsKeptFor;
     changed_ = changed_ || (forget && !known.alone_on.empty());
@@ -160,7 +152,7 @@ void NatsConsumers::describe(const Listed& listed, Known& known, Backlog& backlo
   // A worker that is busy has no pull waiting.
   const auto patience =
       std::max(options_.detail.window, consumer.unacknowledged > 0 ? consumer.ack_wait : Nanoseconds{});
-  const auto now = listed.leader->state.state.now;
+  const auto now = listed.leader->state.jetstream.now;
   const bool active = now && consumer.active && *now - *consumer.active < patience;
   backlog.consumers = std::max<std::uint64_t>(consumer.pulls, consumer.pushes || active ? 1 : 0);
   backlog.consumer_is_waiting = consumer.pulls > 0;
@@ -191,7 +183,7 @@ void NatsConsumers::count(const Listed& listed, Counts& counts, Backlog& backlog
               .reached = consumer.reached,
               .passed = passed};
 
-  // Deliveries that did not move it on in the stream were repeated ones. With a filter, this is a lower
+  // Deliveries that did not advance the stream sequence were redeliveries. With a filter, this is a lower
   // bound.
   const auto delivered = consumer.deliveries - std::exchange(counts.all, consumer.deliveries);
   counts.repeated += excess_over(delivered, excess_over(consumer.reached, counts.reached));
@@ -200,8 +192,8 @@ void NatsConsumers::count(const Listed& listed, Counts& counts, Backlog& backlog
   backlog.redelivered = counts.repeated;
   backlog.done = excess_over(counts.all, counts.repeated + consumer.unacknowledged);
 
-  // Sequences that it passed without a delivery were lost, if a limit and not a purge removed them. A filter
-  // or a limit per subject skips sequences by design.
+  // Sequences that the consumer passed without a delivery were lost, if a limit and not a purge removed them.
+  // A filter or a limit per subject skips sequences by design.
   if (is_at_size_limit(stream) || (counts.first_expires && *counts.first_expires <= now))
     counts.lost += std::min(excess_over(removed, counts.passed),
                             excess_over(excess_over(passed, counts.passed), delivered));

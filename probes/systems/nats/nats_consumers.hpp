@@ -4,11 +4,11 @@
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/listings/consumer_options.hpp"
 #include "probes/common/members/member_probe.hpp"
-#include "probes/systems/nats/nats_said.hpp"
+#include "probes/systems/nats/nats_state.hpp"
 
 namespace qw::probes {
 
-/// Follows the durable consumers. Only a consumer's leader is believed: followers report old numbers for
+/// Tracks the durable consumers. Only a consumer's leader is used, because followers report stale numbers for
 /// hours.
 class NatsConsumers {
  public:
@@ -17,15 +17,15 @@ class NatsConsumers {
 
   /// Consumers with one replica are stored, because no server lists them while theirs is down.
   Task<void> load();
-  Task<void> store(Facts& facts);
+  void save(Facts& facts) { bookmarks_.save(facts); }
   /// `answers` is not empty.
-  void add(std::span<const Answer<NatsSaid>> answers, const NatsMembers& members, Facts& into);
+  void add(std::span<const Answer<NatsState>> answers, const NatsMembers& members, Facts& into);
 
  private:
   using Key = std::pair<std::string, std::string>;  ///< topic and consumer
-  /// What the servers say about one consumer in this round.
+  /// What the servers report about one consumer in this round.
   struct Listed {
-    const Answer<NatsSaid>* leader = nullptr;
+    const Answer<NatsState>* leader = nullptr;
     const wire::NatsStream* stream = nullptr;
     const wire::NatsConsumer* consumer = nullptr;
     bool leader_named = false;
@@ -46,7 +46,7 @@ class NatsConsumers {
     bool expires_with_backlog = false;
   };
 
-  static std::map<Key, Listed> list(std::span<const Answer<NatsSaid>> answers);
+  static std::map<Key, Listed> list(std::span<const Answer<NatsState>> answers);
   void update_bookmarks();
   void describe(const Listed& listed, Known& known, Backlog& backlog) const;
   static void count(const Listed& listed, Counts& counts, Backlog& backlog);
@@ -57,8 +57,7 @@ class NatsConsumers {
   QueueOptions options_;
   Bookmarks bookmarks_;
   std::map<Key, Known> known_;
-  bool changed_ = false;  ///< the consumers with one replica, since the bookmarks were updated
-  bool unsaved_ = false;
+  bool changed_ = false;  ///< whether the consumers with one replica differ from the bookmarks
 };
 
 }  // namespace qw::probes

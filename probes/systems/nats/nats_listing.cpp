@@ -19,19 +19,20 @@ constexpr ListingSubject kNatsSubject{
 /// The server can filter only by account, so the other streams are dropped as the page arrives.
 Task<bool> list_nats_server(std::shared_ptr<HttpMember> client, std::string path, SteadyTime deadline,
                             NatsListing::Part* part) {
-  auto& said = part->answer.state;
-  wire::NatsConsumerChoice choice{.server = said.state.meta ? said.name : "", .streams = {}};
-  for (const auto& stream : said.state.streams) choice.streams.insert(stream.name);
+  auto& state = part->answer.state;
+  wire::NatsConsumerChoice choice{.server = state.jetstream.meta ? state.name : "", .streams = {}};
+  for (const auto& stream : state.jetstream.streams) choice.streams.insert(stream.name);
   path.append(kNatsStreamsPage).append("&consumers=1&config=1");
-  if (!said.only_account.empty()) path += "&acc=" + net::encode_part(said.only_account);
-  auto told = co_await client->stream(std::move(path), wire::stream_nats_jsz(std::move(choice)), deadline);
-  if (!told) {
-    part->error = told.error();
-  } else if (told->value.server_id != said.state.server_id) {
+  if (!state.only_account.empty()) path += "&acc=" + net::encode_part(state.only_account);
+  auto response =
+      co_await client->stream(std::move(path), wire::stream_nats_jsz(std::move(choice)), deadline);
+  if (!response) {
+    part->error = response.error();
+  } else if (response->value.server_id != state.jetstream.server_id) {
     part->error = Error(ErrorKind::refused, "the server restarted, or another one responded at its address");
   } else {
-    said.state = std::move(told->value);
-    part->answer.asked = told->asked;
+    state.jetstream = std::move(response->value);
+    part->answer.times = response->times;
   }
   co_return true;
 }
@@ -56,26 +57,26 @@ Warning describe_unlisted(const Error& error, const std::string& member) {
 Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime deadline) {
   co_await backlogs_.load(clock_.wall());
   std::size_t streams = 0;
-  for (const auto& answer : round.answers) streams += answer.state.state.streams.size();
+  for (const auto& answer : round.answers) streams += answer.state.jetstream.streams.size();
   if (std::ranges::all_of(round.answers, [](const auto& one) { return one.state.with_consumers; })) {
     // Without answers a listing goes on, since it may be what makes the servers slow.
     if (!round.answers.empty() || background_.running_for() > kNatsListingTimeout) background_.cancel();
     background_.forget();
     pace_.make_due();
     std::uint64_t size = streams;
-    for (const auto& answer : round.answers) size += answer.state.state.consumers;
+    for (const auto& answer : round.answers) size += answer.state.jetstream.consumers;
     co_await async::run_borrowed(
         size > kFewNatsConsumers ? pool_ : nullptr,
         [&] { backlogs_.add(std::exchange(round.answers, {}), round.members, clock_.wall(), into); },
         async::IfCancelled::finish);
-    co_await backlogs_.store(into);
+    backlogs_.save(into);
     co_return;
   }
 
-  auto state = unavailable_;
-  for (const auto& member : round.members.unlisted) state += stable_hash(member);
-  for (const auto& server : round.members.offline) state += stable_hash(server);
-  pace_.note_round(clock_.steady(), state);
+  auto health = unavailable_;
+  for (const auto& member : round.members.unlisted) health += stable_hash(member);
+  for (const auto& server : round.members.offline) health += stable_hash(server);
+  pace_.note_round(clock_.steady(), health);
   if (background_.is_running()) {
     // A server that has stopped responding must not hold up the lists of the others.
     const auto age = background_.running_for();
@@ -104,7 +105,7 @@ Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime de
         }
       },
       async::IfCancelled::finish);
-  co_await backlogs_.store(into);
+  backlogs_.save(into);
   pace_.report(kNatsSubject, into);
 }
 
@@ -114,9 +115,9 @@ void NatsListing::start(NatsRound& round) {
   for (auto& answer : round.answers) parts_->push_back({.answer = std::move(answer), .error = std::nullopt});
   std::vector<Task<bool>> servers;
   for (auto& part : *parts_) {
-    const auto& said = part.answer.state;
-    if (said.with_consumers || said.state.streams.empty()) continue;
-    if (said.to_list > wire::kMostNatsListed) {
+    const auto& state = part.answer.state;
+    if (state.with_consumers || state.jetstream.streams.empty()) continue;
+    if (state.to_list > wire::kMostNatsListed) {
       part.error = Error(ErrorKind::too_large, "too many consumers");
       continue;
     }
@@ -129,7 +130,7 @@ void NatsListing::start(NatsRound& round) {
 void NatsListing::read(NatsMembers members, Facts& into) {
   Facts listed;
   members.unlisted = unlisted_;
-  std::vector<Answer<NatsSaid>> answers;
+  std::vector<Answer<NatsState>> answers;
   for (auto& [answer, error] : *parts_) {
     if (error) {
       members.unlisted.insert(answer.member);
@@ -137,7 +138,7 @@ void NatsListing::read(NatsMembers members, Facts& into) {
     }
     // The names in `include` have no domain.
     auto prefix = std::exchange(answer.state.prefix, {});
-    answer.state.narrow(wanted_);
+    answer.state.narrow(filter_);
     answer.state.prefix = std::move(prefix);
     answers.push_back(std::move(answer));
   }

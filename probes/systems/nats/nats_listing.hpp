@@ -15,9 +15,9 @@ namespace qw::probes {
 inline constexpr std::uint64_t kFewNatsConsumers = 500;
 inline constexpr std::string_view kNatsStreamsPage = "/jsz?accounts=1&streams=1&raft=1";
 
-/// What the servers said in one probe round.
+/// The servers' responses in one probe round.
 struct NatsRound {
-  std::vector<Answer<NatsSaid>> answers;
+  std::vector<Answer<NatsState>> answers;
   NatsMembers members;
   std::map<std::string, HttpMember*> clients;  ///< by member
 };
@@ -26,11 +26,11 @@ struct NatsRound {
 /// as often as its cost allows.
 class NatsListing {
  public:
-  NatsListing(const ProbeContext& context, std::string path, NameFilter wanted, const QueueOptions& options)
+  NatsListing(const ProbeContext& context, std::string path, NameFilter filter, const QueueOptions& options)
       : clock_(context.clock),
         pool_(context.pool),
         path_(std::move(path)),
-        wanted_(std::move(wanted)),
+        filter_(std::move(filter)),
         backlogs_(context, options),
         background_(context) {}
 
@@ -40,7 +40,7 @@ class NatsListing {
 
   /// One server's part of a listing.
   struct Part {
-    Answer<NatsSaid> answer;  ///< without consumers, until they have arrived
+    Answer<NatsState> answer;  ///< without consumers, until they have arrived
     std::optional<Error> error;
   };
 
@@ -51,12 +51,12 @@ class NatsListing {
   const Clock& clock_;
   async::WorkerPool* pool_;
   std::string path_;
-  NameFilter wanted_;
+  NameFilter filter_;
   NatsBacklogs backlogs_;
   BackgroundListing background_;
   ListingPace pace_;
   std::shared_ptr<std::vector<Part>> parts_;  ///< of the listing that is running
-  std::set<std::string> unlisted_;            ///< members that it leaves out
+  std::set<std::string> unlisted_;            ///< members that the running listing leaves out
   std::size_t unavailable_ = 0;               ///< backlogs of the last listing that were not up
 };
 

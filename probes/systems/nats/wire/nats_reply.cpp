@@ -53,10 +53,10 @@ NatsConsumer read_nats_consumer(JsonReader& from) {
 }
 
 NatsSource read_nats_source(const JsonReader& from, std::string name) {
-  // `active` is -1 until the origin has been heard.
+  // `active` is -1 until the first contact with the origin.
   return {.name = std::move(name),
           .lag = or_zero(from, "lag"),
-          .silent = bounded_time<Nanoseconds>(or_zero(from, "active")),
+          .inactive_for = bounded_time<Nanoseconds>(or_zero(from, "active")),
           .failed = from.has("error") || (from.has("active") && !from.if_count("active"))};
 }
 

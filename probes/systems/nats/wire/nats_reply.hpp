@@ -15,9 +15,9 @@ namespace qw::wire {
 struct NatsPeer {
   std::string name;
   bool offline = false;
-  Nanoseconds silent{};  ///< 0: it was never heard
+  Nanoseconds inactive_for{};  ///< 0: there has been no contact
 };
-/// A raft group as one server sees it. Only what its leader says of the peers is true.
+/// A Raft group as one server reports it. `peers` is reliable only on the leader.
 struct NatsGroup {
   std::string id;      ///< its key in /raftz; empty before NATS 2.10
   std::string leader;  ///< a server's name; empty: none
@@ -47,9 +47,9 @@ struct NatsSource {
   std::string name;
   std::uint64_t lag = 0;
   bool mirror = false;
-  bool whole = false;    ///< a mirror without a filter, of a stream of the same account
-  Nanoseconds silent{};  ///< since the origin was last heard
-  bool failed = false;   ///< the origin was never heard, or the server reports an error
+  bool whole = false;          ///< a mirror without a filter, of a stream of the same account
+  Nanoseconds inactive_for{};  ///< since the last contact with the origin
+  bool failed = false;         ///< there has been no contact, or the server reports an error
 };
 
 struct NatsStream {
@@ -78,14 +78,14 @@ struct NatsStorage {
 
 struct NatsJetStream {
   std::string server_id, domain;
-  std::optional<NatsGroup> meta;  ///< nothing: the server is alone
+  std::optional<NatsGroup> meta;  ///< nullopt: the server is not clustered
   unsigned meta_size = 0;
   std::vector<NatsStream> streams;
   NatsStorage memory = {}, files = {};
   std::uint64_t consumers = 0;  ///< on this server, in all accounts
   std::optional<WallTime> now = std::nullopt;
 };
-/// Errors too: rejected, where JetStream is off.
+/// Fails with `rejected` if JetStream is disabled.
 Result<NatsJetStream> parse_nats_jsz(std::string_view body);
 
 /// A server lists every consumer that it has a replica of.
@@ -102,7 +102,7 @@ Result<std::string> parse_nats_name(std::string_view body);
 struct NatsRaft {
   bool leads = false, campaigns = false;
   std::uint64_t term = 0;
-  std::string leader;  ///< whom it follows
+  std::string leader;  ///< a server's name
 };
 /// By group, whatever the account is called.
 using NatsRafts = std::map<std::string, NatsRaft>;

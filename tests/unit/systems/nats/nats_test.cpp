@@ -20,7 +20,7 @@ Words nats_server(const std::string& name, const std::string& meta, const std::s
 }
 constexpr const char* kLedByA = R"("leader":"a","cluster_size":3)";
 
-TEST(Nats, OnlyAConsumersLeaderTellsItsBacklog) {
+TEST(Nats, OnlyAConsumersLeaderReportsItsBacklog) {
   const auto stream = [](int pending) {
     return fmt::format(
         R"({{"name":"S","consumer_detail":[{{"name":"c","num_pending":{},"cluster":{{"leader":"b"}}}}]}})",
@@ -53,6 +53,31 @@ TEST(Nats, AServerWhoseNameCannotBeReadIsNotAnotherDomain) {
   const TextCluster two(kNats, {nats_server("a", kLedByA, "", "hub"), nameless});
   EXPECT_EQ(two.value("quorumwatch_leaders", "scope", ""), 1);
   EXPECT_FALSE(two.value("quorumwatch_leaders", "scope", "hub/_meta_"));
+  EXPECT_EQ(two.round().facts->unanswered.at(0).error.step(), ErrorStep::request);
+  EXPECT_EQ(two.round().facts->unanswered.at(0).error.code(), "HTTP_503");
+}
+
+TEST(Nats, AServersDomainIsRememberedWhileItIsAMember) {
+  TextCluster three(
+      kNats, {nats_server("a", kLedByA, "", "hub"), nats_server("e", R"("leader":"e")", "", "edge"), {}});
+  three.member(1).clear();
+  three.set_members({0, 1});
+  three.look_again();
+  EXPECT_EQ(three.round().facts->claims.at(0).scope, "hub/_meta_");
+  three.set_members({0});
+  three.set_members({0, 1});
+  three.look_again();
+  EXPECT_EQ(three.round().facts->claims.at(0).scope, "");
+}
+
+TEST(Nats, ConsumersAreRememberedAcrossAChangeOfMembers) {
+  const auto* const stream =
+      R"({"name":"S","consumer_detail":[{"name":"c","num_pending":9,"config":{"durable_name":"c","inactive_threshold":5}}]})";
+  TextCluster two(kNats, {nats_server("a", kLedByA, stream), {}});
+  two.member(0) = nats_server("a", kLedByA, R"({"name":"S"})");
+  two.set_members({0});
+  two.look_again();
+  EXPECT_EQ(two.round().facts->backlogs.at(0).state, QueueState::gone);
 }
 
 TEST(Nats, PeersLongGoneStillCount) {
@@ -167,7 +192,7 @@ TEST(Nats, MessagesThatALimitRemovesUnreadAreLostButPurgedOnesAreNot) {
   EXPECT_EQ(lost_after(server(251, 0, 150, 202)), 52);
 }
 
-TEST(Nats, AMirrorOfAStreamThatWasMadeAnewStandsStill) {
+TEST(Nats, AMirrorOfARecreatedStreamIsBehind) {
   const TextCluster one(
       kNats,
       {nats_server(

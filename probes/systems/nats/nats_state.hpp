@@ -7,12 +7,13 @@
 
 namespace qw::probes {
 
-struct NatsSaid {
+/// What one server reports.
+struct NatsState {
   std::string name;
-  wire::NatsJetStream state;
+  wire::NatsJetStream jetstream;
   wire::NatsRafts rafts = {};   ///< none: the server is too old to report terms
   std::string prefix = {};      ///< "edge/" where the target has several domains
-  bool with_consumers = false;  ///< `state` has them
+  bool with_consumers = false;  ///< `jetstream` includes them
   /// The ID of the only account with monitored streams, if there is just one.
   std::string only_account = {};
   std::uint64_t to_list = 0;  ///< consumers in that account, or else in all
@@ -22,19 +23,19 @@ struct NatsSaid {
     return prefix + (account == "$G" ? stream : account + "/" + stream);
   }
   bool leads(const std::optional<wire::NatsGroup>& group) const {
-    return !state.meta || !group || group->leader == name;
+    return !jetstream.meta || !group || group->leader == name;
   }
   bool leads(const wire::NatsConsumer& consumer) const {
-    return !state.meta || !consumer.leader || *consumer.leader == name;
+    return !jetstream.meta || !consumer.leader || *consumer.leader == name;
   }
-  /// Drops the streams that are not wanted, and this server where it counts itself among its peers.
-  void narrow(const NameFilter& wanted);
+  /// Removes the streams that `filter` excludes, and this server from its own lists of peers.
+  void narrow(const NameFilter& filter);
 };
 
 /// The configured members whose consumers are unknown in this round.
 struct NatsMembers {
   std::set<std::string> unlisted;
-  std::set<std::string> offline;  ///< names of servers that the meta leader does not hear from
+  std::set<std::string> offline;  ///< names of servers that the meta leader cannot reach
 };
 
 }  // namespace qw::probes
