@@ -1,6 +1,6 @@
-// Measures the backlog of each queue of RabbitMQ, who leads its quorum queues, and whether its nodes see each
-// other. Asks every node for its view, and one of the largest part for the queues (permissions:
-// kRabbitmq.asks). Cannot see messages: none is ever taken out.
+// Monitors the backlog of each RabbitMQ queue, the leaders of quorum queues, and network partitions. Queries
+// every node for its view of the cluster, and one node of the largest partition for the queues. Never
+// consumes a message.
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
@@ -19,24 +19,24 @@ constexpr const MetricFamily* kRabbitmqFamilies[] = {
 struct RabbitmqOptions {
   Access access;
   Login login;
-  NameFilter wanted;
+  NameFilter filter;
   QueueOptions queues;
   std::string clock_profile = "queues";
 };
 
-struct RabbitmqSaid {
+struct RabbitmqState {
   std::string self;
   std::vector<wire::RabbitmqNode> nodes;
   std::uint64_t queues = 0;
 };
 
-class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
+class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
  public:
   Rabbitmq(const ProbeContext& context, std::deque<HttpMember> members, const RabbitmqOptions& options)
       : MemberProbe(context.clock, std::move(members)),
-        same_(options.access),
-        queues_(std::make_unique<RabbitmqQueues>(context, options.wanted, options.queues)) {
-    // Nodes miss each other after net_ticktime, a minute, at the latest.
+        same_(options.access, context.memory),
+        queues_(context.memory.keep<RabbitmqQueues>("", context, options.filter, options.queues)) {
+    // Nodes detect a lost peer within net_ticktime, which is one minute.
     traits_ = {.fencing = Fencing::fenced,
                .consumers = options.queues.detail,
                .clock_profile = options.clock_profile,
@@ -44,15 +44,11 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
                .shows_causes = false};
   }
 
-  void inherit(Probe& before) override {
-    if (auto* const other = dynamic_cast<Rabbitmq*>(&before)) std::swap(queues_, other->queues_);
-  }
-
  private:
-  using Said = Answer<RabbitmqSaid>;
+  using NodeAnswer = Answer<RabbitmqState>;
 
-  Task<Result<Said>> query_member(HttpMember& member, bool /*is_confirmation*/,
-                                  SteadyTime deadline) override {
+  Task<Result<NodeAnswer>> query_member(HttpMember& member, bool /*is_confirmation*/,
+                                        SteadyTime deadline) override {
     auto self = co_await member.get("/api/overview?disable_stats=true&columns=node,object_totals.queues",
                                     &wire::parse_rabbitmq_overview, deadline);
     if (!self) co_return std::unexpected(self.error());
@@ -60,17 +56,17 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
         "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm",
         &wire::parse_rabbitmq_nodes, deadline);
     if (!nodes) co_return std::unexpected(nodes.error());
-    co_return Said{member.name(),
-                   nodes->asked,
-                   {std::move(self->value.node), std::move(nodes->value), self->value.queues}};
+    co_return NodeAnswer{member.name(),
+                         nodes->times,
+                         {std::move(self->value.node), std::move(nodes->value), self->value.queues}};
   }
 
-  Facts read(std::span<const Said> answers) override {
+  Facts read(std::span<const NodeAnswer> answers) override {
     Facts facts;
     facts.traits = traits_;
     for (const auto& answer : answers) {
       same_.observe(answer.member, answer.state.self);
-      // One address for several nodes may be a balancer, which is none of them.
+      // The only address of a multi-node cluster may be a load balancer, so it is not mapped to a node.
       if (size() == 1 && answer.state.nodes.size() > 1) continue;
       std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
       names_[answer.state.self] = same_.representative(answer.member);
@@ -81,12 +77,12 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
   }
 
   /// `partitions` stays empty during a partition, and permanently after a short one.
-  static ClusterView view_of(const Said& answer) {
+  static ClusterView view_of(const NodeAnswer& answer) {
     const auto& nodes = answer.state.nodes;
     const auto self = std::ranges::find(nodes, answer.state.self, &wire::RabbitmqNode::name);
     const auto own = self != nodes.end() ? *self : wire::RabbitmqNode();
     ClusterView view{.member = answer.member,
-                     .asked = answer.asked,
+                     .asked = answer.times,
                      .source = "rabbitmq",
                      .node = answer.state.self,
                      .lists_peers = true,
@@ -110,7 +106,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
   }
 
   /// An alarm on any node blocks the publishers on all nodes, so nodes that are not members count too.
-  void add_alarms(std::span<const Said> answers, Facts& facts) const {
+  void add_alarms(std::span<const NodeAnswer> answers, Facts& facts) const {
     std::map<std::string, const wire::RabbitmqNode*> nodes;
     for (const auto& answer : answers) {
       for (const auto& node : answer.state.nodes) {
@@ -127,32 +123,32 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqSaid> {
   }
 
   bool queries_cluster() const override { return true; }
-  Task<void> query_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
-    const auto& best = *std::ranges::max_element(answers, {}, [this](const Said& one) {
+  Task<void> query_cluster(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
+    const auto& best = *std::ranges::max_element(answers, {}, [this](const NodeAnswer& one) {
       return std::pair(std::ranges::count_if(one.state.nodes, &wire::RabbitmqNode::running),
                        one.member != queues_->failed_member());
     });
-    RabbitmqNodes nodes{.members = names_, .running = {}, .queues = best.state.queues, .asked = best.asked};
+    RabbitmqNodes nodes{.members = names_, .running = {}, .queues = best.state.queues, .times = best.times};
     for (const auto& node : best.state.nodes) {
       if (node.running) nodes.running.insert(node.name);
     }
     if (std::exchange(in_round_, true)) queues_->forget();
-    co_await queues_->ask(client_of(best), std::move(nodes), into, deadline);
+    co_await queues_->query(client_of(best), std::move(nodes), into, deadline);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
     if (!is_confirmation) in_round_ = false;
     if (!is_confirmation && facts.unanswered.size() == size()) queues_->skip_round();
     same_.join(facts);
-    // Its web server renews the Date once a second, so that it is up to two seconds old.
+    // The web server caches the Date header, which can be up to two seconds old.
     for (auto& clock : facts.clocks) clock.resolution = std::chrono::seconds(3);
   }
 
   Traits traits_;
   SameServer same_;
-  std::unique_ptr<RabbitmqQueues> queues_;
+  std::shared_ptr<RabbitmqQueues> queues_;
   bool in_round_ = false;                     ///< stays set if the round is canceled
-  std::map<std::string, std::string> names_;  ///< of members, by node
+  std::map<std::string, std::string> names_;  ///< member names, by node
 };
 
 ProbeMaker read_rabbitmq(config::Fields& fields) {
@@ -163,7 +159,7 @@ ProbeMaker read_rabbitmq(config::Fields& fields) {
                        "balancer's address, queues are monitored but network partitions are not detected.");
   options.login = read_login(
       fields, "A user with the `monitoring` tag and a permissions entry on each virtual host.", true);
-  options.wanted = read_name_filter(
+  options.filter = read_name_filter(
       fields, "queues", "Queues to monitor, by name. Use `vhost/queue` for a virtual host other than `/`.");
   options.queues = read_queue_options(fields, rabbitmq_parked_names());
   clock_profile_field(fields, options.clock_profile);

@@ -26,7 +26,7 @@ std::uint64_t beyond(std::uint64_t all, std::uint64_t part) {
   return all - std::min(all, part);
 }
 
-/// What was handed out, never acknowledged, and is gone.
+/// Counts the messages that were delivered, were never acknowledged, and have left the queue.
 std::uint64_t count_dropped(const wire::RabbitmqQueue& queue) {
   if (queue.dead_letter_exchange || queue.delivery_limit.value_or(0) == 0 || !queue.redelivered) return 0;
   const auto gone =

@@ -14,7 +14,7 @@
 namespace qw::probes {
 namespace {
 
-/// Each costs a request, which asks all its members.
+/// Each queue costs a request, which the broker forwards to all members of the queue.
 constexpr std::size_t kMostReplicated = 20;
 /// As long as elections count as recent.
 constexpr Nanoseconds kNewLeaderReportedFor = std::chrono::minutes(15);
@@ -35,7 +35,7 @@ QueueNeed need_of(const wire::RabbitmqQueue& queue) {
   return online == (voters / 2) + 1 ? QueueNeed::at_risk : QueueNeed::degraded;
 }
 
-void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nodes, const RequestTimes& asked,
+void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nodes, const RequestTimes& times,
                       Facts& into) {
   const auto& placed = *queue.placement;
   const auto is_online = [&](const std::string& node) {
@@ -51,7 +51,7 @@ void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nod
   for (const auto& node : placed.members) {
     auto& claim = into.claims.emplace_back();
     claim.member = member_of_node(nodes, node);
-    claim.asked = asked;
+    claim.asked = times;
     claim.scope = topic;
     claim.abstains = !is_online(node);
     if (claim.abstains) continue;
@@ -59,7 +59,7 @@ void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nod
     claim.hears_leader = led && node != placed.leader;
     if (claim.hears_leader) claim.follows = member_of_node(nodes, placed.leader);
     into.memberships.push_back({.member = claim.member,
-                                .asked = asked,
+                                .asked = times,
                                 .lineage = {},
                                 .voters = voters,
                                 .heard_from = online,
@@ -75,7 +75,7 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
   std::vector<std::size_t> replicated;
   std::vector<Leader> leaders;
   leaders.reserve(queues.size());
-  trouble_ = 0;
+  health_hash_ = 0;
   for (const auto* queue : queues) {
     const auto key = stable_hash(rabbitmq_topic(queue->vhost, queue->name));
     auto& leader = leaders.emplace_back(Leader{.topic = key, .node = stable_hash(queue->placement->leader)});
@@ -84,7 +84,7 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
       leader.changed = before->node == leader.node ? before->changed : now;
     auto need = need_of(*queue);
     if (need != QueueNeed::none) {
-      trouble_ += key + std::to_underlying(need);
+      health_hash_ += key + std::to_underlying(need);
     } else {
       if (queue->placement->members.size() > 1) replicated.push_back(ranked.size());
       if (leader.changed != SteadyTime() && now - leader.changed < kNewLeaderReportedFor)
@@ -112,34 +112,34 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
   }
 }
 
-void RabbitmqLeaders::add_claims(const RabbitmqNodes& nodes, const RequestTimes& asked, Facts& into) const {
+void RabbitmqLeaders::add_claims(const RabbitmqNodes& nodes, const RequestTimes& times, Facts& into) const {
   std::size_t members = 0;
   for (const auto& queue : reported_) members += queue.placement->members.size();
   into.claims.reserve(into.claims.size() + members);
   into.memberships.reserve(into.memberships.size() + members);
-  for (const auto& queue : reported_) add_queue_claims(queue, nodes, asked, into);
+  for (const auto& queue : reported_) add_queue_claims(queue, nodes, times, into);
   into.traits.omitted_scopes = omitted_;
 }
 
-Task<void> RabbitmqLeaders::ask_replicas(HttpMember& node, const RabbitmqNodes& nodes, Facts& into,
-                                         SteadyTime deadline) {
-  if (nodes.asked.received < next_replicas_) co_return;
+Task<void> RabbitmqLeaders::fetch_replicas(HttpMember& node, const RabbitmqNodes& nodes, Facts& into,
+                                           SteadyTime deadline) {
+  if (nodes.times.received < next_replicas_) co_return;
   for (const auto& queue : busiest_) {
-    // The answer waits for a member that is away.
+    // The request would block on a member that is down.
     if (!std::ranges::includes(nodes.running, queue.placement->members)) continue;
-    const auto told =
+    const auto response =
         co_await node.get(fmt::format("/api/queues/quorum/{}/{}/status", net::encode_part(queue.vhost),
                                       net::encode_part(queue.name)),
                           &wire::parse_rabbitmq_replicas, deadline);
-    if (!told) {
+    if (!response) {
       // RabbitMQ 3 has no such route.
-      next_replicas_ = nodes.asked.received + std::chrono::minutes(1);
+      next_replicas_ = nodes.times.received + std::chrono::minutes(1);
       co_return;
     }
-    for (const auto& replica : told->value) {
+    for (const auto& replica : response->value) {
       LeadershipClaim claim;
       claim.member = member_of_node(nodes, replica.node);
-      claim.asked = told->asked;
+      claim.asked = response->times;
       claim.claim = replica.node == queue.placement->leader ? Claim::leader : Claim::not_leader;
       claim.scope = rabbitmq_topic(queue.vhost, queue.name);
       into.positions.push_back(raft_position(claim, claim.scope, replica.committed));

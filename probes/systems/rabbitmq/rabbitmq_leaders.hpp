@@ -11,12 +11,12 @@
 
 namespace qw::probes {
 
-/// What the node that lists the queues says about the nodes in this round, by their names.
+/// The cluster's nodes in this round, as reported by the node that lists the queues.
 struct RabbitmqNodes {
-  std::map<std::string, std::string> members;  ///< those that are configured
+  std::map<std::string, std::string> members;  ///< configured members, by node name
   std::set<std::string> running;
   std::uint64_t queues = 0;  ///< in the whole cluster
-  RequestTimes asked;
+  RequestTimes times;
 };
 
 /// The leaders and members of quorum queues. Between two listings, they follow from the last one and from
@@ -31,12 +31,12 @@ class RabbitmqLeaders {
   void take(std::span<const wire::RabbitmqQueue* const> queues, SteadyTime now);
   std::size_t size() const { return reported_.size(); }
   /// Changes when queues lose or regain a leader or a member.
-  std::uint64_t trouble() const { return trouble_; }
+  std::uint64_t health_hash() const { return health_hash_; }
 
-  /// One node's view: a node that is cut off lists no queues, so that two leaders are never seen.
-  void add_claims(const RabbitmqNodes& nodes, const RequestTimes& asked, Facts& into) const;
+  /// Uses one node's view. A partitioned node lists no queues, so two leaders cannot be observed.
+  void add_claims(const RabbitmqNodes& nodes, const RequestTimes& times, Facts& into) const;
   /// Adds the positions of the members of the busiest queues.
-  Task<void> ask_replicas(HttpMember& node, const RabbitmqNodes& nodes, Facts& into, SteadyTime deadline);
+  Task<void> fetch_replicas(HttpMember& node, const RabbitmqNodes& nodes, Facts& into, SteadyTime deadline);
 
  private:
   struct Leader {
@@ -47,7 +47,7 @@ class RabbitmqLeaders {
   std::vector<wire::RabbitmqQueue> reported_, busiest_;
   std::vector<Leader> leaders_;  ///< in order of `topic`
   std::uint32_t omitted_ = 0;
-  std::uint64_t trouble_ = 0;
+  std::uint64_t health_hash_ = 0;
   SteadyTime next_replicas_;
 };
 

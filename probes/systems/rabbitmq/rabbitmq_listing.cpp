@@ -23,19 +23,19 @@ class RabbitmqRequests {
     into_.vhosts = plan_.vhosts;
     // The filter depends on the virtual hosts. Without one, the queues get the time first.
     const bool filters = !plan_.prefixes.empty();
-    if (plan_.layout && filters) co_await ask_vhosts();
+    if (plan_.layout && filters) co_await fetch_vhosts();
     const auto regex = filters && into_.vhosts ? rabbitmq_name_regex(plan_.prefixes, into_.vhosts->all) : "";
     if (!regex.empty()) filter_ = "&use_regex=true&name=" + net::encode_part(regex);
-    const bool named = co_await ask_names();
+    const bool named = co_await fetch_by_name();
     if (!named)
-      into_.error = co_await ask_pages(fmt::format("columns={}", wire::kRabbitmqColumns), into_.queues);
+      into_.error = co_await fetch_pages(fmt::format("columns={}", wire::kRabbitmqColumns), into_.queues);
     if (into_.error) co_return;
-    if (plan_.layout && !filters) co_await ask_vhosts();
-    if (plan_.layout || !std::ranges::includes(plan_.exchanges, into_.exchanges)) co_await ask_bindings();
+    if (plan_.layout && !filters) co_await fetch_vhosts();
+    if (plan_.layout || !std::ranges::includes(plan_.exchanges, into_.exchanges)) co_await fetch_bindings();
     // With the metrics collector off, the queues themselves still report how many messages are ready.
     if (plan_.totals &&
         std::ranges::none_of(into_.queues, [](const auto& one) { return one.ready.has_value(); }))
-      co_await ask_pages("disable_stats=true&enable_queue_totals=true", into_.totals);
+      co_await fetch_pages("disable_stats=true&enable_queue_totals=true", into_.totals);
   }
 
  private:
@@ -43,23 +43,24 @@ class RabbitmqRequests {
     return plan_.deadline.value_or(clock_.steady() + BackgroundListing::kRequestTimeout);
   }
 
-  void add(wire::RabbitmqQueue queue, const RequestTimes& asked, RabbitmqQueueList& to) {
-    queue.requested = asked.sent;
-    queue.received = asked.received;
+  void add(wire::RabbitmqQueue queue, const RequestTimes& times, RabbitmqQueueList& to) {
+    queue.requested = times.sent;
+    queue.received = times.received;
     note_dead_letter_exchange(queue, into_.exchanges);
     to.push_back(std::move(queue));
   }
 
-  /// Whether that settles the listing. Only the list can tell a deleted queue from one whose node is down.
-  Task<bool> ask_names() {
+  /// Returns false if the queues must be listed. Only the list distinguishes a deleted queue from one whose
+  /// node is down.
+  Task<bool> fetch_by_name() {
     for (const auto& [vhost, name] : plan_.names) {
-      auto told = co_await node_.get(fmt::format("/api/queues/{}/{}?columns={}", net::encode_part(vhost),
-                                                 net::encode_part(name), wire::kRabbitmqColumns),
-                                     &wire::parse_rabbitmq_queue, deadline());
-      if (told) {
-        add(std::move(told->value), told->asked, into_.queues);
-      } else if (told.error().kind() == ErrorKind::timeout) {
-        into_.error = told.error();
+      auto response = co_await node_.get(fmt::format("/api/queues/{}/{}?columns={}", net::encode_part(vhost),
+                                                     net::encode_part(name), wire::kRabbitmqColumns),
+                                         &wire::parse_rabbitmq_queue, deadline());
+      if (response) {
+        add(std::move(response->value), response->times, into_.queues);
+      } else if (response.error().kind() == ErrorKind::timeout) {
+        into_.error = response.error();
         co_return true;
       } else {
         into_.queues.clear();
@@ -69,25 +70,25 @@ class RabbitmqRequests {
     co_return !plan_.names.empty();
   }
 
-  Task<std::optional<Error>> ask_pages(std::string query, RabbitmqQueueList& to) {
+  Task<std::optional<Error>> fetch_pages(std::string query, RabbitmqQueueList& to) {
     for (std::uint64_t page = 1; page == 1 || page <= std::min(into_.pages, kRabbitmqMostPages); ++page) {
-      auto told = co_await node_.get(
+      auto response = co_await node_.get(
           fmt::format("/api/queues?page={}&page_size={}&{}{}", page, kRabbitmqPageSize, query, filter_),
           &wire::parse_rabbitmq_queues, deadline());
-      if (!told) co_return told.error();
-      if (told->value.queues.size() > kRabbitmqPageSize)
+      if (!response) co_return response.error();
+      if (response->value.queues.size() > kRabbitmqPageSize)
         co_return Error(ErrorKind::protocol, "a page has more queues than were requested");
-      into_.pages = told->value.pages;
-      for (auto& queue : told->value.queues) add(std::move(queue), told->asked, to);
+      into_.pages = response->value.pages;
+      for (auto& queue : response->value.queues) add(std::move(queue), response->times, to);
     }
     co_return std::nullopt;
   }
 
-  Task<void> ask_vhosts() {
+  Task<void> fetch_vhosts() {
     const auto started = clock_.steady();
     auto all = co_await node_.stream("/api/vhosts?columns=name", wire::stream_rabbitmq_vhosts(), deadline());
     if (!all) co_return;
-    // Every virtual host has exchanges, but for a user without permission on it.
+    // Every virtual host has exchanges, but they are hidden from a user without permissions on it.
     const auto seen = co_await node_.stream("/api/exchanges?disable_stats=true&columns=vhost",
                                             wire::stream_rabbitmq_vhosts(), deadline());
     if (!seen) co_return;
@@ -98,14 +99,14 @@ class RabbitmqRequests {
     into_.layout_took += clock_.steady() - started;
   }
 
-  Task<void> ask_bindings() {
+  Task<void> fetch_bindings() {
     if (into_.exchanges.empty()) co_return;
-    auto told =
+    auto response =
         co_await node_.stream("/api/bindings", wire::stream_rabbitmq_bindings(into_.exchanges), deadline());
-    into_.bindings_failed = !told;
-    if (!told) co_return;
-    into_.bindings = std::move(told->value);
-    into_.layout_took += told->asked.received - told->asked.sent;
+    into_.bindings_failed = !response;
+    if (!response) co_return;
+    into_.bindings = std::move(response->value);
+    into_.layout_took += response->times.received - response->times.sent;
   }
 
   HttpMember& node_;

@@ -24,7 +24,7 @@ struct RabbitmqVhosts {
 struct RabbitmqPlan {
   /// Virtual host and name of queues to request one by one. If one is not found, the queues are listed.
   std::vector<std::pair<std::string, std::string>> names;
-  /// The broker is asked only for topics that start with one of these. Empty: for all.
+  /// Only topics that start with one of these are requested. Empty: all topics.
   std::vector<std::string> prefixes;
   std::shared_ptr<const RabbitmqVhosts> vhosts;  ///< as last read; null: unknown
   wire::RabbitmqExchanges exchanges;             ///< those whose bindings are known

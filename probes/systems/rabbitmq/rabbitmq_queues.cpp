@@ -35,18 +35,18 @@ Warning too_many_queues() {
 
 }  // namespace
 
-RabbitmqQueues::RabbitmqQueues(const ProbeContext& context, NameFilter wanted, const QueueOptions& options)
+RabbitmqQueues::RabbitmqQueues(const ProbeContext& context, NameFilter filter, const QueueOptions& options)
     : clock_(context.clock),
       pool_(context.pool),
-      wanted_(std::move(wanted)),
-      prefixes_(wanted_.prefixes()),
+      filter_(std::move(filter)),
+      prefixes_(filter_.prefixes()),
       uses_(options),
       memory_(context),
       background_(context) {
   if (std::ranges::any_of(prefixes_, &std::string::empty)) prefixes_.clear();
 }
 
-/// A listing goes on, since it may be what makes the broker slow, and starting over would not help.
+/// A listing continues, since it may be what makes the broker slow, and starting over would not help.
 /// After a long outage its result would be stale.
 void RabbitmqQueues::skip_round() {
   if (background_.running_for() > std::chrono::minutes(10)) background_.cancel();
@@ -54,9 +54,9 @@ void RabbitmqQueues::skip_round() {
   pace_.make_due();
 }
 
-Task<void> RabbitmqQueues::ask(HttpMember& node, RabbitmqNodes nodes, Facts& into, SteadyTime deadline) {
+Task<void> RabbitmqQueues::query(HttpMember& node, RabbitmqNodes nodes, Facts& into, SteadyTime deadline) {
   co_await memory_.load(clock_.wall());
-  auto state = leaders_.trouble() + down_;
+  auto state = leaders_.health_hash() + down_;
   for (const auto& running : nodes.running) state += stable_hash(running);
   pace_.note_round(clock_.steady(), state);
 
@@ -91,11 +91,11 @@ Task<void> RabbitmqQueues::ask(HttpMember& node, RabbitmqNodes nodes, Facts& int
   if (large) pace_.report(kRabbitmqSubject, into);
   if (!knows_leaders) co_return;
   // Claims must not go back in time, so those of a background listing all carry the time of the round.
-  const auto asked = large ? nodes.asked : *took;
+  const auto times = large ? nodes.times : *took;
   co_await async::run_borrowed(
-      worker_for(leaders_.size()), [&] { leaders_.add_claims(nodes, asked, into); },
+      worker_for(leaders_.size()), [&] { leaders_.add_claims(nodes, times, into); },
       async::IfCancelled::finish);
-  if (!failed) co_await leaders_.ask_replicas(node, nodes, into, deadline);
+  if (!failed) co_await leaders_.fetch_replicas(node, nodes, into, deadline);
 }
 
 RabbitmqPlan RabbitmqQueues::begin_attempt(const std::string& member, const RabbitmqNodes& nodes,
@@ -203,7 +203,7 @@ void RabbitmqQueues::read(RabbitmqListing& listing, bool complete, Facts& into) 
         queue.serves && attempt_.running.contains(placed.leader.empty() ? placed.node : placed.leader);
     // An exclusive queue ends with its consumer, and a stream keeps what was read.
     monitored.push_back(!queue.exclusive && placed.type != "stream" &&
-                        wanted_.wants(rabbitmq_topic(queue.vhost, queue.name)));
+                        filter_.wants(rabbitmq_topic(queue.vhost, queue.name)));
   }
   if (attempt_.filtered) queues.insert(queues.end(), neighbours_.begin(), neighbours_.end());
   monitored.resize(queues.size());
@@ -230,7 +230,7 @@ void RabbitmqQueues::read(RabbitmqListing& listing, bool complete, Facts& into) 
 
 void RabbitmqQueues::plan_names(const RabbitmqBacklogs::Listed& listed, bool all_found) {
   names_.clear();
-  if (!all_found || down_ > 0 || !wanted_.has_only_plain_names()) return;
+  if (!all_found || down_ > 0 || !filter_.has_only_plain_names()) return;
   const auto needed = RabbitmqBacklogs::find_needed(listed);
   if (needed.size() > kMostNamedQueues) return;
   for (const auto* queue : needed) names_.emplace_back(queue->vhost, queue->name);
@@ -238,12 +238,12 @@ void RabbitmqQueues::plan_names(const RabbitmqBacklogs::Listed& listed, bool all
 
 /// Returns whether every plain name in `include` is that of a listed queue.
 bool RabbitmqQueues::add_missing(const RabbitmqQueueList& queues, Facts& into) {
-  if (wanted_.plain_names().empty()) return true;
+  if (filter_.plain_names().empty()) return true;
   std::vector<std::string> topics;
   topics.reserve(queues.size());
   for (const auto& queue : queues) topics.push_back(rabbitmq_topic(queue.vhost, queue.name));
-  auto missing = wanted_.missing_from(std::move(topics));
-  // A lost permission looks the same, until the virtual hosts are read again.
+  auto missing = filter_.missing_from(std::move(topics));
+  // A lost permission is indistinguishable from a missing queue until the virtual hosts are read again.
   const auto before = std::exchange(missing_, missing);
   if (!attempt_.layout &&
       std::erase_if(missing, [&before](const auto& one) { return std::ranges::count(before, one) == 0; }) > 0)

@@ -23,11 +23,11 @@ extern const MetricFamily kRabbitmqHidden;
 /// show what the monitored ones are for, such as the source of their dead letters.
 class RabbitmqQueues {
  public:
-  RabbitmqQueues(const ProbeContext& context, NameFilter wanted, const QueueOptions& options);
+  RabbitmqQueues(const ProbeContext& context, NameFilter filter, const QueueOptions& options);
 
-  /// If a listing fails, the pages that did arrive are used, and a warning says so.
-  Task<void> ask(HttpMember& node, RabbitmqNodes nodes, Facts& into, SteadyTime deadline);
-  /// In place of ask(), for a round in which no node responds.
+  /// If a listing fails, the pages that did arrive are used, with a warning.
+  Task<void> query(HttpMember& node, RabbitmqNodes nodes, Facts& into, SteadyTime deadline);
+  /// In place of query(), for a round in which no node responds.
   void skip_round();
   /// After a canceled round, whose list may never have reached the signals.
   void forget() { background_.forget(); }
@@ -58,8 +58,8 @@ class RabbitmqQueues {
 
   const Clock& clock_;
   async::WorkerPool* pool_;
-  NameFilter wanted_;
-  std::vector<std::string> prefixes_;  ///< of the wanted topics; empty: the broker cannot filter them
+  NameFilter filter_;
+  std::vector<std::string> prefixes_;  ///< of the selected topics; empty: the broker cannot filter them
   RabbitmqUses uses_;
   RabbitmqBacklogs backlogs_;
   RabbitmqLeaders leaders_;

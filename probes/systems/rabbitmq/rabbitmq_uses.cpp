@@ -81,8 +81,8 @@ bool RabbitmqUses::is_parked(const wire::RabbitmqQueue& queue) const {
          (queue.vhost != "/" && !worked_.wants(rabbitmq_topic(queue.vhost, queue.name)));
 }
 
-/// Nullopt if nothing suggests a delay queue. A work queue with a TTL looks like one, so weak evidence gives
-/// a work queue that is in doubt.
+/// Nullopt if nothing suggests a delay queue. A work queue with a TTL resembles one, so weak evidence gives
+/// an uncertain work queue.
 std::optional<RabbitmqUses::Use> RabbitmqUses::use_as_delay(const wire::RabbitmqQueue& queue,
                                                             const Listing& listing) const {
   if (!queue.dead_letter_exchange || listing.is_consumed(queue)) return std::nullopt;

@@ -18,7 +18,7 @@ void read_queue_settings(JsonReader& from, RabbitmqQueue& out) {
   out.dead_letter_key = text("dead-letter-routing-key");
   out.ttl =
       arguments.has("x-message-ttl") ? arguments.if_count("x-message-ttl") : policy.if_count("message-ttl");
-  // A policy that expires unused queues says nothing about their purpose.
+  // A policy that expires unused queues does not indicate their purpose.
   out.expires = arguments.has("x-expires");
   out.limited = arguments.has("x-max-length") || arguments.has("x-max-length-bytes") ||
                 policy.has("max-length") || policy.has("max-length-bytes");

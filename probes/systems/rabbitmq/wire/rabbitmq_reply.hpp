@@ -14,7 +14,7 @@
 namespace qw::wire {
 
 struct RabbitmqOverview {
-  std::string node;          ///< that answers
+  std::string node;          ///< the responding node
   std::uint64_t queues = 0;  ///< in the whole cluster; 0 if it is not reported
 };
 Result<RabbitmqOverview> parse_rabbitmq_overview(std::string_view body);
@@ -22,7 +22,7 @@ Result<RabbitmqOverview> parse_rabbitmq_overview(std::string_view body);
 struct RabbitmqNode {
   std::string name;
   bool running = false;
-  bool mnesia = false;  ///< it keeps the metadata there, and not in Khepri
+  bool mnesia = false;  ///< the metadata store is Mnesia, not Khepri
   std::vector<std::string> partitions;
   bool khepri = false;  ///< Khepri is running; both are false while the node has no statistics
   std::optional<bool> memory_alarm = std::nullopt, disk_alarm = std::nullopt;
@@ -45,7 +45,7 @@ struct RabbitmqQueue {
   bool exclusive = false, auto_delete = false;
   bool expires = false;  ///< it was declared with x-expires
   bool serves = true;    ///< false: down, crashed, stopped or in a minority
-  // Nothing: statistics are off, or not there yet.
+  // Nullopt if statistics are disabled or not yet available.
   std::optional<std::uint64_t> messages, ready, unacknowledged, consumers;
   std::optional<std::uint64_t> dead_letters;  ///< that a quorum queue still holds
   // Only AMQP 0-9-1 channels feed these. Nullopt where other clients may be at work.
@@ -61,7 +61,7 @@ struct RabbitmqQueues {
   std::vector<RabbitmqQueue> queues;
   std::uint64_t pages = 0;
 };
-/// What to ask for: all columns cost ten times as much.
+/// The columns to request. Requesting all of them costs ten times as much.
 inline constexpr std::string_view kRabbitmqColumns =
     "name,vhost,type,state,node,exclusive,auto_delete,messages_dlx,arguments,effective_policy_definition,"
     "delivery_limit,"
@@ -81,7 +81,7 @@ std::unique_ptr<JsonStream<std::vector<RabbitmqBinding>>> stream_rabbitmq_bindin
 /// The names in /api/vhosts, or the virtual hosts of the entries of another list.
 std::unique_ptr<JsonStream<std::set<std::string>>> stream_rabbitmq_vhosts();
 
-/// A member of a quorum queue, by its own word (RabbitMQ 4).
+/// A member of a quorum queue, as it reports itself (RabbitMQ 4).
 struct RabbitmqReplica {
   std::string node;
   std::uint64_t committed = 0;

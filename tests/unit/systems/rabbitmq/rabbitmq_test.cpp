@@ -27,11 +27,31 @@ std::string quorum_queue(const std::string& more) {
 }
 constexpr const char* kUser = "username: u";
 
-TEST(Rabbitmq, AUserWithoutPermissionsSeesNoBacklogAndIsToldSo) {
+TEST(Rabbitmq, AUserWithoutPermissionsGetsAWarningAndNoBacklog) {
   const TextCluster one(kRabbitmq, {broker("")}, kUser);
   EXPECT_THAT(one.warnings(), HasSubstr("can access 0 of 2 virtual hosts"));
   EXPECT_EQ(one.value("quorumwatch_target_incomplete", "reason", "permission"), 1);
   EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
+}
+
+TEST(Rabbitmq, AWrongPasswordIsAFailedLogin) {
+  const Words refusal{{"GET /api/overview", http("", "401 Unauthorized")}};
+  const TextCluster one(kRabbitmq, {refusal}, kUser);
+  EXPECT_FALSE(one.round().success);
+  EXPECT_EQ(one.round().facts->unanswered.at(0).error.step(), ErrorStep::login);
+  EXPECT_EQ(one.round().facts->unanswered.at(0).error.code(), "HTTP_401");
+}
+
+TEST(Rabbitmq, QueuesAreRememberedAcrossAChangeOfMembers) {
+  const auto with_depth = [](int depth) {
+    return broker(quorum_queue(
+        fmt::format(R"("messages":{0},"messages_ready":{0},"messages_unacknowledged":0)", depth)));
+  };
+  TextCluster two(kRabbitmq, {with_depth(4), {}}, kUser);
+  two.member(0) = with_depth(9);
+  two.set_members({0});
+  two.look_again();
+  EXPECT_EQ(two.round().facts->backlogs.at(0).has_grown, true);
 }
 
 TEST(Rabbitmq, ASplitOfMnesiaIsSeenWithEmptyPartitions) {
@@ -173,7 +193,7 @@ TEST_F(RabbitmqPurposes, AQueueThatDeadLettersIntoADeadLetterQueueIsAWorkQueue) 
   EXPECT_EQ(purposes(), "work dead_letters?");
 }
 
-TEST_F(RabbitmqPurposes, WeakEvidenceOfADelayLeavesAWorkQueueInDoubt) {
+TEST_F(RabbitmqPurposes, WeakEvidenceOfADelayGivesAnUncertainWorkQueue) {
   add("mails", "remembered", 86'400'000);
   add("30s", "remembered", 30'000);
   add("nsb.v2.delay-level-12", "unbound", 4'096'000);
@@ -193,7 +213,7 @@ TEST_F(RabbitmqPurposes, ErrorQueuesAreRecognizedByName) {
   }
 }
 
-TEST_F(RabbitmqPurposes, ADisposableQueueIsAReplyQueueOrInDoubt) {
+TEST_F(RabbitmqPurposes, ADisposableQueueIsAReplyQueueOrUncertain) {
   auto& celery = add("results");
   celery.auto_delete = celery.expires = true;
   add("reply_0f1e").expires = true;
