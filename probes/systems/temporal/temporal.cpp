@@ -1,6 +1,5 @@
-// Measures which tasks of Temporal wait and since when, whether workers poll, and workflows that are stuck by
-// an error. Asks every front end whether it answers, and one for the task queues (permission: Read on the
-// namespaces). Cannot see who owns which shard: the HTTP API does not tell.
+// Monitors the backlogs and pollers of Temporal task queues, and workflows that keep failing. Checks that
+// every frontend responds, and queries one for the task queues. The HTTP API does not report shard ownership.
 #include "daemon/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/members/clock_profile.hpp"
@@ -30,45 +29,45 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
   }
 
  private:
-  using Said = Answer<std::string>;
+  using FrontendAnswer = Answer<std::string>;
 
-  Task<Result<Said>> query_member(HttpMember& member, bool /*is_confirmation*/,
-                                  SteadyTime deadline) override {
-    const auto told = co_await member.get("/api/v1/system-info", &wire::parse_temporal_version, deadline);
-    if (told) co_return Said{member.name(), told->asked, told->value};
-    const auto kind = told.error().kind();
-    const bool no_api = kind == ErrorKind::protocol || kind == ErrorKind::refused;
-    co_return fail(
-        kind,
-        told.error().message() +
-            (no_api ? " (the HTTP API requires Temporal 1.22 or later, and listens on frontend.rpc.httpPort)"
-                    : ""));
+  Task<Result<FrontendAnswer>> query_member(HttpMember& member, bool /*is_confirmation*/,
+                                            SteadyTime deadline) override {
+    const auto response = co_await member.get("/api/v1/system-info", &wire::parse_temporal_version, deadline);
+    if (response) co_return FrontendAnswer{member.name(), response->times, response->value};
+    const auto& error = response.error();
+    const bool no_api = error.kind() == ErrorKind::protocol || error.kind() == ErrorKind::refused;
+    co_return std::unexpected(error.reworded(
+        error.message() +
+        (no_api ? " (the HTTP API requires Temporal 1.22 or later, and listens on frontend.rpc.httpPort)"
+                : "")));
   }
 
-  Facts read(std::span<const Said> /*answers*/) override {
+  Facts read(std::span<const FrontendAnswer> /*answers*/) override {
     Facts facts;
     facts.traits = traits_;
     return facts;
   }
 
   bool queries_cluster() const override { return true; }
-  Task<void> query_cluster(std::span<const Said> answers, Facts& into, SteadyTime deadline) override {
+  Task<void> query_cluster(std::span<const FrontendAnswer> answers, Facts& into,
+                           SteadyTime deadline) override {
     auto& server = client_of(answers[failures_ % answers.size()]);
     const auto date = std::ranges::find(into.clocks, server.name(), &ClockReading::member);
     const auto now = date == into.clocks.end() ? clock().wall() : date->remote;
     std::vector<TemporalQueue*> counted;
     for (auto& queue : queues_) {
-      const auto told = co_await queue.ask_counts(server, now, deadline);
-      if (told) {
+      const auto response = co_await queue.fetch_counts(server, now, deadline);
+      if (response) {
         counted.push_back(&queue);
       } else {
         into.warnings.push_back(
-            gap(GapPart::queues, gap_reason(told.error()),
-                "task queue " + queue.topic() + " is not monitored: " + told.error().message()));
+            gap(GapPart::queues, gap_reason(response.error()),
+                "task queue " + queue.topic() + " is not monitored: " + response.error().message()));
       }
     }
     if (counted.empty()) ++failures_;
-    // Those that have no turn now are still due in the next round.
+    // Queues that are skipped now are still due in the next round.
     const auto enough = half_way(deadline);
     auto longest_waiting = counted;
     std::ranges::sort(longest_waiting, {},
@@ -76,11 +75,11 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
     for (auto* const queue : longest_waiting) {
       auto& budget = budgets_[queue->space()];
       if (queue->are_workflows_due() && budget.allows(clock().steady()) && clock().steady() < enough) {
-        const auto told = co_await queue->ask_workflows(server, budget, deadline);
-        if (!told)
-          into.warnings.push_back(gap(GapPart::workflows, gap_reason(told.error()),
+        const auto response = co_await queue->fetch_workflows(server, budget, deadline);
+        if (!response)
+          into.warnings.push_back(gap(GapPart::workflows, gap_reason(response.error()),
                                       "the workflows in task queue " + queue->topic() +
-                                          " are not monitored: " + told.error().message()));
+                                          " are not monitored: " + response.error().message()));
       }
     }
     std::map<std::string, TemporalActivitiesByQueue> activities;  // by namespace
@@ -92,7 +91,7 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
   Traits traits_;
   std::vector<TemporalQueue> queues_;
   std::map<std::string, TemporalListBudget> budgets_;  ///< by namespace
-  std::size_t failures_ = 0;                           ///< after each, another front end is asked
+  std::size_t failures_ = 0;                           ///< each failure selects the next frontend
 };
 
 ProbeMaker read_temporal(config::Fields& fields) {

@@ -11,13 +11,13 @@ namespace qw::probes {
 namespace {
 
 constexpr std::size_t kWorkflowTasks = 0, kActivityTasks = 1;
-/// The newest that run; each costs a request.
+/// The newest running workflows. Each costs a request.
 constexpr std::size_t kMostSampled = 50;
 /// Old workflows are checked for retries even if nothing is suspect, so fewer are.
 constexpr std::size_t kMostCheckedForRetries = 20;
 /// As many windows as the queue signal allows for retries.
 constexpr int kOldWorkflowWindows = 5;
-/// The server repeats its statistics for 5 s, the age of the oldest task among them.
+/// The server caches its statistics for 5 s, including the age of the oldest task.
 constexpr Nanoseconds kTemporalCache = std::chrono::seconds(6);
 
 }  // namespace
@@ -28,10 +28,10 @@ void TemporalActivities::merge(const TemporalActivities& other) {
   running = any_running;
 }
 
-Nanoseconds true_task_age(Nanoseconds told, Nanoseconds before, Nanoseconds since) {
-  // A young one is taken at its word, so that a busy queue shows no age that it does not have.
-  const bool same_task = told >= kTemporalCache && before + since < told + kTemporalCache;
-  return same_task ? std::max(told, before + since) : told;
+Nanoseconds true_task_age(Nanoseconds reported, Nanoseconds before, Nanoseconds since) {
+  // A low age is not adjusted, so that a busy queue is not reported as older than it is.
+  const bool same_task = reported >= kTemporalCache && before + since < reported + kTemporalCache;
+  return same_task ? std::max(reported, before + since) : reported;
 }
 
 TemporalQueue::TemporalQueue(const std::string& space, std::string name, const QueueOptions& options)
@@ -42,23 +42,24 @@ TemporalQueue::TemporalQueue(const std::string& space, std::string name, const Q
       window_(options.detail.window),
       parked_(!options.worked.wants(topic_)) {}
 
-Task<Result<void>> TemporalQueue::ask_counts(HttpMember& server, WallTime now, SteadyTime deadline) {
+Task<Result<void>> TemporalQueue::fetch_counts(HttpMember& server, WallTime now, SteadyTime deadline) {
   now_ = now;
-  const auto last = asked_.received;
+  const auto last = times_.received;
   for (std::size_t kind = 0; kind < counts_.size(); ++kind) {
-    auto told = co_await server.get(fmt::format("{}/task-queues/{}?reportStats=true&taskQueueType={}", path_,
-                                                net::encode_part(name_), kind + 1),
-                                    &wire::parse_temporal_queue, deadline);
-    if (!told) co_return std::unexpected(told.error());
-    told->value.oldest = true_task_age(told->value.oldest, counts_[kind].oldest, told->asked.received - last);
-    counts_[kind] = std::move(told->value);
-    asked_ = told->asked;
+    auto response = co_await server.get(fmt::format("{}/task-queues/{}?reportStats=true&taskQueueType={}",
+                                                    path_, net::encode_part(name_), kind + 1),
+                                        &wire::parse_temporal_queue, deadline);
+    if (!response) co_return std::unexpected(response.error());
+    response->value.oldest =
+        true_task_age(response->value.oldest, counts_[kind].oldest, response->times.received - last);
+    counts_[kind] = std::move(response->value);
+    times_ = response->times;
   }
   co_return Result<void>();
 }
 
-/// A poll waits for up to a minute, and its worker is listed for minutes after it is gone. A poll that were
-/// still open would have taken a task that has waited.
+/// A long poll lasts up to a minute, and a worker stays listed for minutes after it has stopped. If a task
+/// has waited for a whole window, no older poll can still be open.
 std::uint64_t TemporalQueue::count_workers(std::size_t kind) const {
   const auto patience =
       counts_[kind].oldest >= window_ ? window_ : std::max<Nanoseconds>(window_, std::chrono::minutes(2));
@@ -66,43 +67,44 @@ std::uint64_t TemporalQueue::count_workers(std::size_t kind) const {
       std::ranges::count_if(counts_[kind].polls, [&](WallTime at) { return now_ - at < patience; }));
 }
 
-bool TemporalQueue::is_in_doubt() const {
-  return count_workers(kWorkflowTasks) == 0 || std::ranges::any_of(counts_, [this](const auto& told) {
-           return !told.waiting || told.oldest >= window_ / 2;
+bool TemporalQueue::are_counts_suspect() const {
+  return count_workers(kWorkflowTasks) == 0 || std::ranges::any_of(counts_, [this](const auto& stats) {
+           return !stats.waiting || stats.oldest >= window_ / 2;
          });
 }
 
 /// A worker whose slots are all taken does not poll, and tasks of terminated workflows stay in the count.
-bool TemporalQueue::are_activities_in_doubt() const {
-  const auto& told = counts_[kActivityTasks];
-  return told.waiting > 0U && (count_workers(kActivityTasks) == 0 || told.oldest >= window_ / 2);
+bool TemporalQueue::is_activity_count_suspect() const {
+  const auto& stats = counts_[kActivityTasks];
+  return stats.waiting > 0U && (count_workers(kActivityTasks) == 0 || stats.oldest >= window_ / 2);
 }
 
-Task<Result<void>> TemporalQueue::ask_workflows(HttpMember& server, TemporalListBudget& budget,
-                                                SteadyTime deadline) {
-  listed_ = asked_.received;
+Task<Result<void>> TemporalQueue::fetch_workflows(HttpMember& server, TemporalListBudget& budget,
+                                                  SteadyTime deadline) {
+  listed_ = times_.received;
   const auto own = fmt::format(" AND TaskQueue='{}'", name_);
   // Servers before 1.30 do not know this attribute.
   auto sample = co_await take_sample(server, budget, own + " AND TemporalReportedProblems IS NOT NULL",
                                      kMostSampled, deadline);
-  auto troubled = sample.value_or(Sample()).tasks[kWorkflowTasks];
+  auto most_retried = sample.value_or(Sample()).tasks[kWorkflowTasks];
   bool interrupted = sample && sample->interrupted;
   if (sample) {
     if (!interrupted) failing_ = sample->undescribed;
     sample->whole = false;
   }
-  if (!sample || is_in_doubt()) sample = co_await take_sample(server, budget, own, kMostSampled, deadline);
+  if (!sample || are_counts_suspect())
+    sample = co_await take_sample(server, budget, own, kMostSampled, deadline);
   // A slow server must not resolve the alert of a workflow that was not reached this time.
   interrupted = interrupted || !sample || sample->interrupted;
-  if (interrupted && sample_.tasks[kWorkflowTasks].attempts > troubled.attempts)
-    troubled = sample_.tasks[kWorkflowTasks];
+  if (interrupted && sample_.tasks[kWorkflowTasks].attempts > most_retried.attempts)
+    most_retried = sample_.tasks[kWorkflowTasks];
   sample_ = sample.value_or(Sample());
-  if (auto& tasks = sample_.tasks[kWorkflowTasks]; troubled.attempts > tasks.attempts) {
-    tasks.attempts = troubled.attempts;
-    tasks.hardest = troubled.hardest;
+  if (auto& tasks = sample_.tasks[kWorkflowTasks]; most_retried.attempts > tasks.attempts) {
+    tasks.attempts = most_retried.attempts;
+    tasks.hardest = most_retried.hardest;
   }
   if (!sample) co_return std::unexpected(sample.error());
-  if (are_activities_in_doubt()) {
+  if (is_activity_count_suspect()) {
     auto all = co_await take_sample(server, budget, "", kMostSampled, deadline);
     if (!all) co_return std::unexpected(all.error());
     of_namespace_ = std::move(*all);
@@ -110,7 +112,7 @@ Task<Result<void>> TemporalQueue::ask_workflows(HttpMember& server, TemporalList
     of_namespace_ = {};
   }
   co_await find_retries(server, budget, deadline);
-  sampled_ = asked_.received;
+  sampled_ = times_.received;
   co_return Result<void>();
 }
 
@@ -123,7 +125,7 @@ Task<void> TemporalQueue::find_retries(HttpMember& server, TemporalListBudget& b
   }
   Sample found;
   const bool due = !searched_for_retries_ || listed_ - *searched_for_retries_ >= 2 * window_;
-  if (due && !sample_.whole && !are_activities_in_doubt()) {
+  if (due && !sample_.whole && !is_activity_count_suspect()) {
     searched_for_retries_ = listed_;
     const auto old = fmt::format(" AND TaskQueue='{}' AND StartTime<'{}'", name_,
                                  format_time(now_ - (kOldWorkflowWindows * window_)));
@@ -153,14 +155,14 @@ Task<Result<TemporalQueue::Sample>> TemporalQueue::take_sample(HttpMember& serve
 Task<void> TemporalQueue::describe(HttpMember& server, std::vector<std::string> ids, Sample& into,
                                    SteadyTime deadline) const {
   for (const auto& id : ids) {
-    const auto told = co_await server.get(path_ + "/workflows/" + net::encode_part(id),
-                                          &wire::parse_temporal_tasks, deadline);
-    if (told) {
-      for (const auto& task : told->value) add_task(id, task, into);
+    const auto response = co_await server.get(path_ + "/workflows/" + net::encode_part(id),
+                                              &wire::parse_temporal_tasks, deadline);
+    if (response) {
+      for (const auto& task : response->value) add_task(id, task, into);
       continue;
     }
     into.whole = false;
-    into.interrupted = told.error().kind() != ErrorKind::protocol;
+    into.interrupted = response.error().kind() != ErrorKind::protocol;
     if (into.interrupted) break;
     // Any other workflow that is not found was deleted after it was listed.
     if (id.contains('/')) into.undescribed = "workflow " + shown_name(id, 200);
@@ -203,27 +205,27 @@ void TemporalQueue::add_activities(TemporalActivitiesByQueue& into) const {
 
 std::optional<Backlog> TemporalQueue::backlog_of(std::size_t kind,
                                                  const TemporalActivities& activities) const {
-  const auto& told = counts_[kind];
+  const auto& stats = counts_[kind];
   const auto& tasks = sample_.tasks[kind];
   const auto workers = count_workers(kind), workflow_workers = count_workers(kWorkflowTasks);
   Backlog out{.topic = topic_,
               .group = kind == kWorkflowTasks ? "workflow" : "activity",
-              .asked = asked_,
+              .asked = times_,
               .use = parked_ ? QueueUse::parking : QueueUse::work,
-              .waiting = told.waiting.value_or(0),
+              .waiting = stats.waiting.value_or(0),
               .consumers = workers,
-              .oldest = told.oldest,
+              .oldest = stats.oldest,
               .deliveries = tasks.attempts,
               .message = tasks.hardest};
-  if (!told.waiting && !sample_.whole && tasks.waiting == 0) return std::nullopt;
-  if (out.waiting == 0 && tasks.waiting > 0 && (!told.waiting || workers + workflow_workers == 0)) {
+  if (!stats.waiting && !sample_.whole && tasks.waiting == 0) return std::nullopt;
+  if (out.waiting == 0 && tasks.waiting > 0 && (!stats.waiting || workers + workflow_workers == 0)) {
     out.waiting = tasks.waiting;
     out.counted = out.oldest_exact = sample_.whole;
-    out.oldest = tasks.oldest + (asked_.received - sampled_.value_or(asked_.received));
+    out.oldest = tasks.oldest + (times_.received - sampled_.value_or(times_.received));
   }
   // Tasks of workflows that have ended. An activity may belong to a workflow of another queue.
   const auto& owners = kind == kWorkflowTasks ? sample_ : of_namespace_;
-  if (owners.whole && owners.tasks[kind].waiting == 0 && told.oldest >= window_ / 2) {
+  if (owners.whole && owners.tasks[kind].waiting == 0 && stats.oldest >= window_ / 2) {
     out.waiting = 0;
     out.oldest = Nanoseconds{};
   }

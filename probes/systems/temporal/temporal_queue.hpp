@@ -8,7 +8,7 @@
 namespace qw::probes {
 
 /// A token bucket for the list requests to one namespace. By default the server allows 10 a second for all
-/// clients together (frontend.namespaceRPS.visibility), so we use at most 2 a second, and 6 in a burst.
+/// clients combined (frontend.namespaceRPS.visibility), so we use at most 2 a second, and 6 in a burst.
 class TemporalListBudget {
  public:
   bool allows(SteadyTime now) const { return full_at_ - now <= 3 * kCost; }
@@ -32,21 +32,22 @@ struct TemporalActivities {
 /// By the name of the task queue.
 using TemporalActivitiesByQueue = std::map<std::string, TemporalActivities>;
 
-/// One task queue, whose workflow tasks and activity tasks are a backlog each. The server's count falls to 0
-/// where nobody polls, and stays up after workflows were cancelled: so the workflows themselves are asked
-/// where it is in doubt.
+/// One task queue, with a backlog of workflow tasks and a backlog of activity tasks. The server's count falls
+/// to 0 if no worker polls, and stays high after workflows were cancelled. So if a count is suspect, running
+/// workflows are sampled.
 class TemporalQueue {
  public:
   TemporalQueue(const std::string& space, std::string name, const QueueOptions& options);
 
   const std::string& space() const { return space_; }
   const std::string& topic() const { return topic_; }
-  /// A look is these three. `now` is by the server's clock.
-  Task<Result<void>> ask_counts(HttpMember& server, WallTime now, SteadyTime deadline);
-  bool are_workflows_due() const { return !sampled_ || asked_.received - *sampled_ >= window_ / 2; }
+  /// A poll calls fetch_counts(), fetch_workflows() if it is due, and add_backlogs(). `now` is the server's
+  /// time.
+  Task<Result<void>> fetch_counts(HttpMember& server, WallTime now, SteadyTime deadline);
+  bool are_workflows_due() const { return !sampled_ || times_.received - *sampled_ >= window_ / 2; }
   /// Sends up to three list requests and charges them to `budget`.
-  Task<Result<void>> ask_workflows(HttpMember& server, TemporalListBudget& budget, SteadyTime deadline);
-  /// When ask_workflows() was last called, whether or not it succeeded.
+  Task<Result<void>> fetch_workflows(HttpMember& server, TemporalListBudget& budget, SteadyTime deadline);
+  /// When fetch_workflows() was last called, whether or not it succeeded.
   SteadyTime last_listed() const { return listed_; }
   /// Adds what the last samples show about any task queue of the namespace.
   void add_activities(TemporalActivitiesByQueue& into) const;
@@ -54,7 +55,7 @@ class TemporalQueue {
                     Facts& into) const;
 
  private:
-  /// What workflows say of their tasks of one kind.
+  /// The pending tasks of one kind in the sampled workflows.
   struct Tasks {
     std::uint64_t waiting = 0, started = 0, attempts = 0;
     Nanoseconds oldest{};
@@ -69,8 +70,8 @@ class TemporalQueue {
     std::string undescribed;   ///< a workflow that the HTTP API cannot address
   };
   std::uint64_t count_workers(std::size_t kind) const;
-  bool is_in_doubt() const;
-  bool are_activities_in_doubt() const;
+  bool are_counts_suspect() const;
+  bool is_activity_count_suspect() const;
   Task<Result<Sample>> take_sample(HttpMember& server, TemporalListBudget& budget, std::string condition,
                                    std::size_t most, SteadyTime deadline) const;
   Task<void> describe(HttpMember& server, std::vector<std::string> ids, Sample& into,
@@ -83,18 +84,18 @@ class TemporalQueue {
   Nanoseconds window_;
   bool parked_;
   std::array<wire::TemporalQueue, 2> counts_;  ///< of workflow tasks, and of activity tasks
-  RequestTimes asked_;
+  RequestTimes times_;
   WallTime now_;
   Sample sample_;
-  Sample of_namespace_;                ///< taken only while the count of activities is in doubt
+  Sample of_namespace_;                ///< taken only while the count of activities is suspect
   TemporalActivitiesByQueue retries_;  ///< of older workflows
   std::string failing_;                ///< a workflow with reported problems that cannot be described
   std::optional<SteadyTime> sampled_, searched_for_retries_;
   SteadyTime listed_;
 };
 
-/// The age of the oldest task, of which the server tells `told` now, and which was `before` a time `since`
-/// ago. An age that stands still in the server's cache would look like a queue that moves.
-Nanoseconds true_task_age(Nanoseconds told, Nanoseconds before, Nanoseconds since);
+/// The age of the oldest task, given the `reported` age and the age `before`, which was computed `since` ago.
+/// A cached age does not grow, which would suggest that the queue is moving.
+Nanoseconds true_task_age(Nanoseconds reported, Nanoseconds before, Nanoseconds since);
 
 }  // namespace qw::probes

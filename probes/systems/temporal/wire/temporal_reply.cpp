@@ -93,7 +93,7 @@ Result<TemporalWorkflows> parse_temporal_workflows(std::string_view body) {
 Result<std::vector<TemporalTask>> parse_temporal_tasks(std::string_view body) {
   auto root = JsonReader::of(body, kMaxJsonListBytes);
   std::vector<TemporalTask> out;
-  // The index calls some workflows running that have long ended.
+  // The visibility index lists some workflows as running long after they have ended.
   if (root.inner("workflowExecutionInfo").has("closeTime")) return out;
   if (root.has("pendingWorkflowTask"))
     out.push_back(read_temporal_task(root.inner("pendingWorkflowTask"), false));

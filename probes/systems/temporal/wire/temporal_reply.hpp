@@ -12,23 +12,23 @@ namespace qw::wire {
 Result<std::string> parse_temporal_version(std::string_view body);
 
 struct TemporalQueue {
-  std::optional<std::uint64_t> waiting;  ///< approximate; nothing: the server tells no statistics
+  std::optional<std::uint64_t> waiting;  ///< approximate; nullopt: the server reports no statistics
   Nanoseconds oldest{};
   std::vector<WallTime> polls;  ///< the last of each worker
 };
 Result<TemporalQueue> parse_temporal_queue(std::string_view body);
 
 struct TemporalWorkflows {
-  std::vector<std::string> ids;  ///< as they are, for further requests
+  std::vector<std::string> ids;  ///< unsanitized, for further requests
   bool more = false;
 };
 Result<TemporalWorkflows> parse_temporal_workflows(std::string_view body);
 
-/// What a workflow waits for a worker to do. One that waits for a timer or a person has none.
+/// A pending task. A workflow that waits for a timer or a signal has none.
 struct TemporalTask {
   bool activity = false;
-  std::string queue;                    ///< of an activity, where it is told
-  std::optional<WallTime> waits_since;  ///< nothing: a worker has it; a retry lies ahead
+  std::string queue;                    ///< of an activity, if reported
+  std::optional<WallTime> waits_since;  ///< nullopt: started; in the future: a scheduled retry
   std::uint64_t attempt = 0;
   // Of an activity.
   std::optional<WallTime> active_at = std::nullopt;  ///< its last start or heartbeat, if a worker has it

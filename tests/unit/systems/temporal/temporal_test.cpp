@@ -42,7 +42,7 @@ TEST(Temporal, DeadWorkersAreSeenAfterTheCountHasFallenToZero) {
   EXPECT_EQ(worst_status(one), "stopped");
 }
 
-TEST(Temporal, NoWorkersAreWellWhereNothingRunsOrAllWaitForAPerson) {
+TEST(Temporal, NoWorkersAreNeededWithoutPendingTasks) {
   for (const int running : {0, 3})
     EXPECT_EQ(worst_status(TextCluster(kTemporal, {front_end(R"("stats":{})", running)}, kJobs)), "ok");
 }
@@ -122,11 +122,12 @@ TEST(Temporal, AWorkflowWithReportedProblemsCountsEvenIfItCannotBeDescribed) {
   EXPECT_THAT(one.warnings(), HasSubstr("workflow order/17"));
 }
 
-TEST(Temporal, SaysWhatKeepsItFromSeeing) {
-  EXPECT_THAT(TextCluster(kTemporal, {{{"GET /api/v1/system-info HTTP/1.1", http("", "404 No")}}}, kJobs)
-                  .round()
-                  .reason,
-              HasSubstr("requires Temporal 1.22"));
+TEST(Temporal, ReportsAMissingApiOrPermission) {
+  const Words no_api{{"GET /api/v1/system-info HTTP/1.1", http("", "404 No")}};
+  const TextCluster old(kTemporal, {no_api}, kJobs);
+  EXPECT_THAT(old.round().reason, HasSubstr("requires Temporal 1.22"));
+  EXPECT_EQ(old.round().facts->unanswered.at(0).error.step(), ErrorStep::request);
+  EXPECT_EQ(old.round().facts->unanswered.at(0).error.code(), "HTTP_404");
   auto server = front_end("");
   server["GET /api/v1/namespaces/default/task-queues/jobs"] = http("Request unauthorized.", "403 No");
   const TextCluster one(kTemporal, {server}, kJobs);
@@ -134,7 +135,7 @@ TEST(Temporal, SaysWhatKeepsItFromSeeing) {
   EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
 }
 
-TEST(Temporal, AnAgeFromTheCacheGrowsOn) {
+TEST(Temporal, ACachedAgeKeepsGrowing) {
   using namespace std::chrono_literals;
   EXPECT_EQ(true_task_age(12s, 12s, 3s), 15s);
   EXPECT_EQ(true_task_age(18s, 15s, 3s), 18s);
