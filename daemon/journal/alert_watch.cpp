@@ -8,6 +8,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/journal/event_json.hpp"
 #include "daemon/journal/findings.hpp"
+#include "daemon/journal/timeline_entry.hpp"
 #include "daemon/journal/updates.hpp"
 
 namespace qw::journal {
@@ -114,7 +115,7 @@ class Tell {
     if (before == AlertState::firing && now != before)
       tell(alert, kFiring, Change::ended, Severity::info,
            !fresh && engine_.is_handed_over(alert.labels)
-               ? "another daemon now probes the target and sends its alerts"
+               ? std::string(kHandedOverPrefix) + "now probes the target and sends its alerts"
                : "resolved" + summary);
     if (now == AlertState::pending && now != before)
       tell(alert, kPending, Change::began, Severity::info, "pending" + summary);

@@ -5,11 +5,11 @@
 
 namespace qw::journal {
 
-/// What a probe said in words beside a number: when a certificate ends, the offset of an event.
+/// The text that a probe reports with a value, such as a certificate's expiry or an event's offset.
 struct Detail {
   std::string subject, text;
 };
-/// All but those that explain a condition, and stand there while it lasts.
+/// Omits details that explain a condition, because they are shown with that condition.
 std::vector<Detail> details_of(const Round& round);
 
 }  // namespace qw::journal

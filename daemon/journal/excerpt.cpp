@@ -6,18 +6,19 @@
 
 namespace qw::journal {
 
-bool is_told_in_words(std::string_view fact) {
+bool is_redundant_evidence(std::string_view fact) {
   static constexpr std::string_view kFacts[] = {"lasted_seconds", "description", "runbook_url", "alertname",
                                                 "reason"};
   return std::ranges::find(kFacts, fact) != std::end(kFacts);
 }
 
 void Excerpt::add(Event event) {
-  // A clock that was set back must not take out of the middle what came after something that is kept.
+  // After the first selected event, all are selected, even if the clock was set back.
   if (event.at >= from_ || !events_.empty()) {
-    // What to do first is told from the words of the alerts that fire.
+    // The report takes its first steps from the annotations of firing alerts.
     const bool fires = event.kind == Kind::alert && event.change != Change::ended && event.what == "firing";
-    if (!fires) std::erase_if(event.evidence, [](const auto& one) { return is_told_in_words(one.first); });
+    if (!fires)
+      std::erase_if(event.evidence, [](const auto& one) { return is_redundant_evidence(one.first); });
     event.evidence.shrink_to_fit();
     events_.push_back(std::move(event));
     return;

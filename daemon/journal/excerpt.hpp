@@ -8,15 +8,15 @@
 
 namespace qw::journal {
 
-/// What a report from `from` on needs of a journal, picked while that is read from its beginning: memory is
-/// for what happened in that time, not for all that is on disk.
+/// Selects the events that a report starting at `from` needs while the journal is read, so that memory use
+/// depends on the time range and not on the size of the journal.
 class Excerpt {
  public:
   explicit Excerpt(WallTime from) : from_(from) {}
 
   void add(Event event);
-  /// In the order in which they came. Of earlier ones those that had not ended, and what tells until when the
-  /// daemon looked.
+  /// In journal order. Includes earlier events that had not ended, and those that show until when the daemon
+  /// was running.
   std::vector<Event> take();
 
  private:
@@ -26,7 +26,7 @@ class Excerpt {
   std::vector<Event> events_;
 };
 
-/// Evidence that an event's text has already, or that is for machines.
-bool is_told_in_words(std::string_view fact);
+/// Whether this evidence repeats the event's text, or is meant only for programs.
+bool is_redundant_evidence(std::string_view fact);
 
 }  // namespace qw::journal

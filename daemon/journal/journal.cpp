@@ -4,7 +4,6 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <deque>
-#include <mutex>
 #include <utility>
 
 #include "daemon/async/condition_variable.hpp"
@@ -27,24 +26,24 @@ constexpr std::size_t kMostWaiting = 20'000;
 constexpr std::size_t kMostInBatch = 200;
 /// Of the files, for one search: some 40,000 events, in 0.15 s.
 constexpr std::size_t kMostSearched = 16U << 20U;
+/// For jobs that read many files.
+constexpr Nanoseconds kReadTimeout = std::chrono::minutes(2);
 
-/// What is written at once. All of it is touched with the files' mutex held, or before it is given away.
+/// What is written at once. A job that timed out may still use it, until a later job in its lane has ended.
 struct Batch {
   std::vector<Event> events;
   bool done = false;
   Result<void> result;
 };
 
-/// What workers use: it may outlive the journal by one job.
+/// Used only by the jobs of one lane, which may outlive the journal.
 struct Disk {
   explicit Disk(std::string folder_) : folder(std::move(folder_)), files(folder) {}
 
   const std::string folder;
-  std::mutex mutex;  ///< one job at a time
   JournalFiles files;
 
   std::size_t write(Batch& batch, const JournalFiles::Limits& limits) {
-    const std::lock_guard lock(mutex);
     if (!std::exchange(batch.done, true)) {
       std::string lines;
       for (const auto& event : batch.events) lines += encode_event(event) + '\n';
@@ -53,7 +52,6 @@ struct Disk {
     return files.bytes();
   }
   std::size_t touch(const JournalFiles::Limits& limits) {
-    const std::lock_guard lock(mutex);
     files.touch(limits);
     return files.bytes();
   }
@@ -74,9 +72,14 @@ struct Journal::Impl {
 
   Task<void> load();
   Task<void> write();
+  Task<void> touch();
   void settle();
+  void note_failure(const Error& error);
   void remember(std::deque<Event> events, bool in_front);
+  bool has_unwritten() const { return in_flight || !waiting.empty(); }
   bool keeps() const { return !options.folder.empty(); }
+  /// Reads have their own lane, because they still work on a frozen file system.
+  async::JobOptions reading() const { return {.lane = "read " + options.folder, .timeout = kReadTimeout}; }
 
   async::WorkerPool& pool;
   Options options;
@@ -157,15 +160,13 @@ Task<Result<Found>> Journal::search(Search wanted) const {
   if (!self.searching.expired()) {
     co_return fail(ErrorKind::rejected, "another journal search is running; try again");
   }
-  struct Job {
-    Result<Found> found;
+  const auto running = std::make_shared<bool>();
+  self.searching = running;
+  auto job = [running, folder = self.options.folder, wanted = std::move(wanted), in_memory] {
+    return search_journal(folder, wanted, *in_memory, kMostSearched);
   };
-  auto job = std::make_shared<Job>();
-  self.searching = job;
-  co_await self.pool.run([job, folder = self.options.folder, wanted = std::move(wanted), in_memory] {
-    job->found = search_journal(folder, wanted, *in_memory, kMostSearched);
-  });
-  co_return std::move(job->found);
+  auto on_disk = co_await async::run(&self.pool, std::move(job), self.reading());
+  co_return on_disk;
 }
 
 Journal::Stats Journal::stats() const {
@@ -173,29 +174,33 @@ Journal::Stats Journal::stats() const {
 }
 
 Task<void> Journal::Impl::load() {
-  auto loaded = std::make_shared<Loaded>();
-  co_await pool.run([loaded, disk = disk, most = options.recent] {
+  auto job = [folder = options.folder, most = options.recent] {
+    Loaded out;
     OpenEvents open;
-    loaded->outcome = read_journal(disk->folder, [&](Event event) {
+    out.outcome = read_journal(folder, [&](Event event) {
       open.take(event);
       if (is_update(event)) return;
-      loaded->recent.push_back(std::move(event));
-      if (loaded->recent.size() > most) loaded->recent.pop_front();
+      out.recent.push_back(std::move(event));
+      if (out.recent.size() > most) out.recent.pop_front();
     });
-    loaded->open = open.list();
-  });
+    out.open = open.list();
+    return out;
+  };
+  auto finished = co_await async::run(&pool, std::move(job), reading());
+  auto loaded = finished ? std::move(*finished)
+                         : Loaded{.recent = {}, .open = {}, .outcome = std::unexpected(finished.error())};
   Past past;
-  past.open = std::move(loaded->open);
-  remember(std::move(loaded->recent), true);
-  if (loaded->outcome) {
-    past.last_alive = loaded->outcome->last_alive;
-    stats.skipped = loaded->outcome->skipped;
+  past.open = std::move(loaded.open);
+  remember(std::move(loaded.recent), true);
+  if (loaded.outcome) {
+    past.last_alive = loaded.outcome->last_alive;
+    stats.skipped = loaded.outcome->skipped;
     if (stats.skipped > 0) {
       log::warning("skipped corrupt journal lines",
                    {{"folder", options.folder}, {"lines", std::to_string(stats.skipped)}});
     }
   } else {
-    stats.last_error = loaded->outcome.error().message();
+    stats.last_error = loaded.outcome.error().message();
     log::error("cannot read the journal", {{"reason", stats.last_error}});
   }
   if (tell) tell(past);
@@ -210,14 +215,18 @@ void Journal::Impl::settle() {
     stats.last_error.clear();
     return;
   }
-  ++stats.errors;
-  stats.last_error = batch->result.error().message();
   waiting.insert(waiting.begin(), std::make_move_iterator(batch->events.begin()),
                  std::make_move_iterator(batch->events.end()));
   while (waiting.size() > kMostWaiting) {
     waiting.pop_back();
     ++stats.dropped;
   }
+  note_failure(batch->result.error());
+}
+
+void Journal::Impl::note_failure(const Error& error) {
+  ++stats.errors;
+  stats.last_error = error.message();
   const SystemClock clock;
   if (error_logged && clock.steady() - *error_logged < kLogAgainAfter) return;
   error_logged = clock.steady();
@@ -225,18 +234,31 @@ void Journal::Impl::settle() {
              {{"reason", stats.last_error}, {"events", std::to_string(waiting.size())}});
 }
 
+/// A batch whose job timed out or was cancelled is submitted again. Disk::write() appends it only once.
 Task<void> Journal::Impl::write() {
-  in_flight = std::make_shared<Batch>();
-  while (!waiting.empty() && in_flight->events.size() < kMostInBatch) {
-    in_flight->events.push_back(std::move(waiting.front()));
-    waiting.pop_front();
+  if (!in_flight) {
+    in_flight = std::make_shared<Batch>();
+    while (!waiting.empty() && in_flight->events.size() < kMostInBatch) {
+      in_flight->events.push_back(std::move(waiting.front()));
+      waiting.pop_front();
+    }
   }
-  auto bytes = std::make_shared<std::size_t>(0);
-  co_await pool.run([disk = disk, batch = in_flight, limits = options.limits, bytes] {
-    *bytes = disk->write(*batch, limits);
-  });
+  auto job = [disk = disk, batch = in_flight, limits = options.limits] {
+    return disk->write(*batch, limits);
+  };
+  auto writing = async::run(&pool, std::move(job), {.lane = options.folder});
+  const auto bytes = co_await std::move(writing);
+  if (!bytes) co_return note_failure(bytes.error());
   stats.bytes = *bytes;
   settle();
+}
+
+Task<void> Journal::Impl::touch() {
+  auto job = [disk = disk, limits = options.limits] { return disk->touch(limits); };
+  auto touching = async::run(&pool, std::move(job), {.lane = options.folder});
+  const auto bytes = co_await std::move(touching);
+  if (!bytes) co_return note_failure(bytes.error());
+  stats.bytes = *bytes;
 }
 
 Task<void> Journal::run() {
@@ -248,15 +270,12 @@ Task<void> Journal::run() {
   co_await self.load();
   const SystemClock clock;
   while (true) {
-    if (self.waiting.empty()) {
+    if (!self.has_unwritten()) {
       const bool going_on = co_await self.added.wait_until(next_tick(clock.steady(), kTouchEvery));
       if (!going_on) co_return;
     }
-    if (self.waiting.empty()) {
-      auto bytes = std::make_shared<std::size_t>(0);
-      co_await self.pool.run(
-          [disk = self.disk, limits = self.options.limits, bytes] { *bytes = disk->touch(limits); });
-      self.stats.bytes = *bytes;
+    if (!self.has_unwritten()) {
+      co_await self.touch();
       continue;
     }
     const auto gather = self.stats.last_error.empty() ? kGather : kRetryAfter;
@@ -269,21 +288,13 @@ Task<void> Journal::run() {
 Task<void> Journal::flush() {
   auto& self = *impl_;
   if (!self.keeps()) co_return;
-  // A job that was under way when run() was cancelled is finished or repeated first, never both.
-  if (const auto before = self.in_flight) {
-    auto bytes = std::make_shared<std::size_t>(0);
-    co_await self.pool.run([disk = self.disk, batch = before, limits = self.options.limits, bytes] {
-      *bytes = disk->write(*batch, limits);
-    });
-    self.stats.bytes = *bytes;
-    self.settle();
-  }
-  while (!self.waiting.empty()) {
+  while (self.has_unwritten()) {
     const auto errors = self.stats.errors;
     co_await self.write();
     if (self.stats.errors == errors) continue;
     self.stats.dropped += self.waiting.size();
     self.waiting.clear();
+    break;
   }
 }
 

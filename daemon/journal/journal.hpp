@@ -29,7 +29,7 @@ class Journal {
     std::uint64_t written = 0;  ///< events on disk since the start
     std::uint64_t dropped = 0;  ///< events that could not be written, or for which there was no room to wait
     std::uint64_t skipped = 0;  ///< lines of earlier runs that were torn or damaged
-    std::uint64_t errors = 0;   ///< writes that failed; they are tried again
+    std::uint64_t errors = 0;   ///< writes that failed or timed out; they are tried again
     std::size_t bytes = 0;      ///< of all files
     std::string last_error;     ///< empty: the last write succeeded
   };
@@ -55,7 +55,7 @@ class Journal {
   /// The same object until an event comes.
   EventsPtr recent() const;
   /// From memory where that is enough, else from the files, on a worker. One at a time reads them: errors are
-  /// rejected, while another does, and as read_journal().
+  /// rejected, while another does, timeout, and as read_journal().
   Task<Result<Found>> search(Search wanted) const;
   Stats stats() const;
 

@@ -129,11 +129,11 @@ std::optional<Overview> find_overview(const std::vector<Incident>& problems, con
   out.start = core_start;
   auto end = find_end(core);
 
-  std::set<TargetId> troubled;
+  std::set<TargetId> with_problems;
   for (const auto* one : recent) {
     if (!overlaps(*one) || one->began->at < core_start - kBefore || one->began->kind == Kind::cause) continue;
     out.start = std::min(out.start, one->began->at);
-    troubled.insert(one->began->target);
+    with_problems.insert(one->began->target);
     out.incomplete = out.incomplete || one->began->what == "silent" || one->began->what == "member_silent";
   }
   std::set<TargetId> explained;
@@ -144,7 +144,7 @@ std::optional<Overview> find_overview(const std::vector<Incident>& problems, con
     // Being at the same time does not make it the cause.
     const bool related =
         std::ranges::count(core, one) > 0 || std::ranges::any_of(targets, [&](const TargetId& target) {
-          return is_cluster(target) && troubled.contains(target);
+          return is_cluster(target) && with_problems.contains(target);
         });
     if (!related) continue;
     if (named.insert(about(*one->worst)).second) out.causes.push_back(one->worst);
@@ -153,8 +153,8 @@ std::optional<Overview> find_overview(const std::vector<Incident>& problems, con
     out.start = std::min(out.start, start_of(*one->began));
     end = std::max(end, until_of(*one));
   }
-  troubled.insert(explained.begin(), explained.end());
-  std::ranges::copy_if(troubled, std::back_inserter(out.affected), is_cluster);
+  with_problems.insert(explained.begin(), explained.end());
+  std::ranges::copy_if(with_problems, std::back_inserter(out.affected), is_cluster);
   std::ranges::set_difference(out.affected, explained, std::back_inserter(out.unexplained));
   if (end != WallTime::max()) out.end = end;
   out.at_risk = find_damage(problems);

@@ -6,8 +6,8 @@
 
 namespace qw::journal {
 
-/// What the first five lines of a report say. If the time range has several incidents, it describes the most
-/// severe one, and of equally severe ones the latest.
+/// The contents of the first five lines of a report. If the time range has several incidents, it describes
+/// the most severe one, and of equally severe ones the latest.
 struct Overview {
   std::vector<const Event*> causes;  ///< empty: not identified
   WallTime start;

@@ -75,7 +75,7 @@ std::string sentence(const Event& event) {
 std::string evidence_of(const Event& event) {
   std::string out;
   for (const auto& [fact, value] : event.evidence) {
-    if (is_told_in_words(fact) || fact == kUpdate) continue;
+    if (is_redundant_evidence(fact) || fact == kUpdate) continue;
     out += fmt::format("{}{} = {}", out.empty() ? "" : ", ", escape_markdown(fact), escape_markdown(value));
   }
   return out;

@@ -69,8 +69,7 @@ std::string condition_name(const Event& event) {
 std::string alert_label(const Event& event) {
   if (event.change != Change::ended) return spaced(event.what);
   if (event.what != "firing") return "no longer " + spaced(event.what);
-  // Only the text records that the alert moved to another daemon. It is still firing there.
-  return event.text.starts_with("another daemon ") ? "handed over" : "resolved";
+  return event.text.starts_with(kHandedOverPrefix) ? "handed over" : "resolved";
 }
 
 std::string entry_label(const Event& event) {

@@ -1,9 +1,14 @@
 #pragma once
 #include <string>
+#include <string_view>
 
 #include "daemon/journal/event.hpp"
 
 namespace qw::journal {
+
+/// Starts the text of the event that ends a firing alert because its target moved to another daemon. No other
+/// field records that, so this prefix is part of the stored format and must not be reworded.
+inline constexpr std::string_view kHandedOverPrefix = "another daemon ";
 
 /// How the status page and the report show an event. It is derived from the stored fields, so journals of
 /// earlier releases get the same labels.
@@ -11,7 +16,7 @@ struct TimelineEntry {
   /// For an alert, its new state: "pending", "firing", "resolved". For a condition, "began" or
   /// "ended (no leader)". Empty for an instantaneous event.
   std::string label;
-  std::string text;  ///< may be empty if the label says it all
+  std::string text;  ///< may be empty if the label is sufficient
 };
 
 TimelineEntry timeline_entry(const Event& event);

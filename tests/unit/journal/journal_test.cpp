@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "daemon/journal/event_json.hpp"
+#include "tests/unit/journal/blocked_lane.hpp"
 #include "tests/unit/journal/scratch.hpp"
 
 namespace qw::journal {
@@ -143,6 +144,27 @@ TEST_F(JournalTest, WhatCanNotBeWrittenWaitsAndIsCounted) {
   stop(*running);
   EXPECT_EQ(running->journal.stats().dropped, 30'001U);
   EXPECT_EQ(running->journal.stats().written, 0U);
+}
+
+TEST_F(JournalTest, ABatchThatTimesOutIsCountedAndWrittenOnceWhenTheDiskRecovers) {
+  Journal::Options options;
+  options.folder = scratch.path("journal");
+  async::WorkerPool disk(2, milliseconds(500));
+  qw::test::BlockedLane hung(disk, options.folder);
+  Running running(io, disk, options);
+  running.journal.add({event("first"), event("second")});
+  until([&] { return running.journal.stats().errors > 0; });
+  EXPECT_TRUE(running.past) << "reads do not wait for writes";
+  EXPECT_EQ(running.journal.stats().written, 0U);
+  EXPECT_THAT(whats(running.journal), testing::ElementsAre("first", "second"));
+
+  hung.release();
+  until([&] { return running.journal.stats().written == 2; });
+  stop(running);
+  std::vector<std::string> stored;
+  ASSERT_TRUE(read_journal(options.folder, [&](const Event& one) { stored.push_back(one.what); }));
+  EXPECT_THAT(stored, testing::ElementsAre("first", "second"));
+  EXPECT_EQ(running.journal.stats().dropped, 0U);
 }
 
 Task<void> look(const Journal& journal, Search wanted, std::optional<Result<Found>>& into) {

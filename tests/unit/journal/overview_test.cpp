@@ -119,7 +119,7 @@ TEST_F(Overviews, AnIsolatedLeaderPutsDataAtRisk) {
   EXPECT_THAT(words(probe(5)), ElementsAre("ended isolated a:1"));
 }
 
-TEST_F(Overviews, ASplitBrainEndsWhileAThirdMemberIsSilent) {
+TEST_F(Overviews, ASplitBrainEndsWhileAThirdMemberIsUnreachable) {
   split_for(5);
   probe(5);
   rounds.say("leader_claim", 1, {{"member", "b:1"}}).say("split_brain_unchecked", 1, {{"member", "c:1"}});
