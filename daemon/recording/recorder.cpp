@@ -11,34 +11,34 @@
 namespace qw::recording {
 namespace {
 
-/// What waits is lost where the process is killed; where the power fails, also what the kernel still holds.
+/// Queued rounds are lost if the process is killed. A power failure also loses the kernel's page cache.
 constexpr Nanoseconds kWriteEvery = std::chrono::seconds(5);
-/// While all answer, fewer rounds a tick than this wait for more, for so many ticks at most: a write costs
-/// the same for them, and they pack badly.
+/// While all members respond, fewer rounds per tick than this wait for up to kMostTicks. A small batch costs
+/// as much to write as a larger one, and compresses badly.
 constexpr std::size_t kFewRounds = 5;
 constexpr int kMostTicks = 3;
-/// While the disk stands still; then the rounds that come are left out.
+/// Limits of the queue while the disk is slow. Further rounds are dropped.
 constexpr std::size_t kMostWaiting = 20'000;
 constexpr std::size_t kMostWaitingBytes = 32U << 20U;
 
 }  // namespace
 
-/// What a worker uses, one job at a time.
+/// Used only by the jobs of one lane.
 struct Recorder::Files {
-  explicit Files(const std::string& folder_)
-      : folder(folder_), series(folder_, kSuffix, storage::FileSeries::Content::blocks) {}
+  explicit Files(const std::string& directory_)
+      : directory(directory_), series(directory_, kSuffix, storage::FileSeries::Content::blocks) {}
 
-  std::string folder;
+  const std::string directory;
   storage::FileSeries series;
 };
 
 Recorder::Recorder(const Parts& parts)
     : clock_(parts.clock),
-      pool_(parts.pool),
+      disk_(parts.disk),
       run_{.began = parts.clock.wall(),
            .line = parts.clock.wall().time_since_epoch() - parts.clock.steady().time_since_epoch(),
            .version = parts.version},
-      files_(parts.folder.empty() ? nullptr : std::make_shared<Files>(parts.folder)) {}
+      files_(parts.directory.empty() ? nullptr : std::make_shared<Files>(parts.directory)) {}
 Recorder::~Recorder() = default;
 
 void Recorder::set_limit(std::uint64_t max_bytes) {
@@ -47,14 +47,22 @@ void Recorder::set_limit(std::uint64_t max_bytes) {
 }
 
 void Recorder::on_round(const RoundPtr& round) {
-  if (!files_ || max_bytes_ == 0 || waiting_.size() >= kMostWaiting) return;
+  constexpr std::string_view kQueueFull = "the disk is too slow, and the queue is full";
+  if (!files_ || max_bytes_ == 0) return;
+  if (waiting_.size() >= kMostWaiting) return drop(1, kQueueFull);
   if (const auto bytes = fact_bytes(*round->facts) + std::span(round->samples).size_bytes();
       bytes > kManyFactBytes) {
-    if (large_bytes_ >= kMostWaitingBytes) return;
+    if (large_bytes_ >= kMostWaitingBytes) return drop(1, kQueueFull);
     large_bytes_ += bytes;
     large_round_.notify_all();
   }
   waiting_.push_back(round);
+}
+
+void Recorder::drop(std::size_t rounds, std::string_view reason) {
+  dropped_ += rounds;
+  if (!std::exchange(dropping_, true))
+    log::warning("cannot record probe results", {{"reason", std::string(reason)}});
 }
 
 Task<void> Recorder::run() {
@@ -65,9 +73,9 @@ Task<void> Recorder::run() {
       if (!going_on) co_return;
     }
     const bool few = large_bytes_ == 0 && waiting_.size() < kFewRounds * static_cast<std::size_t>(ticks);
-    const bool all_well = std::ranges::all_of(
+    const bool all_healthy = std::ranges::all_of(
         waiting_, [](const RoundPtr& round) { return round->success && round->facts->unanswered.empty(); });
-    if (few && all_well && !forgets_ && ticks < kMostTicks) continue;
+    if (few && all_healthy && !forgets_ && ticks < kMostTicks) continue;
     ticks = 0;
     co_await flush();
   }
@@ -76,35 +84,29 @@ Task<void> Recorder::run() {
 Task<void> Recorder::flush() {
   const auto held = co_await one_->acquire();
   if (!held || !files_ || (waiting_.empty() && !forgets_)) co_return;
-  struct Job {
-    std::shared_ptr<Files> files;
-    Run run;
-    std::vector<RoundPtr> rounds;
-    bool forgets;
-    storage::FileSeries::Limits limits;
-    Result<void> written;
-  };
-  const auto job = std::make_shared<Job>(Job{.files = files_,
-                                             .run = run_,
-                                             .rounds = std::exchange(waiting_, {}),
-                                             .forgets = std::exchange(forgets_, false),
-                                             .limits = {},
-                                             .written = {}});
+  const auto count = waiting_.size();
+  const auto dropped_before = dropped_;
+  const bool forgets = std::exchange(forgets_, false);
+  storage::FileSeries::Limits limits;
+  limits.max_bytes = max_bytes_;
+  limits.max_age = Nanoseconds::max();
   large_bytes_ = 0;
-  job->limits.max_bytes = max_bytes_;
-  job->limits.max_age = Nanoseconds::max();
-  co_await pool_.run([job] {
-    if (job->forgets) return forget(job->files->folder);
-    if (job->rounds.empty()) return;
-    const auto packed = write_packed(job->run, job->rounds);
-    job->rounds.clear();
-    job->written = job->files->series.append(packed, job->limits);
-  });
-  if (job->written.has_value() == !failed_) co_return;
-  failed_ = !job->written;
-  if (failed_) {
-    log::warning("cannot record probe results", {{"reason", job->written.error().message()}});
-  } else {
+  auto job = [files = files_, this_run = run_, rounds = std::exchange(waiting_, {}), forgets,
+              limits]() mutable -> Result<void> {
+    if (forgets) {
+      forget(files->directory);
+      return {};
+    }
+    const auto packed = write_packed(this_run, rounds);
+    rounds.clear();
+    return files->series.append(packed, limits);
+  };
+  auto writing = async::run(&disk_, std::move(job), {.lane = files_->directory});
+  const auto written = co_await std::move(writing);
+  if (!written) {
+    forgets_ = max_bytes_ == 0;
+    drop(count, written.error().message());
+  } else if (dropped_ == dropped_before && std::exchange(dropping_, false)) {
     log::info("recording of probe results has resumed");
   }
 }
