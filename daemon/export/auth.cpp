@@ -85,7 +85,6 @@ std::string dummy_hash(const std::vector<BasicAuthUser>& users) {
 struct Check {
   Secret password;
   std::string hash;
-  bool matches = false;
 };
 
 /// Failures of one address: a bucket of five that fills by five a second.
@@ -190,14 +189,18 @@ Task<BasicAuth::Verdict> BasicAuth::check(std::string authorization, std::string
   if (impl.waiting.size() >= kMaxWaiting) co_return Verdict::busy;
   co_await impl.enter();
   std::exception_ptr broken;
+  Result<bool> matches = false;
   try {
-    co_await impl.pool.run([job] { job->matches = matches_bcrypt(job->password, job->hash); });
+    auto checking = async::run(&impl.pool, [job] { return matches_bcrypt(job->password, job->hash); },
+                               {.lane = "bcrypt"});
+    matches = co_await std::move(checking);
   } catch (...) {
     broken = std::current_exception();
   }
   impl.leave();
   if (broken) std::rethrow_exception(broken);
-  if (!known || !job->matches) co_return Verdict::bad;
+  if (!matches) co_return Verdict::busy;
+  if (!known || !*matches) co_return Verdict::bad;
   impl.give_token_back(ip);
   impl.remembered.push_back(key);
   if (impl.remembered.size() > kMaxRemembered) impl.remembered.pop_front();

@@ -18,7 +18,7 @@ class BasicAuth {
     good,
     bad,       ///< 401
     too_many,  ///< 429: this address failed too often
-    busy,      ///< 503: too many checks are waiting
+    busy,      ///< 503: too many checks are waiting, or this one timed out
   };
 
   explicit BasicAuth(async::WorkerPool& pool);

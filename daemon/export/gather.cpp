@@ -13,13 +13,13 @@ std::shared_ptr<promql::Gathered> make_gathered(async::WorkerPool& pool) {
   return {pool.freed_by_worker(std::move(gathered)), address};
 }
 
-Task<bool> gather(promql::StoreIndex& index, Nanoseconds offset, std::vector<promql::Ask> asks,
+Task<bool> gather(promql::StoreIndex& index, Nanoseconds offset, std::vector<promql::Ask> selectors,
                   std::size_t most_points, promql::Gathered& into) {
   constexpr std::size_t kPiece = 20'000;
   const auto executor = co_await asio::this_coro::executor;
   std::size_t since_turn = 0;
-  for (const auto& ask : asks) {
-    promql::StoreFetch fetch(index, offset, ask, promql::StoreFetch::For::query);
+  for (const auto& selector : selectors) {
+    promql::StoreFetch fetch(index, offset, selector, promql::StoreFetch::For::query);
     for (bool done = false; !done;) {
       done = fetch.go_on(kPiece);
       if (into.points() + fetch.points() > most_points) co_return false;
@@ -28,7 +28,7 @@ Task<bool> gather(promql::StoreIndex& index, Nanoseconds offset, std::vector<pro
       since_turn = 0;
       co_await asio::post(executor, asio::use_awaitable);
     }
-    into.add(ask, fetch.take());
+    into.add(selector, fetch.take());
   }
   co_return true;
 }

@@ -179,7 +179,7 @@ void LivePage::Impl::release(bool all) {
   hub->wake();
 }
 
-Task<LivePage::Body> LivePage::page(bool compressed) {
+Task<Result<LivePage::Body>> LivePage::page(bool compressed) {
   auto& impl = *impl_;
   std::function<SharedBuilds::Plan()> plan = [&impl, compressed] { return impl.plan(compressed); };
   const auto generation = impl.store.snapshot()->generation;
@@ -225,18 +225,14 @@ Task<void> LivePage::run() {
 
 Task<void> LivePage::sample() {
   auto& impl = *impl_;
-  const auto next = std::make_shared<status::History>();
-  std::function<void()> job = [next, before = impl.history, snapshot = impl.store.snapshot(),
-                               now = impl.clock.steady()] {
-    *next = status::with_sample(before.get(), *snapshot, now);
+  auto job = [before = impl.history, snapshot = impl.store.snapshot(), now = impl.clock.steady()] {
+    return std::make_shared<const status::History>(status::with_sample(before.get(), *snapshot, now));
   };
   const auto rows = impl.history ? impl.history->hosts.size() + impl.history->targets.size() : 0;
-  if (impl.store.series() + rows <= kSampledOnLoop) {
-    job();
-  } else {
-    co_await impl.pool.run(std::move(job));
-  }
-  impl.history = next;
+  const bool small = impl.store.series() + rows <= kSampledOnLoop;
+  auto next = co_await async::run(small ? nullptr : &impl.pool, std::move(job));
+  // A timeout leaves a gap in the plots.
+  if (next) impl.history = std::move(*next);
 }
 
 void LivePage::hurry() {
@@ -272,10 +268,10 @@ SharedBuilds::Plan LivePage::Impl::plan_target(const TargetId& id, bool compress
           }};
 }
 
-Task<LivePage::Body> LivePage::target(TargetId id, bool compressed) {
+Task<Result<LivePage::Body>> LivePage::target(TargetId id, bool compressed) {
   auto& impl = *impl_;
   const auto snapshot = impl.store.snapshot();
-  if (find_round(*snapshot, id) == nullptr) co_return nullptr;
+  if (find_round(*snapshot, id) == nullptr) co_return Body();
   const auto known = impl.keys.emplace(id, static_cast<unsigned>(impl.keys.size())).first->second;
   std::function<SharedBuilds::Plan()> plan = [&impl, id, compressed] {
     return impl.plan_target(id, compressed);
@@ -283,7 +279,7 @@ Task<LivePage::Body> LivePage::target(TargetId id, bool compressed) {
   const auto key = known * 2 + (compressed ? 1U : 0U);
   auto body = co_await impl.targets.get(key, snapshot->generation, std::move(plan));
   // It may have gone meanwhile.
-  if (body->empty()) co_return nullptr;
+  if (body && (*body)->empty()) co_return Body();
   co_return body;
 }
 

@@ -35,10 +35,10 @@ class LivePage {
   /// Adds a sample to the history for the plots. run() does so every 5 seconds, even if no page is open.
   Task<void> sample();
 
-  /// The page at "/".
-  Task<Body> page(bool compressed);
+  /// The page at "/". The only error, here and in target(), is a timeout.
+  Task<Result<Body>> page(bool compressed);
   /// The page of a target; null: there is none of this name.
-  Task<Body> target(TargetId id, bool compressed);
+  Task<Result<Body>> target(TargetId id, bool compressed);
   /// The changes since the page that says `query` ("since=17"); null: there are too many that look.
   Task<std::shared_ptr<net::ServerStream>> open(std::string query);
   /// Ends all streams: who may look has changed.

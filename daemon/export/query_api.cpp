@@ -26,7 +26,8 @@ constexpr std::string_view kPrefix = "/api/v1/";
 constexpr std::string_view kLabel = "label/";
 constexpr std::string_view kValues = "/values";
 
-/// So many queries hold data at a time, as many as there are workers; the others wait for their turn.
+/// So many queries hold data at a time; the others wait for their turn. The pool must have more threads, or
+/// slow queries would block /metrics.
 constexpr std::size_t kMostAtWork = 2;
 
 /// NAME of "label/NAME/values".
@@ -91,7 +92,8 @@ struct QueryApi::Impl {
 
   Task<ServerReply> query(FormPtr form, bool range, bool compressed);
   Task<ServerReply> find(FormPtr form, std::string rest, bool compressed);
-  Task<ServerReply> work(std::function<void(Outcome&)> job, bool compressed);
+  /// `extra` is added to the pool's timeout.
+  Task<ServerReply> work(std::function<void(Outcome&)> job, bool compressed, Nanoseconds extra = {});
   Nanoseconds offset() const;
 
   store::Store& store;
@@ -142,12 +144,12 @@ Task<ServerReply> QueryApi::Impl::query(FormPtr form, bool range, bool compresse
   const SystemClock clock;
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(clock.wall().time_since_epoch());
   // Regular expressions can take milliseconds to compile, and a text may have many.
-  const auto read = std::make_shared<std::optional<ApiResult<QueryRequest>>>();
-  std::function<void()> parse = [read, form, range, now = now.count(), settings = settings] {
-    *read = read_query(*form, range, now, settings);
+  auto parse = [form, range, now = now.count(), settings = settings] {
+    return read_query(*form, range, now, settings);
   };
-  co_await pool.run(std::move(parse));
-  auto& request = **read;
+  auto read = co_await async::run(&pool, std::move(parse));
+  if (!read) co_return error_reply(api_error(read.error()));
+  auto& request = *read;
   if (!request) co_return error_reply(request.error());
   const auto deadline = clock.steady() + request->timeout;
   const auto turn = co_await at_work->acquire();
@@ -167,7 +169,7 @@ Task<ServerReply> QueryApi::Impl::query(FormPtr form, bool range, bool compresse
   };
   const auto evaluation = std::make_shared<const Evaluation>(std::move(*request), std::move(taken));
   std::function<void(Outcome&)> job = [evaluation](Outcome& into) { evaluation->run(into); };
-  co_return co_await work(std::move(job), compressed);
+  co_return co_await work(std::move(job), compressed, evaluation->request.timeout);
 }
 
 /// labels, label/NAME/values, series and metadata.
@@ -180,12 +182,10 @@ Task<ServerReply> QueryApi::Impl::find(FormPtr form, std::string rest, bool comp
          limit = *limit](Outcome& into) { into.body = metadata_json(*snapshot, metric, limit); };
     co_return co_await work(std::move(job), compressed);
   }
-  const auto read = std::make_shared<std::optional<ApiResult<SeriesRequest>>>();
-  std::function<void()> parse = [read, form, whole = rest == "series"] {
-    *read = read_series_request(*form, whole);
-  };
-  co_await pool.run(std::move(parse));
-  const auto& request = **read;
+  auto parse = [form, whole = rest == "series"] { return read_series_request(*form, whole); };
+  const auto read = co_await async::run(&pool, std::move(parse));
+  if (!read) co_return error_reply(api_error(read.error()));
+  const auto& request = *read;
   if (!request) co_return error_reply(request.error());
   const promql::StoreSource source(index, offset());
   std::vector<SeriesPtr> found;
@@ -215,13 +215,17 @@ Task<ServerReply> QueryApi::Impl::find(FormPtr form, std::string rest, bool comp
   co_return co_await work(std::move(job), compressed);
 }
 
-Task<ServerReply> QueryApi::Impl::work(std::function<void(Outcome&)> job, bool compressed) {
-  const auto outcome = std::make_shared<Outcome>();
-  std::function<void()> run = [outcome, job = std::move(job), compressed] {
-    job(*outcome);
-    if (compressed) outcome->body = gzip(outcome->body);
+Task<ServerReply> QueryApi::Impl::work(std::function<void(Outcome&)> job, bool compressed,
+                                       Nanoseconds extra) {
+  auto run = [job = std::move(job), compressed] {
+    Outcome out;
+    job(out);
+    if (compressed) out.body = gzip(out.body);
+    return out;
   };
-  co_await pool.run(std::move(run));
+  auto running = async::run(&pool, std::move(run), {.timeout = pool.timeout() + extra});
+  auto outcome = co_await std::move(running);
+  if (!outcome) co_return error_reply(api_error(outcome.error()));
   auto reply = net::json_reply(outcome->status, std::move(outcome->body));
   reply.headers.emplace_back("Vary", "Accept-Encoding");
   if (compressed) reply.headers.emplace_back("Content-Encoding", "gzip");

@@ -75,6 +75,13 @@ constexpr MetricFamily kLastJump{
     "Size of the last step of the local wall clock. Absent before the first step.", ""};
 constexpr MetricFamily kJumps{"quorumwatch_wall_clock_jumps_total", counter,
                               "Steps of the local wall clock relative to the monotonic clock.", ""};
+constexpr MetricFamily kRecordingDropped{
+    "quorumwatch_recording_rounds_dropped_total", counter,
+    "Probe rounds not recorded because the queue was full, or the write failed or timed out.", ""};
+constexpr MetricFamily kOldestJob{"quorumwatch_worker_oldest_job_seconds", gauge,
+                                  "Age of the oldest queued or running job of a worker pool (disk, rules, "
+                                  "probes or http). 0 if the pool is idle.",
+                                  "pool"};
 
 constexpr std::array kFamilies{kBuildInfo,          kConfigSuccessful,
                                kConfigTimestamp,    kTaskFailures,
@@ -88,7 +95,8 @@ constexpr std::array kFamilies{kBuildInfo,          kConfigSuccessful,
                                kInFlight,           kDnsCacheAge,
                                kLiveCoroutines,     kSeries,
                                kSeriesDropped,      kTargets,
-                               kLastJump,           kJumps};
+                               kLastJump,           kJumps,
+                               kRecordingDropped,   kOldestJob};
 
 /// From 100 us, what a quiet machine shows, to 10 s, after which the watchdog has ended us.
 prometheus::Histogram& add_lateness(prometheus::Registry& registry, const MetricFamily& family) {
@@ -194,6 +202,8 @@ struct SelfMetrics::Impl {
   prometheus::Gauge* dns_cache_age_now = nullptr;  ///< of the family before
   prometheus::Gauge& live_coroutines = add_gauge(registry, kLiveCoroutines).Add({});
   prometheus::Counter& log_dropped = add_counter(registry, kLogDropped).Add({});
+  prometheus::Counter& recording_dropped = add_counter(registry, kRecordingDropped).Add({});
+  GaugeFamily& oldest_jobs = add_gauge(registry, kOldestJob);
   std::map<TargetId, Target> targets_by_id;
   std::mutex labels_mutex;
   std::shared_ptr<const std::map<TargetId, Labels>> target_labels;  ///< null if no target has labels
@@ -300,6 +310,15 @@ void SelfMetrics::set_live_coroutines(std::size_t tasks) {
 
 void SelfMetrics::set_log_dropped(std::uint64_t lines) {
   raise_to(impl_->log_dropped, lines);
+}
+
+void SelfMetrics::set_recording_dropped(std::uint64_t rounds) {
+  raise_to(impl_->recording_dropped, rounds);
+}
+
+void SelfMetrics::set_oldest_job(std::string_view pool, Nanoseconds age) {
+  const prometheus::Labels labels{{"pool", std::string(pool)}};
+  impl_->oldest_jobs.Add(labels).Set(seconds(age));
 }
 
 std::vector<prometheus::MetricFamily> SelfMetrics::collect() const {

@@ -41,6 +41,8 @@ class SelfMetrics {
   void set_dns(std::size_t lookups, std::optional<Nanoseconds> cache_age);
   void set_live_coroutines(std::size_t tasks);
   void set_log_dropped(std::uint64_t lines);
+  void set_recording_dropped(std::uint64_t rounds);
+  void set_oldest_job(std::string_view pool, Nanoseconds age);
 
   /// All families, process_* and build_info included, read from the system at the time of the call.
   std::vector<prometheus::MetricFamily> collect() const;

@@ -18,15 +18,14 @@ constexpr auto kSharedFor = std::chrono::seconds(1);
 struct SharedBuilds::Build {
   std::uint64_t number = 0;
   std::uint64_t generation = 0;
-  std::string page;  // the worker's until it has ended
-  Body body;
+  Result<Body> body;  // null until the build has ended
   std::exception_ptr thrown;
   bool cancelled = false;  // with the request that began it
   async::ConditionVariable ended;
 };
 
-Task<SharedBuilds::Body> SharedBuilds::get(unsigned key, std::uint64_t generation,
-                                           std::function<Plan()> plan) {
+Task<Result<SharedBuilds::Body>> SharedBuilds::get(unsigned key, std::uint64_t generation,
+                                                   std::function<Plan()> plan) {
   auto& slot = slots_[key];
   if (auto body = newest_if_too_many(slot)) co_return body;
   // The first build that will show what there is to see now.
@@ -37,7 +36,7 @@ Task<SharedBuilds::Body> SharedBuilds::get(unsigned key, std::uint64_t generatio
     co_await running->ended.wait();
     if (running->number < wanted || running->cancelled) continue;
     if (running->thrown) std::rethrow_exception(running->thrown);
-    if (running->body) co_return running->body;
+    if (!running->body || *running->body) co_return running->body;
     // We were cancelled before it ended.
     throw boost::system::system_error(asio::error::operation_aborted);
   }
@@ -51,25 +50,31 @@ SharedBuilds::Body SharedBuilds::newest_if_too_many(const Slot& slot) {
   return slot.newest.lock();
 }
 
-Task<SharedBuilds::Body> SharedBuilds::build(Slot& slot, Plan plan) {
+Task<Result<SharedBuilds::Body>> SharedBuilds::build(Slot& slot, Plan plan) {
   auto running = std::make_shared<Build>();
   running->number = ++slot.builds;
   running->generation = plan.generation;
   slot.running = running;
   try {
+    Result<std::string> page;
     // Whoever asks all the time keeps a worker busy, not the loop.
     if (plan.small && SystemClock().steady() - slot.newest_at > kSharedFor) {
       // Those who have asked in this turn of the loop share it.
       const auto executor = co_await asio::this_coro::executor;
       co_await asio::post(executor, asio::use_awaitable);
-      running->page = plan.job();
+      page = plan.job();
     } else {
-      co_await pool_.run([running, job = std::move(plan.job)] { running->page = job(); });
+      page = co_await async::run(&pool_, std::move(plan.job));
     }
-    running->body = std::make_shared<const std::string>(std::move(running->page));
-    alive_.push_back(running->body);
-    slot.newest = running->body;
-    slot.newest_at = SystemClock().steady();
+    if (page) {
+      const auto body = std::make_shared<const std::string>(std::move(*page));
+      running->body = body;
+      alive_.push_back(body);
+      slot.newest = body;
+      slot.newest_at = SystemClock().steady();
+    } else {
+      running->body = std::unexpected(page.error());
+    }
   } catch (const boost::system::system_error& error) {
     running->cancelled = error.code() == asio::error::operation_aborted;
     running->thrown = std::current_exception();

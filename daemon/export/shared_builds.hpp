@@ -29,7 +29,8 @@ class SharedBuilds {
 
   /// The page `key`. A build under way serves when it reads the data of `generation`; otherwise the next one
   /// does. `plan` is called on the loop when a build begins. Exceptions of the job come out of the await.
-  Task<Body> get(unsigned key, std::uint64_t generation, std::function<Plan()> plan);
+  /// The only error is a timeout.
+  Task<Result<Body>> get(unsigned key, std::uint64_t generation, std::function<Plan()> plan);
 
  private:
   struct Build;
@@ -40,7 +41,7 @@ class SharedBuilds {
     SteadyTime newest_at;
   };
   Body newest_if_too_many(const Slot& slot);
-  Task<Body> build(Slot& slot, Plan plan);
+  Task<Result<Body>> build(Slot& slot, Plan plan);
 
   async::WorkerPool& pool_;
   std::map<unsigned, Slot> slots_;

@@ -181,8 +181,10 @@ Task<ServerReply> Site::Impl::page(Page which, ServerRequest request) {
   const unsigned key = static_cast<unsigned>(which) * 2 + (compressed ? 1 : 0);
   const auto generation = store.snapshot()->generation;
   std::function<SharedBuilds::Plan()> planned = [this, which, compressed] { return plan(which, compressed); };
+  auto body = co_await builds.get(key, generation, std::move(planned));
+  if (!body) co_return timeout_reply(body.error());
   ServerReply reply;
-  reply.body = co_await builds.get(key, generation, std::move(planned));
+  reply.body = std::move(*body);
   if (!compressed) reply.unpacked_size = unpacked_size(*reply.body);
   reply.content_type = type_of(which);
   reply.headers.emplace_back("Vary", "Accept, Accept-Encoding");
@@ -219,16 +221,17 @@ SharedBuilds::Plan Site::Impl::plan(Page which, bool compressed) {
 Task<ServerReply> Site::status_page(ServerRequest request) {
   const bool compressed = accepts_gzip(request.accept_encoding);
   auto body = co_await impl_->live.page(compressed);
-  co_return html_reply(std::move(body), compressed);
+  co_return body ? html_reply(std::move(*body), compressed) : timeout_reply(body.error());
 }
 
 Task<ServerReply> Site::target_page(ServerRequest request) {
   const bool compressed = accepts_gzip(request.accept_encoding);
   auto id = target_of(request.path);
-  LivePage::Body body;
+  Result<LivePage::Body> body;
   if (id) body = co_await impl_->live.target(std::move(*id), compressed);
-  if (!body) co_return net::text_reply(404, "target not found\n");
-  co_return html_reply(std::move(body), compressed);
+  if (!body) co_return timeout_reply(body.error());
+  if (!*body) co_return net::text_reply(404, "target not found\n");
+  co_return html_reply(std::move(*body), compressed);
 }
 
 Task<ServerReply> Site::events(ServerRequest request) {
@@ -251,6 +254,10 @@ Task<void> Site::keep_page_live() {
 
 void Site::hurry_page() {
   impl_->live.hurry();
+}
+
+ServerReply timeout_reply(const Error& error) {
+  return net::text_reply(503, "the response timed out: " + error.message() + "\n");
 }
 
 ServerReply asset(std::string_view text, std::string_view type) {

@@ -67,6 +67,9 @@ class Site {
 /// What belongs to the status page and is asked for under an address that changes with it.
 net::ServerReply asset(std::string_view text, std::string_view type);
 
+/// 503, for a request whose job on a worker has timed out.
+net::ServerReply timeout_reply(const Error& error);
+
 using TextSink = std::function<void(std::string_view)>;
 
 /// The last round of every target as JSON: facts, samples and the reason of each failure. Epochs, positions

@@ -37,6 +37,9 @@ class LivePageTest : public ::testing::Test {
     while (!out) io_.run_one();
     return std::move(*out);
   }
+  LivePage::Body wait(Task<Result<LivePage::Body>> page) {
+    return wait<Result<LivePage::Body>>(std::move(page)).value();
+  }
   template <class T>
   static Task<void> keep(Task<T> task, std::optional<T>& out) {
     out = co_await std::move(task);

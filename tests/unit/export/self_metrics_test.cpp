@@ -98,6 +98,8 @@ TEST_F(SelfMetricsTest, TotalsThatOthersCountAreShownAsTheyAre) {
   self_.set_http(4, 12, 20, 31);
   self_.set_series(100, 7);
   self_.set_log_dropped(9);
+  self_.set_recording_dropped(6);
+  self_.set_oldest_job("disk", std::chrono::seconds(40));
   self_.set_dns(2, std::chrono::seconds(30));
   self_.set_live_coroutines(17);
   self_.set_targets(11, 3);
@@ -109,6 +111,8 @@ TEST_F(SelfMetricsTest, TotalsThatOthersCountAreShownAsTheyAre) {
   EXPECT_EQ(page.value("quorumwatch_series", {}), 100);
   EXPECT_EQ(page.value("quorumwatch_series_dropped_total", {}), 7);
   EXPECT_EQ(page.value("quorumwatch_log_dropped_total", {}), 9);
+  EXPECT_EQ(page.value("quorumwatch_recording_rounds_dropped_total", {}), 6);
+  EXPECT_EQ(page.value("quorumwatch_worker_oldest_job_seconds", {{"pool", "disk"}}), 40);
   EXPECT_EQ(page.value("quorumwatch_dns_in_flight", {}), 2);
   EXPECT_EQ(page.value("quorumwatch_dns_cache_age_seconds", {}), 30);
   EXPECT_EQ(page.value("quorumwatch_live_coroutines", {}), 17);
@@ -171,6 +175,7 @@ TEST_F(SelfMetricsTest, EveryFamilyIsDescribedOnceAndAsItIsExported) {
   self_.config_reloaded(true, clock_.wall());
   self_.wall_clock_jumped(std::chrono::seconds(1));
   self_.set_dns(0, std::chrono::seconds(1));
+  self_.set_oldest_job("disk", {});
   const auto page = read();
   std::set<std::string> described;
   for (const auto& family : SelfMetrics::families()) {

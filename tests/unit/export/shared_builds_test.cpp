@@ -2,8 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <boost/asio/io_context.hpp>
 #include <latch>
+
+#include "tests/unit/journal/blocked_lane.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -15,7 +18,8 @@ Task<void> request_shared_page(SharedBuilds& builds, std::latch& release, Shared
       return std::string("page");
     });
   };
-  into = co_await builds.get(0, 1, std::move(plan));
+  const auto body = co_await builds.get(0, 1, std::move(plan));
+  into = body.value();
 }
 
 TEST(SharedBuilds, ARequestIsServedAlthoughTheRequestThatBeganItsBuildIsCancelled) {
@@ -43,6 +47,29 @@ TEST(SharedBuilds, ARequestIsServedAlthoughTheRequestThatBeganItsBuildIsCancelle
   EXPECT_EQ(cancelled, nullptr);
   ASSERT_NE(served, nullptr);
   EXPECT_EQ(*served, "page");
+}
+
+Task<void> request_page_outcome(SharedBuilds& builds, Result<SharedBuilds::Body>& into) {
+  std::function<SharedBuilds::Plan()> plan = [] {
+    return SharedBuilds::Plan(1, [] { return std::string("page"); });
+  };
+  into = co_await builds.get(0, 1, std::move(plan));
+}
+
+TEST(SharedBuilds, AllRequestsThatShareABuildGetItsTimeout) {
+  asio::io_context io{1};
+  async::WorkerPool pool(1, std::chrono::milliseconds(20));
+  const qw::test::BlockedLane busy(pool, "query");
+  SharedBuilds builds(pool);
+  async::TaskGroup tasks(io.get_executor(),
+                         [](std::string_view, const std::string& what) { ADD_FAILURE() << what; });
+  std::array<Result<SharedBuilds::Body>, 2> outcomes;
+  for (auto& outcome : outcomes) tasks.spawn("request", request_page_outcome(builds, outcome));
+  while (tasks.size() > 0) io.run_one();
+  for (const auto& outcome : outcomes) {
+    ASSERT_FALSE(outcome);
+    EXPECT_EQ(outcome.error().kind(), ErrorKind::timeout);
+  }
 }
 
 }  // namespace
