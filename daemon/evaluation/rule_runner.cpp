@@ -67,7 +67,7 @@ std::size_t alerts_of(const rules::RuleEngine& engine) {
 RuleRunner::RuleRunner(Parts parts, StateStore state)
     : parts_(std::move(parts)),
       state_({.clock = parts_.clock,
-              .pool = parts_.pool,
+              .disk = parts_.disk,
               .metrics = parts_.metrics,
               .now = [this] { return now(); },
               .alerts = [this] { return engine_.view(); }},
@@ -112,6 +112,8 @@ void RuleRunner::apply_configuration() {
   auto next = std::exchange(next_, std::nullopt);
   std::map<TargetId, Due> before;
   for (std::size_t i = 0; i < engine_.size(); ++i) before[id_of(engine_.group(i))] = due_[i];
+  // A worker reads the group, so it cannot be abandoned. Instead, the evaluator stops at the deadline.
+  next->settings.promql.expired = [this] { return SystemClock().steady() >= rule_deadline_; };
   engine_.replace(std::move(next->groups), next->settings, now());
   due_.clear();
   std::vector<exporting::RuleMetrics::Group> groups;
@@ -298,41 +300,42 @@ Task<void> RuleRunner::evaluate(std::size_t number, std::size_t rule, Health hea
   auto& group = engine_.group(number);
   const auto started = parts_.clock.steady();
   working_ = started;
+  rule_deadline_ = SystemClock().steady() + parts_.pool.timeout();
   const auto when = group.query_time();
   const auto gathered = std::make_shared<promql::Gathered>();
-  const auto prepared = std::make_shared<rules::ActiveGroup::Prepared>();
+  rules::ActiveGroup::Prepared prepared;
   auto asks = promql::asks_of(*group.group().rules[rule]->expr, {.start = when, .end = when, .step = 0},
                               group.options());
   // Nobody knows beforehand what the queries of templates ask: that turns out on the way.
   for (int pass = 0; pass == 0 || (pass < kMostPasses && !asks.empty()); ++pass) {
     co_await data_.gather(group, std::move(asks), *gathered);
-    co_await prepare(number, rule, gathered, health, prepared);
+    prepared = co_await prepare(number, rule, *gathered, *health);
     asks = gathered->take_missing();
   }
   const auto before = group.alerts(rule) ? group.alerts(rule)->all().size() : 0;
-  const auto size = (before + prepared->samples.size()) * kPointsOfAlert;
-  throw_away(group.apply(rule, std::move(*prepared)), size);
+  const auto size = (before + prepared.samples.size()) * kPointsOfAlert;
+  throw_away(group.apply(rule, std::move(prepared)), size);
   throw_away(gathered, gathered->points());
   group.set_took(rule, parts_.clock.steady() - started);
 }
 
 /// Here what is small, and by a worker what is not.
-Task<void> RuleRunner::prepare(std::size_t number, std::size_t rule,
-                               std::shared_ptr<const promql::Gathered> from, Health health, Prepared into) {
+Task<rules::ActiveGroup::Prepared> RuleRunner::prepare(std::size_t number, std::size_t rule,
+                                                       const promql::Gathered& from,
+                                                       const rules::DataHealth& health) {
   const auto& group = std::as_const(engine_).group(number);
   const auto& known = group.alerts(rule);
-  if (from->points() <= kPointsOnLoop && from->series() <= kSeriesOnLoop) {
+  if (from.points() <= kPointsOnLoop && from.series() <= kSeriesOnLoop) {
     const auto result =
-        rules::ActiveGroup::query(*group.group().rules[rule], *from, group.query_time(), group.options());
-    if ((result ? result->size() : 0) + (known ? known->all().size() : 0) <= kAlertsOnLoop) {
-      *into = group.prepare(rule, result, *from, *health);
-      co_return;
-    }
+        rules::ActiveGroup::query(*group.group().rules[rule], from, group.query_time(), group.options());
+    if ((result ? result->size() : 0) + (known ? known->all().size() : 0) <= kAlertsOnLoop)
+      co_return group.prepare(rule, result, from, health);
   }
-  co_await parts_.pool.run([into, from, rule, health, shared = engine_.share(number)] {
-    *into = shared->prepare(rule, *from, *health);
-  });
+  rules::ActiveGroup::Prepared prepared;
+  auto preparing = async::run_borrowed(&parts_.pool, [&] { prepared = group.prepare(rule, from, health); });
+  co_await std::move(preparing);
   data_.rested();
+  co_return prepared;
 }
 
 Task<void> RuleRunner::finish(std::size_t number, SteadyTime started, std::size_t missed) {
@@ -365,9 +368,8 @@ void RuleRunner::throw_away(std::shared_ptr<const void> what, std::size_t size) 
 
 Task<void> RuleRunner::empty_trash() {
   if (trash_.empty()) co_return;
-  const auto trash = std::make_shared<std::vector<std::shared_ptr<const void>>>(std::move(trash_));
-  trash_.clear();
-  co_await parts_.pool.run([trash] { trash->clear(); });
+  auto freeing = async::run_borrowed(&parts_.pool, [this] { trash_.clear(); });
+  co_await std::move(freeing);
   data_.rested();
 }
 
@@ -412,25 +414,22 @@ Task<void> RuleRunner::publish_alerts(bool at_once) {
     offset_ = offset;
     made_ = std::make_shared<rules::AlertView::Made>();
   }
-  struct Made {
-    std::vector<AlertPtr> alerts;
-    rules::AlertView::Counts counts;
-  };
-  const auto made = std::make_shared<Made>();
+  std::vector<AlertPtr> alerts;
+  rules::AlertView::Counts counts;
   const bool few = alerts_of(engine_) <= kAlertsOnLoop;
-  std::function<void()> make = [made, view = engine_.view(), at = now(), offset = offset_, before = made_] {
-    made->alerts = view.alerts(at, offset, *before);
-    made->counts = view.count();
+  std::function<void()> make = [this, &alerts, &counts, view = engine_.view(), at = now()] {
+    alerts = view.alerts(at, offset_, *made_);
+    counts = view.count();
   };
   if (few) {
     make();
   } else {
-    co_await parts_.pool.run(std::move(make));
+    co_await async::run_borrowed(&parts_.pool, std::move(make));
     data_.rested();
   }
-  counts_ = made->counts;
-  parts_.metrics.set_alerts(made->counts.pending, made->counts.firing, made->counts.unknown);
-  parts_.publish(std::make_shared<const std::vector<AlertPtr>>(std::move(made->alerts)));
+  counts_ = counts;
+  parts_.metrics.set_alerts(counts.pending, counts.firing, counts.unknown);
+  parts_.publish(std::make_shared<const std::vector<AlertPtr>>(std::move(alerts)));
 }
 
 }  // namespace qw

@@ -34,7 +34,8 @@ class RuleRunner {
     promql::StoreIndex& index;  ///< of `store`
     /// What makes the daemon's time line of steady time; chosen at the start, and never changed.
     Nanoseconds line;
-    async::WorkerPool& pool;
+    async::WorkerPool& pool;  ///< used by nothing else; a rule fails after the pool's timeout
+    async::WorkerPool& disk;
     exporting::RuleMetrics& metrics;
     std::function<void(AlertsPtr)> publish;
     /// After each change of an alert; `restored`: they are those of an earlier run. Reads only. Null: nobody
@@ -63,7 +64,6 @@ class RuleRunner {
   Task<void> run();
   /// What saves them, to be run beside it.
   StateKeeper& state() { return state_; }
-  const StateKeeper& state() const { return state_; }
 
   const rules::RuleEngine& engine() const { return engine_; }
   /// As of the last evaluation.
@@ -105,10 +105,9 @@ class RuleRunner {
   Task<void> restore();
   Task<void> cycle(std::size_t group);
   using Health = std::shared_ptr<const rules::DataHealth>;
-  using Prepared = std::shared_ptr<rules::ActiveGroup::Prepared>;
   Task<void> evaluate(std::size_t group, std::size_t rule, Health health);
-  Task<void> prepare(std::size_t group, std::size_t rule, std::shared_ptr<const promql::Gathered> from,
-                     Health health, Prepared into);
+  Task<rules::ActiveGroup::Prepared> prepare(std::size_t group, std::size_t rule,
+                                             const promql::Gathered& from, const rules::DataHealth& health);
   const Health& health();
   Task<void> finish(std::size_t group, SteadyTime started, std::size_t missed);
   Task<void> publish_series(const rules::ActiveGroup& group, const rules::ActiveGroup::Output& output,
@@ -154,6 +153,7 @@ class RuleRunner {
   SteadyTime published_;
   rules::AlertView::Counts counts_;
   std::optional<SteadyTime> working_;
+  SteadyTime rule_deadline_ = SteadyTime::max();  ///< read by the worker while it evaluates the rule
 };
 
 }  // namespace qw

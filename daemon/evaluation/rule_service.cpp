@@ -11,6 +11,7 @@
 #include "daemon/export/form.hpp"
 #include "daemon/export/gather.hpp"
 #include "daemon/export/query_json.hpp"
+#include "daemon/export/site.hpp"
 #include "daemon/promql/printer.hpp"
 #include "daemon/rules/explain.hpp"
 #include "daemon/rules/links.hpp"
@@ -26,6 +27,12 @@ constexpr std::size_t kMostOfQuery = 1'000'000;
 constexpr Nanoseconds kOldestScrape = std::chrono::seconds(5);
 /// They are taken in the same wake-up as the rules that look at them, and first.
 constexpr Nanoseconds kBeforeRules = std::chrono::microseconds(1);
+
+Task<net::ServerReply> json_when_written(Task<Result<std::string>> writing) {
+  auto body = co_await std::move(writing);
+  co_return body ? net::json_reply(200, std::move(*body))
+                 : net::json_reply(503, exporting::error_json("timeout", body.error().message()));
+}
 
 }  // namespace
 
@@ -60,12 +67,13 @@ RuleService::RuleService(const Parts& parts)
                .index = index_,
                .line = line_,
                .pool = parts.pool,
+               .disk = parts.disk,
                .metrics = metrics_,
                .publish = parts.publish,
                .on_alerts = parts.on_alerts},
               StateStore(parts.folder)),
       store_(parts.store),
-      pool_(parts.pool),
+      http_(parts.http),
       own_metrics_(parts.own_metrics),
       suppression_(parts.suppression),
       tasks_(parts.executor, parts.on_bug) {
@@ -123,8 +131,9 @@ Task<void> RuleService::remember_own_metrics() {
 
 Task<void> RuleService::stop() {
   tasks_.cancel();
-  co_await tasks_.join();
+  // Before the join, which waits for a rule that a worker is evaluating.
   co_await runner_.state().save();
+  co_await tasks_.join();
 }
 
 std::vector<rules::RuleGroup> RuleService::groups() const {
@@ -134,27 +143,21 @@ std::vector<rules::RuleGroup> RuleService::groups() const {
   return out;
 }
 
-Task<std::string> RuleService::on_worker(std::function<std::string()> write) const {
-  const auto text = std::make_shared<std::string>();
-  std::function<void()> job = [text, write = std::move(write)] { *text = write(); };
-  co_await pool_.run(std::move(job));
-  co_return std::move(*text);
-}
-
 Task<net::ServerReply> RuleService::all_rules(std::string query) const {
   const auto wanted = exporting::parse_rules_query(query);
   if (!wanted) co_return net::json_reply(400, exporting::error_json("bad_data", wanted.error().message()));
-  auto body = co_await on_worker(
-      [groups = rules::snapshot_of(runner_.engine(), suppression_), wanted = *wanted,
-       offset = runner_.wall_offset()] { return exporting::rules_json(groups, wanted, offset); });
-  co_return net::json_reply(200, std::move(body));
+  auto writing = async::run(
+      &http_, [groups = rules::snapshot_of(runner_.engine(), suppression_), wanted = *wanted,
+               offset = runner_.wall_offset()] { return exporting::rules_json(groups, wanted, offset); });
+  auto reply = co_await json_when_written(std::move(writing));
+  co_return reply;
 }
 
 Task<net::ServerReply> RuleService::active_alerts() const {
-  auto body =
-      co_await on_worker([groups = rules::snapshot_of(runner_.engine(), suppression_),
-                          offset = runner_.wall_offset()] { return exporting::alerts_json(groups, offset); });
-  co_return net::json_reply(200, std::move(body));
+  return json_when_written(async::run(
+      &http_, [groups = rules::snapshot_of(runner_.engine(), suppression_), offset = runner_.wall_offset()] {
+        return exporting::alerts_json(groups, offset);
+      }));
 }
 
 rules::SavedState RuleService::alerts_of(const TargetId& target) const {
@@ -181,23 +184,27 @@ exporting::QuerySettings RuleService::queries() const {
 Task<net::ServerReply> RuleService::explain(std::string query) {
   const std::string alert(exporting::Form(query, "").get("alert"));
   auto explained = co_await explanation(alert);
-  co_return explained.empty() ? net::text_reply(404, not_known(alert) + "\n")
-                              : net::text_reply(200, std::move(explained));
+  if (!explained) co_return exporting::timeout_reply(explained.error());
+  co_return explained->empty() ? net::text_reply(404, not_known(alert) + "\n")
+                               : net::text_reply(200, std::move(*explained));
 }
 
 Task<net::ServerReply> RuleService::alert_page(std::string alert) {
   auto explained = co_await explanation(alert);
-  const unsigned code = explained.empty() ? 404 : 200;
-  if (explained.empty()) explained = not_known(alert);
+  if (!explained) co_return exporting::timeout_reply(explained.error());
+  const unsigned code = explained->empty() ? 404 : 200;
+  if (explained->empty()) explained = not_known(alert);
   status::View view;
   view.alerts = alerts(alert);
   view.wall = clock_.wall();
   view.now = clock_.steady();
-  auto html = co_await on_worker([alert, view = std::move(view), explained = std::move(explained)] {
+  auto writing = async::run(&http_, [alert, view = std::move(view), explained = std::move(*explained)] {
     const auto path = "/api/v1/explain?alert=" + rules::query_escape(alert);
     return status::alert_page(view, alert, rules::alert_path(alert), path, explained);
   });
-  auto reply = net::reply(code, "text/html; charset=utf-8", std::move(html));
+  auto html = co_await std::move(writing);
+  if (!html) co_return exporting::timeout_reply(html.error());
+  auto reply = net::reply(code, "text/html; charset=utf-8", std::move(*html));
   reply.headers.emplace_back("Cache-Control", "no-store");
   reply.headers.emplace_back("Content-Security-Policy", status::kPolicy);
   co_return reply;
@@ -225,24 +232,26 @@ net::ServerReply RuleService::graph(std::string_view query) const {
 }
 
 /// Why the alert fires or not; empty: no rule raises one of this name.
-Task<std::string> RuleService::explanation(std::string alert) {
+Task<Result<std::string>> RuleService::explanation(std::string alert) {
   const auto turn = co_await explaining_->acquire();
   if (!turn) throw boost::system::system_error(asio::error::operation_aborted);
   const auto known = std::make_shared<const rules::EngineSnapshot>(
       rules::snapshot_of_alert(runner_.engine(), alert, suppression_));
   const auto now = runner_.now();
-  const auto gathered = exporting::make_gathered(pool_);
+  const auto gathered = exporting::make_gathered(http_);
   const auto write = [known, gathered, now, options = promql_, offset = runner_.wall_offset()] {
     return rules::explain_alert(*known, *gathered, options, now, offset);
   };
   // The first pass finds no samples, and shows which are needed.
   std::vector<promql::Ask> asks;
-  std::string text;
+  Result<std::string> text;
   do {
     const bool fits =
         co_await exporting::gather(index_, line_, std::move(asks), promql_.max_samples, *gathered);
-    if (!fits) co_return "the expression reads too many samples to be explained\n";
-    text = co_await on_worker(write);
+    if (!fits) co_return std::string("the expression reads too many samples to be explained\n");
+    auto writing = async::run(&http_, write, {.lane = "explain"});
+    text = co_await std::move(writing);
+    if (!text) break;  // the worker may still be using `gathered`
     asks = gathered->take_missing();
   } while (!asks.empty());
   co_return text;

@@ -25,7 +25,9 @@ class RuleService {
     asio::any_io_executor executor;
     const Clock& clock;
     store::Store& store;
-    async::WorkerPool& pool;
+    async::WorkerPool& pool;  ///< as RuleRunner's
+    async::WorkerPool& disk;
+    async::WorkerPool& http;
     prometheus::Registry& registry;
     async::TaskGroup::OnBug on_bug;
     std::function<void(AlertsPtr)> publish;
@@ -77,8 +79,7 @@ class RuleService {
   status::AlertViews alerts(std::string_view name = "") const;
 
  private:
-  Task<std::string> on_worker(std::function<std::string()> write) const;
-  Task<std::string> explanation(std::string alert);
+  Task<Result<std::string>> explanation(std::string alert);
   std::string not_known(std::string_view alert) const;
   Task<void> remember_own_metrics();
 
@@ -91,7 +92,7 @@ class RuleService {
   std::vector<std::string> disabled_;  ///< names of alerts that rules.overrides disables
   std::string own_url_;                ///< as alerts carry it
   store::Store& store_;
-  async::WorkerPool& pool_;
+  async::WorkerPool& http_;
   std::shared_ptr<async::Slots> explaining_ = std::make_shared<async::Slots>(1);  ///< at a time
   OwnMetrics own_metrics_;
   rules::SuppressionOf suppression_;

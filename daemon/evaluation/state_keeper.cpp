@@ -1,7 +1,7 @@
 #include "daemon/evaluation/state_keeper.hpp"
 
 #include <algorithm>
-#include <memory>
+#include <new>
 
 #include "daemon/base/log.hpp"
 
@@ -10,10 +10,13 @@ namespace {
 
 using std::chrono::milliseconds;
 
-/// Transitions that come together are saved together.
+/// Rule evaluation waits for the saved state.
+constexpr Nanoseconds kRestoreTimeout = std::chrono::seconds(2);
+/// Transitions within this time share one save.
 constexpr Nanoseconds kSaveAfter = milliseconds(50);
-/// A crash costs a pending alert the time since the last save, and each save waits for the disk twice. So it
-/// may cost a twentieth of `for`, and a fifth of the run, which lets a daemon that crashes often get on.
+/// A crash costs a pending alert the time since the last save, but each save needs two fsync calls. The loss
+/// is limited to a twentieth of `for`, and to a fifth of the uptime so that alerts still fire in a crash
+/// loop.
 constexpr int kPartOfHold = 20, kPartOfRun = 5;
 constexpr Nanoseconds kRetryAfter = std::chrono::seconds(4);
 constexpr Nanoseconds kLogAgainAfter = std::chrono::minutes(1);
@@ -29,14 +32,18 @@ StateKeeper::StateKeeper(Parts parts, StateStore store)
 
 Task<std::optional<rules::SavedState>> StateKeeper::restore() {
   if (!store_.keeps()) co_return std::nullopt;
-  auto loaded = std::make_shared<Result<StateStore::Loaded>>(StateStore::Loaded());
-  co_await parts_.pool.run([loaded, store = store_] { *loaded = store.load(); });
+  auto loading = async::run(&parts_.disk, [store = store_] { return store.load(); },
+                            {.lane = store_.file(), .timeout = kRestoreTimeout});
+  auto loaded = co_await std::move(loading);
   restored_ = true;
-  if (!*loaded) {
-    log::error("cannot read the alert state; starting without it", {{"reason", loaded->error().message()}});
+  if (!loaded) {
+    // The file is probably valid, so a restart can still use it until it is outdated.
+    if (loaded.error().kind() == ErrorKind::timeout)
+      keep_file_until_ = parts_.clock.steady() + milliseconds(rules::kResolvedRetention);
+    log::error("cannot read the alert state; starting without it", {{"reason", loaded.error().message()}});
     co_return std::nullopt;
   }
-  auto& read = **loaded;
+  auto& read = *loaded;
   if (!read.set_aside.empty()) {
     parts_.metrics.state_was_corrupt();
     log::error("the alert state file is corrupt and was moved aside; starting without it",
@@ -49,7 +56,7 @@ Task<std::optional<rules::SavedState>> StateKeeper::restore() {
 void StateKeeper::want_save() {
   if (!store_.keeps() || !restored_ || save_) return;
   save_ = true;
-  wanted_.notify_all();
+  save_requested_.notify_all();
 }
 
 bool StateKeeper::is_old(rules::Millis shortest_hold) const {
@@ -62,7 +69,7 @@ bool StateKeeper::is_old(rules::Millis shortest_hold) const {
 Task<void> StateKeeper::run() {
   while (true) {
     while (!save_) {
-      const bool going_on = co_await wanted_.wait();
+      const bool going_on = co_await save_requested_.wait();
       if (!going_on) co_return;
     }
     const bool gathered = co_await async::sleep_until(parts_.clock.steady() + kSaveAfter);
@@ -79,23 +86,28 @@ Task<void> StateKeeper::save() {
   if (!store_.keeps() || !restored_) co_return;
   save_ = false;
   const auto started = parts_.clock.steady();
-  saving_ = started;
-  auto saved = std::make_shared<Result<void>>();
-  // Both clocks at the same instant, or the next run would move all times by what lies between.
-  co_await parts_.pool.run([saved, view = parts_.alerts(), at = parts_.now(), boot = boot_id(),
-                            time = boot_time(), store = store_] {
+  // Both clocks are read at the same instant, or the next run would shift all times by the difference.
+  auto write = [view = parts_.alerts(), at = parts_.now(), boot = boot_id(), time = boot_time(),
+                store = store_]() -> Result<void> {
     try {
       auto what = view.save(at);
       what.boot_id = boot;
       what.boot_time = time;
-      *saved = store.save(what);
+      return store.save(what);
     } catch (const std::bad_alloc&) {
-      *saved = fail(ErrorKind::too_large, "out of memory");
+      return fail(ErrorKind::too_large, "out of memory");
     }
-  });
+  };
+  Result<void> saved;
+  if (started < keep_file_until_) {
+    saved =
+        fail(ErrorKind::timeout, "the previous state was not read in time, and is kept until it is outdated");
+  } else {
+    auto saving = async::run(&parts_.disk, std::move(write), {.lane = store_.file()});
+    saved = co_await std::move(saving);
+  }
   const auto ended = parts_.clock.steady();
-  saving_.reset();
-  if (*saved) {
+  if (saved) {
     saved_ = started;
     parts_.metrics.state_saved(parts_.clock.wall(), ended - started);
     co_return;
@@ -104,7 +116,7 @@ Task<void> StateKeeper::save() {
   parts_.metrics.state_save_failed();
   if (ended - failure_logged_ < kLogAgainAfter) co_return;
   failure_logged_ = ended;
-  log::error("cannot save the alert state; alerts are still sent", {{"reason", saved->error().message()}});
+  log::error("cannot save the alert state; alerts are still sent", {{"reason", saved.error().message()}});
 }
 
 }  // namespace qw

@@ -10,44 +10,41 @@
 
 namespace qw {
 
-/// Keeps the state of alerts over restarts: reads what an earlier run left, and saves what changes. Files are
-/// read and written by a worker.
+/// Keeps the alert state across restarts. A worker reads and writes the file.
 class StateKeeper {
  public:
   struct Parts {
     const Clock& clock;
-    async::WorkerPool& pool;
+    async::WorkerPool& disk;
     exporting::RuleMetrics& metrics;
     std::function<rules::Millis()> now;        ///< on the time line of the rules
-    std::function<rules::AlertView()> alerts;  ///< what is to be saved
+    std::function<rules::AlertView()> alerts;  ///< the state to save
   };
   StateKeeper(Parts parts, StateStore store);
 
-  /// What an earlier run left, moved to the present time line; nothing where there is none, or none that is
-  /// good. Until it was called nothing is saved, or it would take the place of what is on disk.
+  /// The state of the previous run, moved to the current time line. Empty if the file is missing, invalid or
+  /// not read within 2 s. Nothing is saved before this call, so that the file is not overwritten unread.
   Task<std::optional<rules::SavedState>> restore();
-  /// Something has changed. What changes together is saved together.
+  /// Requests a save. Requests in quick succession share one.
   void want_save();
-  /// Whether what was saved last tells too little of how long alerts have been pending.
-  /// `shortest_hold`: the least `for` among them.
+  /// Whether a crash would lose too much of the time for which alerts have been pending. `shortest_hold` is
+  /// the shortest `for` among them.
   bool is_old(rules::Millis shortest_hold) const;
-  /// Saves what changes until it is cancelled.
+  /// Saves on request until it is cancelled.
   Task<void> run();
   /// Saves at once. After a failure run() tries again.
   Task<void> save();
-  /// Since when a save is under way; nothing: none is.
-  std::optional<SteadyTime> saving_since() const { return saving_; }
 
  private:
   Parts parts_;
   StateStore store_;
-  async::ConditionVariable wanted_;  ///< something is to be saved
+  async::ConditionVariable save_requested_;
   bool save_ = false;
   bool restored_ = false;
   SteadyTime began_;
   SteadyTime saved_;
   SteadyTime failure_logged_;
-  std::optional<SteadyTime> saving_;
+  SteadyTime keep_file_until_ = SteadyTime::min();  ///< set if the file was not read in time
 };
 
 }  // namespace qw

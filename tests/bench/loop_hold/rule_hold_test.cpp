@@ -124,6 +124,7 @@ class World {
                      .index = index,
                      .line = line,
                      .pool = pool,
+                     .disk = pool,
                      .metrics = metrics,
                      .publish =
                          [this](AlertsPtr alerts) {

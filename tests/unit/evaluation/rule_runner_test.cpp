@@ -15,7 +15,7 @@ class RuleRunnerRestart : public testing::Test {
  protected:
   static constexpr rules::Millis kAlertAge = 600'000;
 
-  static std::string make_folder() {
+  static std::string make_directory() {
     std::string pattern = (std::filesystem::temp_directory_path() / "quorumwatch-test-XXXXXX").string();
     return mkdtemp(pattern.data());
   }
@@ -32,14 +32,17 @@ class RuleRunnerRestart : public testing::Test {
     alert.system = target_.system;
     alert.target = target_.name;
     const auto labels = rules::print_labels_of(*file.groups[0].rules[0]);
-    ASSERT_TRUE(StateStore(folder_).save(
-        {.at = runner_.now(), .boot_id = "", .boot_time = 0, .rules = {{"g", "Down", labels, {alert}}}}));
+    ASSERT_TRUE(StateStore(directory_)
+                    .save({.at = runner_.now(),
+                           .boot_id = "",
+                           .boot_time = 0,
+                           .rules = {{"g", "Down", labels, {alert}}}}));
     runner_.configure(std::move(file.groups), {}, {}, {}, {target_});
   }
   ~RuleRunnerRestart() override {
     tasks_.cancel();
     while (tasks_.size() > 0) io_.run_one();
-    std::filesystem::remove_all(folder_);
+    std::filesystem::remove_all(directory_);
   }
 
   void run_until_restored() {
@@ -60,7 +63,7 @@ class RuleRunnerRestart : public testing::Test {
   }
 
   const TargetId target_{.system = "redis", .name = "shop"};
-  const std::string folder_ = make_folder();
+  const std::string directory_ = make_directory();
   asio::io_context io_{1};
   SystemClock clock_;
   store::Store store_{store::Store::Options()};
@@ -76,10 +79,11 @@ class RuleRunnerRestart : public testing::Test {
        .index = index_,
        .line = clock_.wall().time_since_epoch() - clock_.steady().time_since_epoch(),
        .pool = pool_,
+       .disk = pool_,
        .metrics = metrics_,
        .publish = [](const AlertsPtr&) {},
        .on_alerts = [this](const rules::RuleEngine&, bool restored) { restored_ |= restored; }},
-      StateStore(folder_)};
+      StateStore(directory_)};
   const rules::Millis active_at_ = runner_.now() - kAlertAge;
   async::TaskGroup tasks_{io_.get_executor(),
                           [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }};

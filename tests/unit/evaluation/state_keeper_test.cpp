@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "tests/unit/ahead_clock.hpp"
+#include "tests/unit/journal/blocked_lane.hpp"
 
 namespace qw {
 namespace {
@@ -18,17 +19,18 @@ class StateKeeperTest : public testing::Test {
  protected:
   StateKeeperTest() {
     std::string pattern = (std::filesystem::temp_directory_path() / "quorumwatch-test-XXXXXX").string();
-    folder_ = mkdtemp(pattern.data());
+    directory_ = mkdtemp(pattern.data());
   }
-  ~StateKeeperTest() override { std::filesystem::remove_all(folder_); }
+  ~StateKeeperTest() override { std::filesystem::remove_all(directory_); }
 
-  std::unique_ptr<StateKeeper> keeper(const std::string& folder) {
+  std::unique_ptr<StateKeeper> keeper(const std::string& directory) { return keeper(directory, pool_); }
+  std::unique_ptr<StateKeeper> keeper(const std::string& directory, async::WorkerPool& disk) {
     return std::make_unique<StateKeeper>(StateKeeper::Parts{.clock = clock_,
-                                                            .pool = pool_,
+                                                            .disk = disk,
                                                             .metrics = metrics_,
                                                             .now = [] { return kNow; },
                                                             .alerts = [this] { return engine_.view(); }},
-                                         StateStore(folder));
+                                         StateStore(directory));
   }
   void finish(Task<void> task) {
     io_.restart();
@@ -38,14 +40,21 @@ class StateKeeperTest : public testing::Test {
   static Task<void> restore(StateKeeper& keeper, std::optional<rules::SavedState>& into) {
     into = co_await keeper.restore();
   }
-  /// When what is on disk was saved; nothing: there is no file.
+  /// The time in the state file. Empty if there is no file.
   std::optional<rules::Millis> saved_at() const {
-    const auto loaded = StateStore(folder_).load();
+    const auto loaded = StateStore(directory_).load();
     if (!loaded || !loaded->state) return std::nullopt;
     return loaded->state->at;
   }
+  double save_errors() const {
+    for (const auto& family : registry_.Collect()) {
+      if (family.name == "quorumwatch_alert_state_save_errors_total")
+        return family.metric.at(0).counter.value;
+    }
+    return -1;
+  }
 
-  std::string folder_;
+  std::string directory_;
   asio::io_context io_{1};
   test::AheadClock clock_;
   async::WorkerPool pool_{1};
@@ -56,11 +65,11 @@ class StateKeeperTest : public testing::Test {
                           [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }};
 };
 
-TEST_F(StateKeeperTest, NothingTakesThePlaceOfWhatWasNotReadYet) {
+TEST_F(StateKeeperTest, DoesNotOverwriteTheFileBeforeReadingIt) {
   rules::SavedState before;
   before.at = 7;
-  ASSERT_TRUE(StateStore(folder_).save(before));
-  const auto keeper = this->keeper(folder_);
+  ASSERT_TRUE(StateStore(directory_).save(before));
+  const auto keeper = this->keeper(directory_);
   finish(keeper->save());
   EXPECT_EQ(saved_at(), 7);
   std::optional<rules::SavedState> state;
@@ -68,11 +77,45 @@ TEST_F(StateKeeperTest, NothingTakesThePlaceOfWhatWasNotReadYet) {
   EXPECT_TRUE(state);
   finish(keeper->save());
   EXPECT_EQ(saved_at(), kNow);
-  EXPECT_FALSE(keeper->saving_since());
+}
+
+TEST_F(StateKeeperTest, AStateThatWasNotReadInTimeIsKeptUntilItIsOutdated) {
+  rules::SavedState before;
+  before.at = 7;
+  ASSERT_TRUE(StateStore(directory_).save(before));
+  const auto keeper = this->keeper(directory_);
+  test::BlockedLane hung(pool_, StateStore(directory_).file());
+  std::optional<rules::SavedState> state;
+  const auto began = clock_.steady();
+  finish(restore(*keeper, state));
+  EXPECT_FALSE(state);
+  EXPECT_LT(clock_.steady() - began, pool_.timeout() / 2);
+
+  hung.release();
+  finish(keeper->save());
+  EXPECT_EQ(saved_at(), 7);
+  EXPECT_EQ(save_errors(), 1);
+  clock_.ahead = std::chrono::minutes(15);
+  finish(keeper->save());
+  EXPECT_EQ(saved_at(), kNow);
+}
+
+TEST_F(StateKeeperTest, ASaveThatTimesOutIsAnError) {
+  async::WorkerPool disk(2, std::chrono::milliseconds(20));
+  const auto keeper = this->keeper(directory_, disk);
+  std::optional<rules::SavedState> state;
+  finish(restore(*keeper, state));
+  test::BlockedLane hung(disk, StateStore(directory_).file());
+  finish(keeper->save());
+  finish(keeper->save());
+  EXPECT_EQ(save_errors(), 2);
+  hung.release();
+  ASSERT_TRUE(disk.wait_until_idle(std::chrono::seconds(20)));
+  EXPECT_FALSE(saved_at()) << "a save that timed out must not stay in the queue";
 }
 
 TEST_F(StateKeeperTest, SavesWhatChangesWhileItRuns) {
-  const auto keeper = this->keeper(folder_);
+  const auto keeper = this->keeper(directory_);
   std::optional<rules::SavedState> state;
   finish(restore(*keeper, state));
   EXPECT_FALSE(state);
@@ -88,7 +131,7 @@ TEST_F(StateKeeperTest, SavesWhatChangesWhileItRuns) {
 TEST_F(StateKeeperTest, ALongForIsSavedLessOftenOnceTheDaemonHasRunForAWhile) {
   using std::chrono::seconds;
   constexpr rules::Millis kShort = 30'000, kLong = 900'000;
-  const auto keeper = this->keeper(folder_);
+  const auto keeper = this->keeper(directory_);
   std::optional<rules::SavedState> state;
   finish(restore(*keeper, state));
   clock_.ahead = seconds(5);
@@ -102,7 +145,7 @@ TEST_F(StateKeeperTest, ALongForIsSavedLessOftenOnceTheDaemonHasRunForAWhile) {
   EXPECT_TRUE(keeper->is_old(kLong));
 }
 
-TEST_F(StateKeeperTest, WithoutAFolderNothingIsKept) {
+TEST_F(StateKeeperTest, WithoutADirectoryNothingIsKept) {
   const auto keeper = this->keeper("");
   std::optional<rules::SavedState> state;
   finish(restore(*keeper, state));
