@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -13,12 +14,6 @@
 
 namespace qw::members {
 namespace {
-
-/// What a worker does, and owns.
-struct FileJob {
-  std::vector<FileList> lists;
-  std::vector<Look> looks;
-};
 
 void sort_out(std::vector<std::string>& texts) {
   std::ranges::sort(texts);
@@ -44,21 +39,43 @@ bool same_places(const Target& one, const Target& other) {
                             [](const Key& a, const Key& b) { return a.sources.same_places(b.sources); });
 }
 
-Task<void> look_at_files(async::WorkerPool& pool, std::vector<Target>& targets) {
-  auto job = std::make_shared<FileJob>();
-  for (const auto& target : targets) {
-    for (const auto& key : target.keys) job->lists.push_back(key.files);
-  }
-  co_await pool.run([job] {
-    for (auto& list : job->lists) job->looks.push_back(list.look());
-  });
-  std::size_t next = 0;
-  for (auto& target : targets) {
-    for (auto& key : target.keys) {
-      key.files = std::move(job->lists[next]);
-      key.in_files = std::move(job->looks[next++]);
+/// After a timeout, the keys keep the addresses that they have.
+Task<bool> poll_directory(async::WorkerPool& disk, std::string directory, std::vector<Key*> keys) {
+  std::vector<std::pair<FileList, Look>> lists;
+  lists.reserve(keys.size());
+  for (const auto* key : keys) lists.emplace_back(key->files, Look());
+  auto job = [lists = std::move(lists)]() mutable {
+    for (auto& [list, found] : lists) found = list.look();
+    return std::move(lists);
+  };
+  auto polling = async::run(&disk, std::move(job), {.lane = "member files in " + directory});
+  auto polled = co_await std::move(polling);
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (polled) {
+      keys[i]->files = std::move((*polled)[i].first);
+      keys[i]->in_files = std::move((*polled)[i].second);
+    } else {
+      keys[i]->in_files.problems = {
+          fmt::format("{}: the file system does not respond", fmt::join(keys[i]->sources.files, ", "))};
     }
   }
+  co_return polled.has_value();
+}
+
+/// One job per directory, so that a mount that hangs does not affect the files elsewhere.
+Task<void> look_at_files(async::WorkerPool& disk, std::vector<Target>& targets) {
+  std::map<std::string, std::vector<Key*>> by_directory;
+  for (auto& target : targets) {
+    for (auto& key : target.keys) {
+      std::set<std::string> directories;
+      for (const auto& file : key.sources.files) directories.insert(file.substr(0, file.rfind('/') + 1));
+      if (!directories.empty()) by_directory[fmt::format("{}", fmt::join(directories, " "))].push_back(&key);
+    }
+  }
+  std::vector<Task<bool>> polls;
+  for (auto& [directory, keys] : by_directory)
+    polls.push_back(poll_directory(disk, directory, std::move(keys)));
+  if (!polls.empty()) co_await async::all(std::move(polls));
 }
 
 Task<void> look_for_names(const Clock& clock, net::Resolver& resolver, std::vector<Target>& targets,
@@ -119,7 +136,7 @@ std::vector<Target> targets_of(const config::Config& config, const Feeds& feeds,
 
 Task<void> look(Tools tools, std::shared_ptr<Targets> all, SteadyTime deadline) {
   if (all->targets.empty()) co_return;
-  co_await look_at_files(tools.pool, all->targets);
+  co_await look_at_files(tools.disk, all->targets);
   co_await look_for_names(tools.clock, tools.resolver, all->targets, deadline);
 }
 
@@ -174,10 +191,21 @@ std::uint64_t fingerprint(const Discovered& found) {
   return stable_hash(text);
 }
 
-Task<config::FoundPlan> plan_with(async::WorkerPool& pool, const Target& target, const Discovered& found) {
-  auto plan = std::make_shared<config::FoundPlan>();
-  co_await pool.run(
-      [plan, read = target.read_with, addresses = found.addresses] { *plan = read(addresses); });
+Task<config::FoundPlan> plan_with(async::WorkerPool& disk, const Target& target, const Discovered& found) {
+  // The job reads the target's secret files. Discovered targets share a lane, since there may be hundreds.
+  auto lane = fmt::format("secrets of {} {}", target.id.system, target.group.empty() ? target.id.name : "");
+  // A pointer, because FoundPlan's std::any would make the constructors of a Result ambiguous.
+  auto job = [read = target.read_with, addresses = found.addresses] {
+    return std::make_shared<config::FoundPlan>(read(addresses));
+  };
+  auto reading = async::run(&disk, std::move(job), {.lane = std::move(lane)});
+  const auto outcome = co_await std::move(reading);
+  if (!outcome) {
+    config::FoundPlan failed;
+    failed.problems = "cannot read the target's files: the file system does not respond";
+    co_return failed;
+  }
+  const auto& plan = *outcome;
   if (std::ranges::any_of(target.keys, [](const Key& key) { return key.feed != nullptr; }))
     plan->pods = std::make_shared<const std::vector<Pod>>(found.pods);
   co_return std::move(*plan);

@@ -72,8 +72,8 @@ std::vector<Failure> failures_of(const Target& target, const Clock& clock);
 std::size_t count(const config::Found& found);
 std::uint64_t fingerprint(const Discovered& found);
 
-/// The target with these members, read again on a worker.
-Task<config::FoundPlan> plan_with(async::WorkerPool& pool, const Target& target, const Discovered& found);
+/// The target with these members, read again on a worker. A timeout is one of the plan's problems.
+Task<config::FoundPlan> plan_with(async::WorkerPool& disk, const Target& target, const Discovered& found);
 
 /// What `quorumwatch check` says of the files, without a network. `notes`: files that are not there yet.
 struct Checked {

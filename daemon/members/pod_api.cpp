@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "config/files.hpp"
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/masking.hpp"
 #include "daemon/base/random.hpp"
 #include "daemon/base/text.hpp"
@@ -29,7 +30,7 @@ constexpr std::size_t kMaxPages = 2000;
 /// The server ends each watch after this time and up to half as much again. A server that hangs is noticed
 /// because it does not.
 constexpr std::uint64_t kWatchSeconds = 120;
-constexpr Nanoseconds kApiPatience = std::chrono::seconds(10);
+constexpr Nanoseconds kApiTimeout = std::chrono::seconds(10);
 /// Of one watch. The next one resumes where it ended.
 constexpr std::size_t kMaxWatchBytes = 32 << 20;
 constexpr std::size_t kMaxStatusBytes = 64 << 10;
@@ -106,11 +107,11 @@ Result<Secret> read_api_token(std::string_view source, const std::string& file) 
 
 Task<Result<wire::PodEvent>> parse_event(const Tools& tools, std::string line, std::string label) {
   if (line.size() <= kSmallEvent) co_return wire::parse_pod_event(line, label);
-  const auto event = std::make_shared<Result<wire::PodEvent>>();
-  co_await tools.pool.run([event, line = std::move(line), label = std::move(label)] {
-    *event = wire::parse_pod_event(line, label);
-  });
-  co_return std::move(*event);
+  auto parse = [line = std::move(line), label = std::move(label)] {
+    return wire::parse_pod_event(line, label);
+  };
+  auto event = co_await async::run(&tools.pool, std::move(parse));
+  co_return event;
 }
 
 /// Passes the next bytes of the connection to `reply`.
@@ -118,7 +119,7 @@ Task<Result<void>> read_more(net::Stream& stream, net::HttpReplyReader& reply, S
   std::array<char, 16 << 10> buffer{};
   const auto got = co_await stream.read_some(buffer, deadline);
   if (got) co_return reply.put(std::string_view(buffer.data(), *got));
-  if (got.error().message() == net::kClosedByPeer && reply.put_eof()) co_return Result<void>();
+  if (got.error().code() == codes::kEndOfStream && reply.put_eof()) co_return Result<void>();
   co_return std::unexpected(got.error());
 }
 
@@ -189,12 +190,12 @@ Task<ApiResult<PodList>> list_pods(const Tools& tools, const config::PodSource& 
           wire::parse_status_message(std::string_view(reply->body).substr(0, kMaxStatusBytes));
       co_return std::unexpected(from_status(source, login, reply->status, message, reply->kept));
     }
-    const auto parsed = std::make_shared<Result<wire::PodPage>>();
-    co_await tools.pool.run([parsed, body = std::move(reply->body), label = source.group_by] {
-      *parsed = wire::parse_pod_page(body, label);
-    });
-    if (!*parsed) co_return std::unexpected(from_error(source, login, parsed->error()));
-    auto& page = **parsed;
+    auto parse = [body = std::move(reply->body), label = source.group_by] {
+      return wire::parse_pod_page(body, label);
+    };
+    auto parsed = co_await async::run(&tools.pool, std::move(parse));
+    if (!parsed) co_return std::unexpected(from_error(source, login, parsed.error()));
+    auto& page = *parsed;
     std::erase_if(page.pods, [](const wire::KubernetesPod& pod) { return pod.finished; });
     if (list.pods.size() + page.pods.size() > kMaxPods) break;
     std::ranges::move(page.pods, std::back_inserter(list.pods));
@@ -210,9 +211,9 @@ Task<ApiResult<void>> watch_pods(const Tools& tools, const config::PodSource& so
   const auto failed = [&](const Error& error) { return std::unexpected(from_error(source, login, error)); };
   const auto executor = co_await asio::this_coro::executor;
   net::Net net(executor, tools.resolver);
-  // The daemons of all nodes must not reconnect together.
+  // The daemons of all nodes must not reconnect at the same time.
   const auto seconds = kWatchSeconds + random_number() % (kWatchSeconds / 2);
-  auto deadline = tools.clock.steady() + kApiPatience;
+  auto deadline = tools.clock.steady() + kApiTimeout;
   const auto stream = co_await net::Stream::connect(net, login.url.to, login.tls, deadline);
   if (!stream) co_return failed(stream.error());
   const Secret request(watch_request(source, login, resource_version, seconds));

@@ -5,24 +5,22 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "daemon/base/backoff.hpp"
 #include "daemon/base/random.hpp"
 
 namespace qw::members {
 namespace {
 
 constexpr Nanoseconds kListTimeout = std::chrono::seconds(60);
+constexpr Nanoseconds kShortestDiscoveryPause = std::chrono::seconds(1);
+constexpr Nanoseconds kLongestDiscoveryPause = std::chrono::seconds(30);
 
-/// Up to a quarter more, so that the daemons of all nodes do not return to the API server together.
+/// Up to a quarter more, so that the daemons of all nodes do not retry at the same time.
 Nanoseconds with_jitter(Nanoseconds pause) {
   return pause + pause / 1024 * static_cast<std::int64_t>(random_number() % 256);
 }
 
 }  // namespace
-
-Nanoseconds discovery_backoff(unsigned failures) {
-  const Nanoseconds doubled = std::chrono::milliseconds(500) * (1U << std::min(failures, 8U));
-  return std::min<Nanoseconds>(doubled, std::chrono::seconds(30));
-}
 
 std::optional<Failure> PodFeed::failure(SteadyTime now) const {
   return is_working(now) ? std::nullopt : failure_;
@@ -49,7 +47,7 @@ Task<void> PodFeed::run(std::shared_ptr<PodFeed> self, Tools tools, std::functio
     self->watching_since_.reset();
     if (worked) {
       self->failure_.reset();
-      self->failures_ = 0;
+      self->backoff_ = {};
       just_expired = false;
     }
     // Proxies cut idle connections. If the server is gone, the next connection shows it.
@@ -74,13 +72,19 @@ Task<void> PodFeed::run(std::shared_ptr<PodFeed> self, Tools tools, std::functio
 void PodFeed::note_failure(const ApiFailure& failure) {
   failure_ = failure.failure;
   resource_version_.clear();
-  pause_ = with_jitter(std::max(discovery_backoff(++failures_), failure.retry_after));
+  backoff_ = doubled(backoff_, kShortestDiscoveryPause, kLongestDiscoveryPause);
+  pause_ = with_jitter(std::max(backoff_, failure.retry_after));
 }
 
 Task<ApiResult<ApiLogin>> PodFeed::log_in(const Tools& tools) const {
-  const auto login = std::make_shared<ApiResult<ApiLogin>>();
-  co_await tools.pool.run([login, source = source_] { *login = read_api_login(source); });
-  co_return std::move(*login);
+  auto reading = async::run(&tools.disk, [source = source_] { return read_api_login(source); },
+                            {.lane = "Kubernetes credentials " + source_.token_file});
+  auto login = co_await std::move(reading);
+  if (login) co_return std::move(*login);
+  auto text =
+      fmt::format("Pods in namespace {}: cannot read the credentials: the file system does not respond",
+                  source_.namespace_name);
+  co_return std::unexpected(ApiFailure{.failure = {.text = std::move(text), .reason = reason::kConfig}});
 }
 
 Task<ApiResult<void>> PodFeed::list(const Tools& tools, const ApiLogin& login, SteadyTime deadline) {

@@ -44,11 +44,8 @@ class PodFeed {
   std::string resource_version_;  ///< where the next watch resumes; empty: the Pods must be listed first
   std::optional<SteadyTime> watching_since_;
   std::optional<Failure> failure_;
-  unsigned failures_ = 0;  ///< in a row
+  Nanoseconds backoff_{};  ///< without jitter; doubles with each consecutive failure
   Nanoseconds pause_{};    ///< before the next request
 };
-
-/// The pause after this many failures in a row, without jitter.
-Nanoseconds discovery_backoff(unsigned failures);
 
 }  // namespace qw::members

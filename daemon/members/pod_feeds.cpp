@@ -15,6 +15,8 @@ namespace {
 
 /// How long a start or a reload waits for an API server.
 constexpr Nanoseconds kFirstListTimeout = std::chrono::seconds(10);
+/// How long a start or a reload waits for the state file.
+constexpr Nanoseconds kPodStateTimeout = std::chrono::seconds(2);
 
 std::vector<std::shared_ptr<const config::PodSource>> pod_sources_in(const config::Config& config) {
   std::vector<std::shared_ptr<const config::PodSource>> out;
@@ -90,33 +92,49 @@ Task<void> PodFeeds::stop() {
 Task<SavedPods> PodFeeds::load() const {
   if (tools_.storage.empty()) co_return SavedPods();
   const auto path = fmt::format("{}/{}", tools_.storage, kPodStateFile);
-  const auto saved = std::make_shared<Result<SavedPods>>();
-  co_await tools_.pool.run([saved, path] {
-    if (config::stamp_of(path) == config::FileStamp()) return;
+  auto job = [path]() -> Result<SavedPods> {
+    if (config::stamp_of(path) == config::FileStamp()) return SavedPods();
     const auto text = config::read_text_file(path, kMaxPodStateBytes);
-    *saved = text ? parse_pod_state(*text) : std::unexpected(text.error());
-  });
-  if (*saved) co_return std::move(**saved);
-  log::warning("cannot read the saved Pod lists", {{"file", path}, {"reason", saved->error().message()}});
+    if (!text) return std::unexpected(text.error());
+    return parse_pod_state(*text);
+  };
+  auto loading =
+      async::run(&tools_.disk, std::move(job), {.lane = "read " + path, .timeout = kPodStateTimeout});
+  auto saved = co_await std::move(loading);
+  if (saved) co_return std::move(*saved);
+  log::warning("cannot read the saved Pod lists", {{"file", path}, {"reason", saved.error().message()}});
   co_return SavedPods();
 }
 
-Task<void> PodFeeds::save(Feeds feeds) {
-  if (tools_.storage.empty()) co_return;
+void PodFeeds::save(const Feeds& feeds) {
+  if (tools_.storage.empty()) return;
+  const auto path = fmt::format("{}/{}", tools_.storage, kPodStateFile);
+  const auto note_failure = [writer = writer_, path](const std::string& why) {
+    if (!writer->failed.exchange(true))
+      log::warning("cannot save the Pod lists", {{"file", path}, {"reason", why}});
+  };
+  if (writer_->busy) {
+    if (tools_.clock.steady() - write_started_ > tools_.disk.timeout())
+      note_failure("the file system does not respond");
+    return;
+  }
   decltype(saved_) revisions;
   for (const auto& feed : feeds) revisions.emplace(feed, feed->pods().revision());
-  if (revisions == saved_) co_return;
+  if (revisions == saved_ && !writer_->failed) return;
   SavedPods state;
   for (const auto& feed : feeds) state.emplace(query_key(feed->source()), feed->pods());
-  const auto path = fmt::format("{}/{}", tools_.storage, kPodStateFile);
-  const auto written = std::make_shared<Result<void>>();
-  co_await tools_.pool.run([written, path, state = std::move(state)] {
-    *written = storage::replace_file(path, print_pod_state(state));
-  });
-  if (*written) saved_ = std::move(revisions);
-  if (!*written && !save_failed_)
-    log::warning("cannot save the Pod lists", {{"file", path}, {"reason", written->error().message()}});
-  save_failed_ = !*written;
+  saved_ = std::move(revisions);
+  write_started_ = tools_.clock.steady();
+  writer_->busy = true;
+  auto job = [writer = writer_, path, note_failure, state = std::move(state)] {
+    if (const auto written = storage::replace_file(path, print_pod_state(state))) {
+      writer->failed = false;
+    } else {
+      note_failure(written.error().message());
+    }
+    writer->busy = false;
+  };
+  tools_.disk.post(std::move(job), path);
 }
 
 }  // namespace qw::members

@@ -1,4 +1,5 @@
 #pragma once
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -29,18 +30,23 @@ class PodFeeds {
   /// Runs these feeds and no others.
   void run_only(const Feeds& feeds, const asio::any_io_executor& executor,
                 const async::TaskGroup::OnBug& on_bug, const std::function<void()>& changed);
-  /// Writes the state file if any Pod has changed.
-  Task<void> save(Feeds feeds);
+  /// Starts to write the state file if any Pod has changed. Discovery does not wait for the disk.
+  void save(const Feeds& feeds);
   Task<void> stop();
 
  private:
+  /// Shared with the job that writes the state file.
+  struct Writer {
+    std::atomic<bool> busy = false, failed = false;
+  };
   Task<SavedPods> load() const;
 
   Tools tools_;
   std::map<std::shared_ptr<PodFeed>, std::unique_ptr<async::TaskGroup>> running_;
   std::vector<std::unique_ptr<async::TaskGroup>> ending_;
-  std::map<std::shared_ptr<PodFeed>, std::uint64_t> saved_;  ///< the revisions in the state file
-  bool save_failed_ = false;
+  std::map<std::shared_ptr<PodFeed>, std::uint64_t> saved_;  ///< the revisions of the last write
+  std::shared_ptr<Writer> writer_ = std::make_shared<Writer>();
+  SteadyTime write_started_;
   bool stopped_ = false;
 };
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <memory>
 #include <ranges>
 #include <utility>
 
@@ -31,8 +30,8 @@ std::set<std::string> all_groups(const Template& from, const Feeds& feeds, WallT
 }
 
 /// At the limit, the groups that are monitored already come first.
-std::set<std::string> wanted_groups(const Template& from, const Template* before, const Feeds& feeds,
-                                    WallTime now) {
+std::set<std::string> selected_groups(const Template& from, const Template* before, const Feeds& feeds,
+                                      WallTime now) {
   auto all = all_groups(from, feeds, now);
   if (all.size() <= kMaxGroups) return all;
   std::set<std::string> out;
@@ -54,6 +53,10 @@ bool replaces_group(const config::TargetConfig& written, const Template& from) {
          });
 }
 
+async::JobOptions template_lane(const Template& from) {
+  return {.lane = fmt::format("secrets of template {} {}", from.id.system, from.id.name)};
+}
+
 void check_group(config::GroupTarget& group, const config::GroupTarget* before, const CheckTarget& check) {
   const auto* old = before != nullptr && before->target ? &*before->target : nullptr;
   if (group.problem.empty() && check) {
@@ -69,12 +72,20 @@ void check_group(config::GroupTarget& group, const config::GroupTarget* before, 
 
 Task<void> expand(const Tools& tools, Template& from, const Template* before, const Feeds& feeds,
                   const CheckTarget& check, std::vector<config::TargetConfig>& targets) {
-  const auto groups = std::make_shared<decltype(from.groups)>();
-  co_await tools.pool.run(
-      [groups, config = from.config, names = wanted_groups(from, before, feeds, tools.clock.wall())] {
-        for (const auto& name : names) groups->emplace(name, config::read_group(config, name));
-      });
-  from.groups = std::move(*groups);
+  const auto names = selected_groups(from, before, feeds, tools.clock.wall());
+  auto job = [config = from.config, names] {
+    std::map<std::string, config::GroupTarget> read;
+    for (const auto& name : names) read.emplace(name, config::read_group(config, name));
+    return read;
+  };
+  auto groups = co_await async::run(&tools.disk, std::move(job), template_lane(from));
+  from.timed_out = !groups;
+  if (groups) {
+    from.groups = std::move(*groups);
+  } else {
+    for (const auto& name : names)
+      from.groups[name].problem = "cannot read the target's files: the file system does not respond";
+  }
   const auto name_is_taken = [&](config::GroupTarget& group) {
     if (!group.target) return false;
     const auto& common = group.target->common;
@@ -98,20 +109,22 @@ Task<void> expand(const Tools& tools, Template& from, const Template* before, co
 }
 
 Task<bool> is_outdated(const Tools& tools, const Template& from, const Feeds& feeds, bool check_files) {
-  if (!std::ranges::equal(wanted_groups(from, &from, feeds, tools.clock.wall()), from.groups, {}, {},
+  if (!std::ranges::equal(selected_groups(from, &from, feeds, tools.clock.wall()), from.groups, {}, {},
                           [](const auto& group) -> const std::string& { return group.first; }))
     co_return true;
   if (!check_files) co_return false;
+  if (from.timed_out) co_return true;
   std::vector<config::FileRead> files;
   for (const auto& [name, group] : from.groups)
     files.insert(files.end(), group.files.begin(), group.files.end());
   if (files.empty()) co_return false;
-  const auto changed = std::make_shared<bool>(false);
-  co_await tools.pool.run([changed, files = std::move(files)] {
-    *changed = std::ranges::any_of(
+  auto job = [files = std::move(files)] {
+    return std::ranges::any_of(
         files, [](const config::FileRead& file) { return config::stamp_of(file.path) != file.stamp; });
-  });
-  co_return *changed;
+  };
+  const auto changed = co_await async::run(&tools.disk, std::move(job), template_lane(from));
+  // While the file system hangs, the targets keep the secrets that they have.
+  co_return changed.value_or(false);
 }
 
 std::vector<Failure> failures_of(const Template& from, const Feeds& feeds, const Clock& clock) {

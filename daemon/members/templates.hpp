@@ -23,6 +23,7 @@ struct Template {
   /// By label value. `target` is the last usable one, also while there is a problem.
   std::map<std::string, config::GroupTarget> groups = {};
   std::vector<Failure> failures = {};  ///< as last reported
+  bool timed_out = false;              ///< reading the groups must be repeated
 };
 
 /// Whether a probe can be made from the target. One group's invalid CA file must not affect the others.

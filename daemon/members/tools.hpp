@@ -11,7 +11,8 @@ namespace qw::members {
 struct Tools {
   const Clock& clock;
   net::Resolver& resolver;
-  async::WorkerPool& pool;
+  async::WorkerPool& pool;  ///< for parsing
+  async::WorkerPool& disk;
   std::string storage = {};  ///< the storage directory; empty: nothing is kept
 };
 

@@ -107,12 +107,12 @@ Task<std::shared_ptr<Targets>> Watch::prepare(config::Config& config) {
 Task<void> Watch::plan(Target& target, config::TargetConfig& into) {
   target.failures = failures_of(target, tools_.clock);
   auto found = sum_up(target, tools_.clock.wall());
-  auto plan = co_await plan_with(tools_.pool, target, found);
+  auto plan = co_await plan_with(tools_.disk, target, found);
   if (!plan.problems.empty()) {
     target.failures.push_back({.text = plan.problems, .reason = reason::kConfig});
     // What it has now is right for it, where it has something.
     found = target.found.value_or(Discovered());
-    plan = co_await plan_with(tools_.pool, target, found);
+    plan = co_await plan_with(tools_.disk, target, found);
   }
   if (!plan.problems.empty()) {
     if (!target.plan) co_return;
@@ -173,7 +173,7 @@ Task<void> Watch::run(std::function<Task<void>()> update_targets) {
     if (outdated) co_await update_targets();
     if (regular) {
       co_await look_once();
-      co_await feeds_.save(targets_->feeds);
+      feeds_.save(targets_->feeds);
       due = next_tick(tools_.clock.steady(), kLookEvery);
     } else {
       co_await settle_all();
@@ -209,7 +209,7 @@ Task<void> Watch::settle(std::shared_ptr<Targets> targets, Target& target) {
   auto failures = failures_of(target, tools_.clock);
   auto found = sum_up(target, tools_.clock.wall());
   if (target.found != found) {
-    auto plan = co_await plan_with(tools_.pool, target, found);
+    auto plan = co_await plan_with(tools_.disk, target, found);
     if (targets != targets_) co_return;
     const auto changed = plan.problems.empty() ? told_.changed(target.id, plan, fingerprint(found))
                                                : Result<void>(fail(ErrorKind::config, plan.problems));

@@ -33,7 +33,7 @@ using testing::Not;
 
 constexpr std::string_view kToken = "a-token-that-must-stay-secret";
 
-/// The replies in turn, and the requests that got them. Without a reply, the connection stays silent.
+/// The replies in turn, and the requests that got them. Without a reply, the server does not respond.
 struct ApiScript {
   std::deque<std::string> replies;
   Texts requests;
@@ -43,8 +43,8 @@ ApiScript api;
 Task<void> play_api(std::shared_ptr<net::test::Script> /*script*/, net::test::tcp::socket socket) {
   while (true) {
     std::string request;
-    const bool asked = co_await net::test::read_request(socket, request);
-    if (!asked) co_return;
+    const bool received = co_await net::test::read_request(socket, request);
+    if (!received) co_return;
     api.requests.push_back(request);
     if (api.replies.empty()) continue;
     const auto reply = std::move(api.replies.front());
@@ -73,17 +73,18 @@ class PodDiscoveryTest : public net::test::LoopbackTest {
  protected:
   void SetUp() override {
     api = {};
-    folder_.write("token", std::string(kToken));
+    directory_.write("token", std::string(kToken));
     server_ = std::make_unique<net::test::Server>(loop(), play_api);
     resolver_ = std::make_unique<net::Resolver>(loop().executor(), net::Resolver::Options());
     const auto on_bug = [](std::string_view, const std::string& what) { ADD_FAILURE() << what; };
     tasks_ = std::make_unique<async::TaskGroup>(loop().executor(), on_bug);
     watch_ = std::make_unique<Watch>(
-        Tools{.clock = clock_, .resolver = *resolver_, .pool = *pool_},
-        Watch::Told{.changed = [](const TargetId&, const config::FoundPlan&,
-                                  std::uint64_t) { return Result<void>(); },
-                    .news = [this](const News& news) { news_.push_back(news.id.name + ": " + news.text); },
-                    .on_bug = on_bug});
+        Tools{.clock = clock_, .resolver = *resolver_, .pool = *pool_, .disk = *pool_},
+        Watch::Told{
+            .changed = [](const TargetId&, const config::FoundPlan&,
+                          std::uint64_t) { return Result<void>(); },
+            .news = [this](const News& change) { changes_.push_back(change.id.name + ": " + change.text); },
+            .on_bug = on_bug});
   }
   void TearDown() override {
     tasks_->cancel();
@@ -111,7 +112,7 @@ class PodDiscoveryTest : public net::test::LoopbackTest {
   void take(const std::string& entries) {
     static const std::array<config::Kind, 1> kKinds{
         {{.system = "toy", .summary = "", .read = read_toy_with_password}}};
-    auto loaded = config::load_text("targets:\n" + entries, folder_.write("qw.yml", ""), kKinds);
+    auto loaded = config::load_text("targets:\n" + entries, directory_.write("qw.yml", ""), kKinds);
     ASSERT_TRUE(loaded.problems.empty()) << loaded.problems.front().print();
     config_ = std::move(loaded.config);
     discover();
@@ -129,7 +130,7 @@ class PodDiscoveryTest : public net::test::LoopbackTest {
     return out;
   }
 
-  config::ScratchFolder folder_;
+  config::ScratchFolder directory_;
   SystemClock clock_;
   std::unique_ptr<async::WorkerPool> pool_ = std::make_unique<async::WorkerPool>(1);
   std::unique_ptr<net::test::Server> server_;
@@ -137,7 +138,7 @@ class PodDiscoveryTest : public net::test::LoopbackTest {
   std::unique_ptr<async::TaskGroup> tasks_;
   std::unique_ptr<Watch> watch_;
   config::Config config_;
-  Texts news_;
+  Texts changes_;
 };
 
 TEST_F(PodDiscoveryTest, ListsAllPagesAndThenWatchesFromTheirVersion) {
@@ -148,8 +149,8 @@ TEST_F(PodDiscoveryTest, ListsAllPagesAndThenWatchesFromTheirVersion) {
   take(entry("a", "selector: 'app in (a, b)', port: 9"));
   EXPECT_THAT(targets(), ElementsAre("a a-1:9 a-2:9"));
   run();
-  ASSERT_TRUE(loop().until([&] { return !news_.empty(); }));
-  EXPECT_THAT(news_, ElementsAre("a: a-2:9 (a-1:9 is gone, a-2 is now at 10.0.0.9 on node-a)"));
+  ASSERT_TRUE(loop().until([&] { return !changes_.empty(); }));
+  EXPECT_THAT(changes_, ElementsAre("a: a-2:9 (a-1:9 is gone, a-2 is now at 10.0.0.9 on node-a)"));
   EXPECT_THAT(api.requests,
               ElementsAre(AllOf(HasSubstr("/namespaces/shop/pods?labelSelector=app%20in%20%28a%2C%20b%29&"),
                                 HasSubstr(fmt::format("Authorization: Bearer {}\r\n", kToken))),
@@ -163,8 +164,8 @@ TEST_F(PodDiscoveryTest, AnExpiredResourceVersionIsNoFailure) {
                  http_reply(200, page_json(pod_json("a-2", "10.0.0.2")))};
   take(entry("a", "selector: app=a"));
   run();
-  ASSERT_TRUE(loop().until([&] { return !news_.empty(); }));
-  EXPECT_THAT(news_, ElementsAre("a: a-2:7 (a-2:7 is new, a-1:7 is gone)"));
+  ASSERT_TRUE(loop().until([&] { return !changes_.empty(); }));
+  EXPECT_THAT(changes_, ElementsAre("a: a-2:7 (a-2:7 is new, a-1:7 is gone)"));
 }
 
 TEST_F(PodDiscoveryTest, AListThatFailsHalfwayLosesNoMember) {
@@ -172,8 +173,8 @@ TEST_F(PodDiscoveryTest, AListThatFailsHalfwayLosesNoMember) {
                  http_reply(200, page_json(pod_json("a-2", "10.0.0.2"), "x")), http_reply(410, "{}")};
   take(entry("a", "selector: app=a"));
   run();
-  ASSERT_TRUE(loop().until([&] { return !news_.empty(); }));
-  EXPECT_THAT(news_, ElementsAre(HasSubstr("HTTP 410")));
+  ASSERT_TRUE(loop().until([&] { return !changes_.empty(); }));
+  EXPECT_THAT(changes_, ElementsAre(HasSubstr("HTTP 410")));
   discover();
   EXPECT_THAT(targets(), ElementsAre("a a-1:7"));
 }
@@ -183,30 +184,25 @@ TEST_F(PodDiscoveryTest, ARefusedWatchNamesItsCauseWithoutTheToken) {
                  http_reply(403, fmt::format(R"({{"message":"{} cannot watch"}})", kToken))};
   take(entry("a", "selector: app=a"));
   run();
-  ASSERT_TRUE(loop().until([&] { return !news_.empty(); }));
-  EXPECT_THAT(news_.front(), AllOf(HasSubstr("HTTP 403: *** cannot watch; grant"), Not(HasSubstr(kToken))));
+  ASSERT_TRUE(loop().until([&] { return !changes_.empty(); }));
+  EXPECT_THAT(changes_.front(),
+              AllOf(HasSubstr("HTTP 403: *** cannot watch; grant"), Not(HasSubstr(kToken))));
   EXPECT_THAT(watch_->standings().front().reasons, ElementsAre("permission"));
   EXPECT_EQ(watch_->standings().front().found, 1U);
 }
 
-TEST(DiscoveryBackoff, DoublesUpToHalfAMinute) {
-  EXPECT_EQ(discovery_backoff(1), std::chrono::seconds(1));
-  EXPECT_EQ(discovery_backoff(3), std::chrono::seconds(4));
-  EXPECT_EQ(discovery_backoff(1000), std::chrono::seconds(30));
-}
-
 TEST_F(PodDiscoveryTest, OneGroupsMissingPasswordAffectsNoOther) {
   api.replies = {http_reply(200, page_json(pod_json("a-1", "10.0.0.1") + "," + pod_json("b-1", "10.0.0.2")))};
-  const auto password = folder_.write("passwords/a", "x");
+  const auto password = directory_.write("passwords/a", "x");
   take(entry("all", "group_by: cluster", "password_file: passwords/$(group)"));
   EXPECT_THAT(targets(), ElementsAre("a a-1:7"));
-  EXPECT_THAT(news_, ElementsAre(AllOf(HasSubstr("all: cluster=b: "), HasSubstr("passwords/b"))));
+  EXPECT_THAT(changes_, ElementsAre(AllOf(HasSubstr("all: cluster=b: "), HasSubstr("passwords/b"))));
 
-  folder_.write("passwords/b", "x");
+  directory_.write("passwords/b", "x");
   std::filesystem::remove(password);
   discover();
   EXPECT_THAT(targets(), ElementsAre("a a-1:7", "b b-1:7"));
-  EXPECT_THAT(news_.back(), HasSubstr("all: cluster=a: "));
+  EXPECT_THAT(changes_.back(), HasSubstr("all: cluster=a: "));
   EXPECT_EQ(api.requests.size(), 1U);
 }
 
@@ -217,13 +213,13 @@ TEST_F(PodDiscoveryTest, AWrittenTargetReplacesItsGroupButAnUnrelatedOneIsAConfl
   take(entry("all", "group_by: cluster") + entry("a", "selector: app=a, port: 9") +
        "- {system: toy, name: b, members: [elsewhere]}\n");
   EXPECT_THAT(targets(), ElementsAre("a a-1:9 b-1:9", "b elsewhere"));
-  EXPECT_THAT(news_, ElementsAre(HasSubstr("all: cluster=b: another toy target is named b")));
+  EXPECT_THAT(changes_, ElementsAre(HasSubstr("all: cluster=b: another toy target is named b")));
 }
 
 TEST_F(PodDiscoveryTest, ATemplateThatMatchesNothingFails) {
   api.replies = {http_reply(200, page_json(""))};
   take(entry("shop-$(group)", "group_by: cluster"));
-  EXPECT_THAT(news_, ElementsAre("shop-*: no Pod in namespace shop has the label cluster"));
+  EXPECT_THAT(changes_, ElementsAre("shop-*: no Pod in namespace shop has the label cluster"));
   EXPECT_THAT(watch_->standings().front().reasons, ElementsAre("no_pods"));
 }
 

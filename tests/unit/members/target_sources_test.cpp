@@ -37,9 +37,11 @@ const std::array<Kind, 1> kGuarded{{{.system = "toy", .summary = "", .read = rea
 class TargetSources : public testing::Test {
  protected:
   Loaded load(const std::string& text) const {
-    return load_file(folder_.write("a[1]/qw.yml", text), kGuarded);
+    return load_file(directory_.write("a[1]/qw.yml", text), kGuarded);
   }
-  void write(const std::string& name, const std::string& text) const { folder_.write("a[1]/" + name, text); }
+  void write(const std::string& name, const std::string& text) const {
+    directory_.write("a[1]/" + name, text);
+  }
   Texts problems(const std::string& text) const {
     Texts out;
     for (const auto& problem : load(text).problems) out.push_back(problem.print());
@@ -49,7 +51,7 @@ class TargetSources : public testing::Test {
     return problems("targets: [{system: toy, name: t, members: {kubernetes: {" + keys + "}}}]");
   }
 
-  ScratchFolder folder_;
+  ScratchFolder directory_;
 };
 
 constexpr const char* kTemplate = R"(
@@ -92,7 +94,7 @@ TEST_F(TargetSources, AnInvalidLabelValueReadsNoFile) {
   }
 }
 
-TEST_F(TargetSources, MistakesInASourceAreReportedTogether) {
+TEST_F(TargetSources, AllErrorsInASourceAreReported) {
   EXPECT_THAT(
       source_problems("namespace: ../x, selector: 'a=b;c', port: 0, api_server: 'https://me:hunter2@api'"),
       ElementsAre(HasSubstr("kubernetes.namespace: "), HasSubstr("kubernetes.selector: "),

@@ -8,6 +8,7 @@
 
 #include "daemon/base/time.hpp"
 #include "tests/unit/config/scratch_folder.hpp"
+#include "tests/unit/journal/blocked_lane.hpp"
 #include "tests/unit/members/support.hpp"
 #include "tests/unit/net/dns_server.hpp"
 
@@ -53,7 +54,7 @@ class WatchTest : public net::test::LoopbackTest {
         net::Resolver::Options{
             .servers = dns_->address(), .try_timeout = std::chrono::milliseconds(50), .tries = 1});
     watch_ = std::make_unique<Watch>(
-        Tools{.clock = clock_, .resolver = *resolver_, .pool = *pool_},
+        Tools{.clock = clock_, .resolver = *resolver_, .pool = *pool_, .disk = *pool_},
         Watch::Told{
             .changed = [this](const TargetId&, const config::FoundPlan& plan, std::uint64_t) -> Result<void> {
               if (refuse_) return fail(ErrorKind::config, "ca_file: gone");
@@ -144,6 +145,21 @@ TEST_F(WatchTest, NamesAreAskedForAgainWhenTheirTimeHasCome) {
     return now_.size() == 2;
   }));
   EXPECT_THAT(news(), ElementsAre("changed: 10.0.0.1:7, 10.0.0.2:7 (10.0.0.2:7 is new)"));
+}
+
+TEST_F(WatchTest, AFileSystemThatHangsKeepsTheMembersAndIsReported) {
+  watch_.reset();
+  pool_ = std::make_unique<async::WorkerPool>(1, std::chrono::seconds(2));
+  make_resolver();
+  put("m.yml", "- targets: [a, b]\n");
+  take("{files: ['m.yml']}");
+  qw::test::BlockedLane hung(*pool_, "disk");
+  look();
+  EXPECT_EQ(watch_->standings().front().found, 2U);
+  EXPECT_THAT(news(), ElementsAre(HasSubstr("m.yml: the file system does not respond")));
+  hung.release();
+  look();
+  EXPECT_THAT(news(), ElementsAre("found again: "));
 }
 
 TEST_F(WatchTest, WhatDnsSaidLastStays) {
