@@ -5,7 +5,6 @@ namespace qw {
 std::string_view Watchdog::stuck_part(const Progress& progress, SteadyTime now) const {
   if (now - progress.loop > period_ / 2) return "event loop";
   if (progress.rules && now - *progress.rules > period_) return "rules";
-  if (progress.state && now - *progress.state > 2 * period_) return "alert state";
   return "";
 }
 

@@ -6,13 +6,12 @@
 
 namespace qw {
 
-/// How far the parts are that the daemon cannot do without.
+/// How far the parts are that the daemon cannot do without. The disk is not one of them: a daemon must keep
+/// paging while its disk hangs, and a process in uninterruptible sleep cannot be restarted.
 struct Progress {
   SteadyTime loop{};  ///< when the loop last came by
   /// Since when the evaluator of rules is at its present piece of work; nothing: it rests.
   std::optional<SteadyTime> rules;
-  /// Since when the saver of the state of alerts writes; nothing: it rests.
-  std::optional<SteadyTime> state;
 };
 
 /// Decides when the service manager's watchdog is fed: a process that lives and does nothing must not be.
@@ -24,9 +23,9 @@ class Watchdog {
 
   bool watched() const { return period_ > Nanoseconds(0); }
   /// Whether to feed now: half of the period has passed since the last time, and every part gets on. The loop
-  /// may be away for half of the period, one rule may take all of it, and a slow disk twice as long.
+  /// may be away for half of the period, and one rule may take all of it.
   bool feed(const Progress& progress, SteadyTime now);
-  /// Which part kept the last call from feeding: "event loop", "rules" or "state of alerts"; empty: none.
+  /// Which part kept the last call from feeding: "event loop" or "rules"; empty: none.
   std::string_view stuck() const { return stuck_; }
 
  private:

@@ -110,10 +110,10 @@ TEST(ServiceManager, FollowsAReloadAndSaysWhyABadOneWasNotTaken) {
   EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
 }
 
-TEST(ServiceManager, StopsFeedingWhenTheStateCanNotBeWrittenToItsEnd) {
+TEST(ServiceManager, KeepsNotifyingAndStopsCleanlyWhileASaveHangs) {
   test::TempFolder folder;
   Manager manager(folder.write("notify", "") + ".socket");
-  // 800 ms: fed each 400 ms, and the saver may take 1.6 s.
+  // 800 ms: a notification every 400 ms.
   setenv("WATCHDOG_USEC", "800000", 1);
   // A pipe that nobody reads: the save waits in open() for ever, as on a disk that is gone.
   const auto state = folder.write("state", "") + ".d";
@@ -124,14 +124,14 @@ TEST(ServiceManager, StopsFeedingWhenTheStateCanNotBeWrittenToItsEnd) {
   arguments.push_back("--storage.path=" + state);
   mkfifo((state + "/alerts.state.tmp").c_str(), 0600);
   Child daemon(arguments);
-  EXPECT_NE(manager.until("WATCHDOG=1"), "") << daemon.output();
-  EXPECT_NE(manager.until("WATCHDOG=1"), "") << daemon.output();
-  EXPECT_TRUE(daemon.wait_for("a component is stalled")) << daemon.output();
-  EXPECT_THAT(daemon.output(), HasSubstr("alert state"));
-  // What was sent before lies in the socket; after it there is no more food.
-  while (!manager.next(milliseconds(10)).empty()) {
-  }
-  EXPECT_EQ(manager.next(milliseconds(1000)), "");
+  for (int i = 0; i < 8; ++i) ASSERT_NE(manager.until("WATCHDOG=1"), "") << daemon.output();
+  const auto metrics = test::http(daemon.address(), "GET", "/metrics").body;
+  const std::string series = "quorumwatch_worker_oldest_job_seconds{pool=\"disk\"} ";
+  ASSERT_THAT(metrics, HasSubstr(series));
+  EXPECT_GT(std::stod(metrics.substr(metrics.find(series) + series.size())), 1);
+  daemon.signal(SIGTERM);
+  EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
+  EXPECT_THAT(daemon.output(), HasSubstr("disk workers"));
 }
 
 TEST(ServiceManager, ReadsTheEnvironmentAsSystemdWritesIt) {

@@ -33,25 +33,16 @@ TEST(Watchdog, IsFedAtHalfOfThePeriodWhileAllGetOn) {
 
 TEST(Watchdog, IsNotFedByALoopThatStands) {
   Watchdog watchdog(kPeriod);
-  EXPECT_EQ(meals(watchdog, 0, 90, {.loop = kStart, .rules = {}, .state = {}}, true),
-            (std::vector<int>{0, 15}));
+  EXPECT_EQ(meals(watchdog, 0, 90, {.loop = kStart, .rules = {}}, true), (std::vector<int>{0, 15}));
   EXPECT_EQ(watchdog.stuck(), "event loop");
 }
 
 TEST(Watchdog, IsNotFedWhileOneRuleTakesLongerThanThePeriod) {
   Watchdog watchdog(kPeriod);
-  EXPECT_EQ(meals(watchdog, 0, 90, {.loop = {}, .rules = kStart, .state = {}}),
-            (std::vector<int>{0, 15, 30}));
+  EXPECT_EQ(meals(watchdog, 0, 90, {.loop = {}, .rules = kStart}), (std::vector<int>{0, 15, 30}));
   EXPECT_EQ(watchdog.stuck(), "rules");
   EXPECT_EQ(meals(watchdog, 91, 91, {}), std::vector<int>{91}) << "it goes on, and so does the feeding";
   EXPECT_EQ(watchdog.stuck(), "");
-}
-
-TEST(Watchdog, IsNotFedWhileASaveTakesLongerThanTwoPeriods) {
-  Watchdog watchdog(kPeriod);
-  EXPECT_EQ(meals(watchdog, 0, 120, {.loop = {}, .rules = {}, .state = kStart}),
-            (std::vector<int>{0, 15, 30, 45, 60}));
-  EXPECT_EQ(watchdog.stuck(), "alert state");
 }
 
 TEST(Watchdog, IsNotThereWithoutAPeriod) {
