@@ -1,5 +1,7 @@
 #include "daemon/app/app.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -19,6 +21,7 @@
 #include "daemon/app/rule_files.hpp"
 #include "daemon/app/spare_memory.hpp"
 #include "daemon/app/watched_targets.hpp"
+#include "daemon/app/workers.hpp"
 #include "daemon/base/log.hpp"
 #include "daemon/base/version.hpp"
 #include "daemon/evaluation/rule_service.hpp"
@@ -37,7 +40,11 @@ namespace {
 constexpr Nanoseconds kStopWithin = std::chrono::milliseconds(4500);
 /// Scrapes under way may end within this time.
 constexpr Nanoseconds kDrainWithin = std::chrono::seconds(1);
-constexpr unsigned kWorkers = 2;
+/// The stop waits for probe rounds, and then for the final writes, until this long after it began.
+constexpr Nanoseconds kRoundsEndWithin = std::chrono::milliseconds(1500);
+constexpr Nanoseconds kWritesEndWithin = std::chrono::milliseconds(2500);
+/// For jobs that no task waits for, such as writing bookmarks.
+constexpr Nanoseconds kWorkersEndWithin = std::chrono::milliseconds(500);
 /// Exceptions out of plain handlers are bugs; a stream of them must not keep the stopping process alive.
 constexpr int kMaxStrayExceptions = 5;
 
@@ -47,6 +54,16 @@ void raise_descriptor_limit() {
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == limit.rlim_max) return;
   limit.rlim_cur = limit.rlim_max;
   setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+Task<Result<void>> join_group(async::TaskGroup& group) {
+  co_await group.join();
+  co_return Result<void>();
+}
+
+/// Tasks that have not ended by `deadline` keep running.
+Task<void> wait_for_group(async::TaskGroup& group, SteadyTime deadline) {
+  [[maybe_unused]] const auto in_time = co_await async::with_deadline(join_group(group), deadline);
 }
 
 }  // namespace
@@ -63,6 +80,7 @@ struct App::Impl {
   void begin_stop(int code);
   Task<void> stop_all();
   void overdue();
+  void exit_if_busy();
   void bug(std::string_view task, const std::string& what);
   bool ready();
   void refresh();
@@ -91,8 +109,7 @@ struct App::Impl {
   exporting::SelfMetrics self{clock};
   exporting::NotificationMetrics notified{self.registry()};
   exporting::ReflectorMetrics reflections{self.registry()};
-  async::WorkerPool pool{kWorkers};        ///< its jobs read the store's snapshots and `self`
-  async::WorkerPool probe_pool{kWorkers};  ///< apart, so that no page or query can delay a probe round
+  Workers workers;  ///< their jobs read the store's snapshots and `self`
   ServiceManager manager{
       clock,
       ServiceManager::from_environment(),
@@ -111,13 +128,17 @@ struct App::Impl {
   asio::steady_timer stop_limit{io};
   async::TaskGroup tasks;     ///< run until the stop
   async::TaskGroup stopping;  ///< the stop itself
+  async::TaskGroup ending_rounds;
+  async::TaskGroup final_writes;
   int exit_code = 0;
   bool stop_begun = false;
 };
 
 App::App(const AppOptions& options, Inputs inputs)
     : impl_(std::make_unique<Impl>(options, std::move(inputs))) {}
-App::~App() = default;
+App::~App() {
+  impl_->exit_if_busy();
+}
 int App::run() {
   return impl_->run();
 }
@@ -126,7 +147,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
     : inputs(std::move(inputs_)),
       chronicle({.executor = io.get_executor(),
                  .clock = clock,
-                 .pool = pool,
+                 .disk = workers.disk,
                  .registry = self.registry(),
                  .on_bug = bug_sink(),
                  .deliveries = [this] { return notifier.stats(); },
@@ -135,7 +156,9 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
       rules({.executor = io.get_executor(),
              .clock = clock,
              .store = store,
-             .pool = pool,
+             .pool = workers.rules,
+             .disk = workers.disk,
+             .http = workers.http,
              .registry = self.registry(),
              .on_bug = bug_sink(),
              .publish = [this](AlertsPtr alerts) { notifier.publish(std::move(alerts)); },
@@ -154,15 +177,19 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                  },
              .folder = state_folder(options.storage_path)}),
       recorder({.clock = clock,
-                .pool = pool,
-                .folder = recording::recording_folder(state_folder(options.storage_path)),
+                .disk = workers.disk,
+                .directory = recording::recording_directory(state_folder(options.storage_path)),
                 .version = std::string(version())}),
-      replays({.clock = clock, .recorder = recorder, .folder = state_folder(options.storage_path)}),
+      replays({.clock = clock,
+               .disk = workers.disk,
+               .recorder = recorder,
+               .directory = state_folder(options.storage_path)}),
       targets({.executor = io.get_executor(),
                .clock = clock,
                .net = net,
                .resolver = resolver,
-               .pool = probe_pool,
+               .pool = workers.probes,
+               .disk = workers.disk,
                .store = store,
                .self = self,
                .chronicle = chronicle,
@@ -171,7 +198,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                .last_heard = last_heard(),
                .on_bug = bug_sink(),
                .storage = state_folder(options.storage_path)}),
-      site(store, rules.index(), self, pool,
+      site(store, rules.index(), self, workers.http,
            {.refresh = [this] { refresh(); }, .view = [this] { return view(); }}),
       http(
           io.get_executor(), [this](net::ServerRequest request) { return answer(std::move(request)); },
@@ -180,7 +207,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
       configuration(
           {.executor = io.get_executor(),
            .clock = clock,
-           .pool = pool,
+           .disk = workers.disk,
            .tasks = tasks,
            .http = http,
            .site = site,
@@ -192,7 +219,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
           {.config = options.config_file, .web = options.web_config_file, .listen = options.listen}),
       reloads([this] { return reload(); }),
       responders{.clock = clock,
-                 .pool = pool,
+                 .pool = workers.http,
                  .configuration = configuration,
                  .site = site,
                  .rules = rules,
@@ -202,14 +229,16 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                  .reloads = reloads,
                  .ready = [this] { return ready(); }},
       tasks(io.get_executor(), bug_sink()),
-      stopping(io.get_executor(), bug_sink()) {
+      stopping(io.get_executor(), bug_sink()),
+      ending_rounds(io.get_executor(), bug_sink()),
+      final_writes(io.get_executor(), bug_sink()) {
   exporting::add_start_metrics(self.registry(), options.after_failure);
 }
 
 int App::Impl::run() {
   std::signal(SIGPIPE, SIG_IGN);
   raise_descriptor_limit();
-  if (!start()) return 1;
+  if (!start()) return exit_code = 1;
   for (int stray = 0;;) {
     try {
       io.run();
@@ -244,7 +273,7 @@ bool App::Impl::start() {
   self.config_reloaded(true, clock.wall());
   tasks.spawn("signals", watch_signals());
   tasks.spawn("heartbeat", heartbeat(clock, self));
-  tasks.spawn("spare memory", give_back_memory(clock, pool));
+  tasks.spawn("spare memory", give_back_memory(clock, workers.http));
   tasks.spawn("reloads", reloads.run());
   tasks.spawn("secrets", configuration.renew_secrets());
   tasks.spawn("placement", targets.run_placement());
@@ -316,17 +345,41 @@ void App::Impl::begin_stop(int code) {
 }
 
 Task<void> App::Impl::stop_all() {
+  const auto began = clock.steady();
   tasks.cancel();
-  co_await targets.stop();
-  co_await recorder.flush();
-  co_await rules.stop();
+  replays.stop();
+  ending_rounds.spawn("stop rounds", targets.stop());
+  co_await wait_for_group(ending_rounds, began + kRoundsEndWithin);
+  final_writes.spawn("final recording", recorder.flush());
+  final_writes.spawn("final alert state", rules.stop());
   // While the notifier can still say what was delivered.
-  co_await chronicle.stop(exit_code == 0 ? "shutdown requested" : "an internal task failed (this is a bug)");
+  final_writes.spawn(
+      "final journal",
+      chronicle.stop(exit_code == 0 ? "shutdown requested" : "an internal task failed (this is a bug)"));
+  co_await wait_for_group(final_writes, began + kWritesEndWithin);
   co_await notifier.stop();
   co_await http.stop(clock.steady() + kDrainWithin);
   co_await tasks.join();
   signals.cancel();
   stop_limit.cancel();
+  if (ending_rounds.size() + final_writes.size() > 0) io.stop();
+}
+
+/// Destructors would wait for a job that hangs, or free the data of a task that has not ended.
+void App::Impl::exit_if_busy() {
+  std::vector<std::string> busy;
+  if (ending_rounds.size() > 0) busy.emplace_back("probe rounds");
+  if (final_writes.size() > 0) busy.emplace_back("final writes");
+  const auto deadline = clock.steady() + kWorkersEndWithin;
+  for (const auto& [pool_name, pool] : workers.by_name()) {
+    if (!pool->wait_until_idle(deadline - clock.steady()))
+      busy.push_back(fmt::format("{} workers", pool_name));
+  }
+  if (busy.empty()) return;
+  log::warning("exiting although work has not finished",
+               {{"busy", fmt::format("{}", fmt::join(busy, ", "))}});
+  log::stop();
+  std::_Exit(exit_code);
 }
 
 /// Something ignored its cancellation. The kernel cleans up faster than we can.
@@ -356,6 +409,8 @@ void App::Impl::refresh() {
   self.set_dns(resolver.lookups_in_flight(), resolver.cache_age(clock.steady()));
   self.set_live_coroutines(async::live_tasks());
   self.set_log_dropped(log::dropped());
+  self.set_recording_dropped(recorder.dropped());
+  for (const auto& [pool_name, pool] : workers.by_name()) self.set_oldest_job(pool_name, pool->oldest_wait());
   notified.set(notifier.stats(), notifier.silent());
   chronicle.refresh();
   if (const auto* const reflector = configuration.reflector())
@@ -372,7 +427,7 @@ ServiceFigures App::Impl::figures() const {
 }
 
 Progress App::Impl::progress() const {
-  return {.rules = rules.runner().working_since(), .state = rules.runner().state().saving_since()};
+  return {.rules = rules.runner().working_since()};
 }
 
 /// What the status page shows besides the store.

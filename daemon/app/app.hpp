@@ -9,25 +9,26 @@
 
 namespace qw {
 
-/// What the command line says of the daemon.
+/// The daemon's command-line options.
 struct AppOptions {
-  std::string config_file;                 ///< empty: this host is watched
+  std::string config_file;                 ///< empty: monitor only this host
   std::string web_config_file;             ///< empty: none
   std::vector<net::HostPort> listen;       ///< never empty
   std::string storage_path;                ///< empty: $STATE_DIRECTORY, or nowhere
-  std::optional<bool> after_failure = {};  ///< whether the daemon before this one failed; nothing: not known
+  std::optional<bool> after_failure = {};  ///< whether the previous process failed; empty: unknown
 };
 
-/// The daemon: the composition root. It owns everything, in the order of construction, and ends in order.
+/// The daemon: the composition root. It owns all components and stops them in order.
 class App {
  public:
-  /// `inputs`: what the files of `options` say, without a problem.
+  /// `inputs`: the validated contents of the files in `options`.
   App(const AppOptions& options, Inputs inputs);
+  /// If a worker or a probe round is still busy, exits the process with the code that run() returned.
   ~App();
   App(const App&) = delete;
   App& operator=(const App&) = delete;
 
-  /// Serves until a signal or a bug ends it; the process' exit code.
+  /// Runs until a signal or a bug stops the daemon. Returns the exit code.
   int run();
 
  private:

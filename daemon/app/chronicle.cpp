@@ -58,7 +58,7 @@ Chronicle::Chronicle(const Parts& parts)
       deliveries_(parts.deliveries),
       silent_(parts.silent),
       metrics_(parts.registry),
-      journal_(parts.pool, options_of(parts.folder)),
+      journal_(parts.disk, options_of(parts.folder)),
       tasks_(parts.executor, parts.on_bug) {
   journal_.on_loaded([this](const journal::Journal::Past& past) { on_past(past); });
 }

@@ -28,7 +28,7 @@ class Chronicle {
   struct Parts {
     asio::any_io_executor executor;
     const Clock& clock;
-    async::WorkerPool& pool;
+    async::WorkerPool& disk;
     prometheus::Registry& registry;
     async::TaskGroup::OnBug on_bug;
     /// Of the notifier: the totals of each Alertmanager, and whether a Prometheus speaks for us.

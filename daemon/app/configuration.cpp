@@ -18,10 +18,19 @@
 namespace qw {
 namespace {
 
-/// A renewed secret is in use after two looks.
-constexpr Nanoseconds kLookAtSecrets = std::chrono::seconds(2);
+/// A renewed secret is in use after two polls.
+constexpr Nanoseconds kSecretPollInterval = std::chrono::seconds(2);
+/// A configuration may have thousands of targets and files.
+constexpr Nanoseconds kConfigurationTimeout = std::chrono::minutes(1);
 
-/// What was changed, and is changed back when a later step fails.
+/// One poll of the secret files. The worker gets a copy, so a poll that times out loses no renewal.
+struct SecretPoll {
+  SecretFiles files, web_files;
+  std::optional<config::Loaded> loaded = std::nullopt;  ///< with the renewed secrets
+  std::vector<config::FileRead> web = {};               ///< empty: none is renewed
+};
+
+/// Reverts earlier steps if a later one fails.
 class Undo {
  public:
   Undo() = default;
@@ -44,7 +53,7 @@ std::string join(const std::vector<Line>& lines, Print print) {
   return out;
 }
 
-/// Under which address people reach the pages, without a slash at its end. `own`: unless the file says so.
+/// The external URL of the pages, without a trailing slash. `own` is the default.
 std::string page_url(const config::Config& config, std::string own) {
   auto url = config.rules.external_url.empty() ? std::move(own) : config.rules.external_url;
   while (url.ends_with('/')) url.pop_back();
@@ -82,9 +91,10 @@ void keep_unreadable(config::Loaded& next, const config::Config& before) {
 Configuration::Configuration(Parts parts, Files files) : parts_(parts), files_(std::move(files)) {}
 
 Task<Result<void>> Configuration::reload() {
-  const auto inputs = std::make_shared<Inputs>();
-  // The files may lie on a slow disk, and a large one takes a while to read: not on the loop.
-  co_await parts_.pool.run([inputs, files = files_] { *inputs = read_inputs(files.config, files.web); });
+  auto read = async::run(&parts_.disk, [files = files_] { return read_inputs(files.config, files.web); },
+                         {.lane = "configuration", .timeout = kConfigurationTimeout});
+  auto inputs = co_await std::move(read);
+  if (!inputs) co_return std::unexpected(inputs.error().within("cannot read the configuration"));
   co_return co_await take(std::move(*inputs));
 }
 
@@ -95,7 +105,7 @@ Task<Result<void>> Configuration::take(Inputs inputs) {
   co_return put_in_place(std::move(inputs), std::move(found));
 }
 
-/// What can fail comes first.
+/// The steps that can fail come first.
 Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::Targets> found) {
   const bool first = listening_.empty();
   if (!first && next.web.tls != web_.tls)
@@ -106,8 +116,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   if (next.web.tls && (first || next.web.fingerprint != web_.fingerprint)) {
     const auto set = parts_.http.set_tls(server_tls(next.web));
     if (!set) return fail(ErrorKind::config, set.error().message());
-    // Should the old certificate be gone by now, the new one is as good: the file that names it was found to
-    // be right.
+    // If the old certificate no longer exists, the new one stays. It has been validated.
     if (!first) undo.by([this] { static_cast<void>(parts_.http.set_tls(server_tls(web_))); });
   }
   if (first) {
@@ -116,7 +125,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   if (first || next.config.reflector != config_.reflector) {
     if (!first) undo.by([this] { static_cast<void>(reflect(config_.reflector)); });
     const auto reflecting = reflect(next.config.reflector);
-    // Nobody asked for it where there is no file: another daemon on this host has the port.
+    // Without a configuration file the reflector is only a default, and another daemon may have its port.
     if (!reflecting && !next.config.file.empty()) return reflecting;
     if (!reflecting) log::error("cannot start the reflector", {{"reason", reflecting.error().message()}});
   }
@@ -152,48 +161,51 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   return {};
 }
 
-/// Takes up passwords, tokens, certificates and keys that were renewed. The configuration stays what it was
-/// when it was loaded: its file may be half edited by now.
+/// Uses the text that was loaded, because the configuration file may be partly edited by now.
 Task<void> Configuration::renew_secrets() {
-  struct Look {
-    SecretFiles files, web_files;
-    std::optional<config::Loaded> loaded;
-    std::vector<config::FileRead> web;  ///< empty: none is renewed
-  };
-  const auto look = std::make_shared<Look>();
+  SecretFiles files, web_files;
+  bool timed_out = false;
   while (true) {
-    const bool slept = co_await async::sleep_until(next_tick(parts_.clock.steady(), kLookAtSecrets));
+    const bool slept = co_await async::sleep_until(next_tick(parts_.clock.steady(), kSecretPollInterval));
     if (!slept) co_return;
     if (config_.secrets.empty() && web_.secrets.empty()) continue;
     const auto before = taken_;
-    co_await parts_.pool.run([look, text = config_.text, file = config_.file,
-                              target_files = config_.target_files, files = config_.secrets,
-                              web_files = web_.secrets] {
-      look->loaded.reset();
-      look->web.clear();
-      if (text && look->files.are_renewed(files))
-        look->loaded = config::load_again(*text, file, target_files, config_kinds());
-      if (!look->web_files.are_renewed(web_files)) return;
-      for (const auto& one : web_files)
-        look->web.push_back({.path = one.path, .stamp = config::stamp_of(one.path)});
-    });
+    auto job = [files, web_files, text = config_.text, file = config_.file,
+                target_files = config_.target_files, secrets = config_.secrets, web_secrets = web_.secrets] {
+      SecretPoll out{.files = files, .web_files = web_files};
+      if (text && out.files.are_renewed(secrets))
+        out.loaded = config::load_again(*text, file, target_files, config_kinds());
+      if (!out.web_files.are_renewed(web_secrets)) return out;
+      for (const auto& one : web_secrets)
+        out.web.push_back({.path = one.path, .stamp = config::stamp_of(one.path)});
+      return out;
+    };
+    auto polling =
+        async::run(&parts_.disk, std::move(job), {.lane = "secrets", .timeout = kConfigurationTimeout});
+    auto polled = co_await std::move(polling);
+    if (!polled && !timed_out)
+      log::warning("cannot check for renewed secrets", {{"reason", polled.error().message()}});
+    timed_out = !polled;
+    if (timed_out) continue;
+    files = std::move(polled->files);
+    web_files = std::move(polled->web_files);
     Result<void> taken;
-    if (look->loaded) {
+    if (polled->loaded) {
       if (before != taken_) continue;
-      keep_unreadable(*look->loaded, config_);
-      auto found = co_await parts_.targets.find_members(look->loaded->config);
-      if (before != taken_) continue;  // which has read them too
-      taken = take_secrets(std::move(*look->loaded), std::move(found));
+      keep_unreadable(*polled->loaded, config_);
+      auto found = co_await parts_.targets.find_members(polled->loaded->config);
+      if (before != taken_) continue;  // that reload has read the secrets too
+      taken = take_secrets(std::move(*polled->loaded), std::move(found));
     }
-    const bool for_page = !look->web.empty() && before == taken_;
+    const bool for_page = !polled->web.empty() && before == taken_;
     if (for_page) {
       if (const auto set = parts_.http.set_tls(server_tls(web_)); set) {
-        web_.secrets = look->web;
+        web_.secrets = polled->web;
       } else {
         taken = set;
       }
     }
-    if (!look->loaded && !for_page) continue;
+    if (!polled->loaded && !for_page) continue;
     if (taken) {
       log::info("renewed secrets are in use");
     } else {
@@ -247,7 +259,7 @@ std::string Configuration::url() const {
   return page_url(config_, own_url(listening_, web_.tls));
 }
 
-/// Nobody is served before this has returned to the loop, and by then the users are known.
+/// No request is served before control returns to the event loop, and by then the users are set.
 Result<void> Configuration::listen(bool tls) {
   for (const auto& address : files_.listen) {
     const auto bound = parts_.http.listen(address);
@@ -262,10 +274,10 @@ Result<void> Configuration::listen(bool tls) {
   return {};
 }
 
-/// Takes the place of the reflector before, which must go first: it may have the same address.
-Result<void> Configuration::reflect(const config::ReflectorOptions& wanted) {
+/// The previous reflector is closed first, because it may have the same address.
+Result<void> Configuration::reflect(const config::ReflectorOptions& options) {
   reflector_.reset();
-  auto opened = open_reflector(parts_.executor, wanted);
+  auto opened = open_reflector(parts_.executor, options);
   if (!opened) return std::unexpected(opened.error().within("reflector"));
   reflector_ = std::move(*opened);
   if (!reflector_) return {};

@@ -16,14 +16,13 @@
 
 namespace qw {
 
-/// The configuration in effect. There is one way to put one in place, all or nothing: the start is the first
-/// reload.
+/// The configuration in effect. A new one is applied completely or not at all, at the start as at a reload.
 class Configuration {
  public:
   struct Parts {
     asio::any_io_executor executor;
     const Clock& clock;
-    async::WorkerPool& pool;
+    async::WorkerPool& disk;
     async::TaskGroup& tasks;  ///< of the reflector
     net::HttpServer& http;
     exporting::Site& site;
@@ -39,21 +38,21 @@ class Configuration {
   };
   Configuration(Parts parts, Files files);
 
-  /// Reads the files again and puts in place what they say.
+  /// Reads the files again and applies them.
   Task<Result<void>> reload();
-  /// Puts in place what was read. Errors: then everything is as before.
+  /// Applies `inputs`. After an error, nothing has changed.
   Task<Result<void>> take(Inputs inputs);
 
-  /// Takes up passwords, tokens, certificates and keys that were renewed, until it is cancelled.
+  /// Applies renewed passwords, tokens, certificates and keys, until it is cancelled.
   Task<void> renew_secrets();
   /// Adds and removes the targets that `group_by` discovers.
   Task<void> update_targets();
 
   const config::Config& config() const { return config_; }
   const config::WebConfig& web() const { return web_; }
-  /// Under which address people reach the pages, without a slash at its end.
+  /// The external URL of the pages, without a trailing slash.
   std::string url() const;
-  /// Patterns of rule files that match none.
+  /// Rule file patterns that match no file.
   const std::vector<std::string>& idle_rules() const { return idle_rules_; }
   /// Null: none is configured.
   const probes::Reflector* reflector() const { return reflector_.get(); }
@@ -63,16 +62,16 @@ class Configuration {
   Result<void> take_secrets(config::Loaded next, std::shared_ptr<members::Targets> found);
   Result<void> take_targets(config::Config next, std::shared_ptr<members::Targets> found);
   Result<void> listen(bool tls);
-  Result<void> reflect(const config::ReflectorOptions& wanted);
+  Result<void> reflect(const config::ReflectorOptions& options);
 
   Parts parts_;
   Files files_;
   config::Config config_;
   config::WebConfig web_;
   std::vector<std::string> idle_rules_;
-  unsigned taken_ = 0;                    ///< configurations
+  unsigned taken_ = 0;                    ///< number of configurations applied
   unsigned changes_ = 0;                  ///< of config_, for any reason
-  std::vector<net::HostPort> listening_;  ///< empty: nothing is in place yet
+  std::vector<net::HostPort> listening_;  ///< empty before the first configuration
   std::unique_ptr<probes::Reflector> reflector_;
 };
 

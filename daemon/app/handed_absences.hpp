@@ -4,8 +4,8 @@
 
 namespace qw {
 
-/// Since when nobody leads goes to the daemon that takes a target over among its alerts, as those of a rule
-/// without a name, which a daemon that knows nothing of it passes over.
+/// At a handover, the times since which scopes have had no leader are sent with the alerts, as a rule without
+/// a name. Older daemons ignore that rule.
 rules::SavedRule pack_absences(const probes::Absences& absences, SteadyTime now);
 /// Takes them out of `state`, which was packed at `packed`.
 probes::Absences unpack_absences(rules::SavedState& state, SteadyTime packed);

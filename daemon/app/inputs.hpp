@@ -8,7 +8,7 @@
 
 namespace qw {
 
-/// What the files say that a command line names.
+/// The contents of the files that the command line names.
 struct Inputs {
   config::Config config;
   std::vector<rules::RuleGroup> rules;
@@ -17,8 +17,8 @@ struct Inputs {
   std::vector<config::Problem> problems;  ///< of all files; the rest is usable only when this is empty
 };
 
-/// Blocks. Without a configuration file this host is watched; without a web configuration there are no users
-/// and no TLS.
+/// Blocks. Without a configuration file this host is monitored; without a web configuration there are no
+/// users and no TLS.
 Inputs read_inputs(const std::string& config_file, const std::string& web_config_file);
 
 }  // namespace qw

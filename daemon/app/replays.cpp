@@ -6,6 +6,7 @@
 
 #include "daemon/app/chronicle.hpp"
 #include "daemon/app/spare_memory.hpp"
+#include "daemon/export/site.hpp"
 #include "daemon/recording/files.hpp"
 #include "daemon/rules/links.hpp"
 #include "daemon/status/page.hpp"
@@ -14,8 +15,9 @@ namespace qw {
 namespace {
 
 constexpr Nanoseconds kWeek = std::chrono::days(7);
-/// A page that stays open asks again and again: of all time, at most so much goes into its answers.
-constexpr int kOneIn = 100;
+constexpr Nanoseconds kReplayTimeout = std::chrono::minutes(5);
+/// A page is cached for this multiple of the time that its replay took, which limits the CPU use to 1%.
+constexpr int kCacheFactor = 100;
 
 std::vector<std::uint64_t> fingerprints_of(const std::vector<rules::RuleGroup>& groups) {
   std::vector<std::uint64_t> out;
@@ -24,15 +26,14 @@ std::vector<std::uint64_t> fingerprints_of(const std::vector<rules::RuleGroup>& 
   return out;
 }
 
-/// The job may go on after the request has been cancelled, and owns all that it touches.
+/// The job may continue after the request has been cancelled, and owns all that it touches.
 struct WeekReplay {
-  std::string folder, alert;
+  std::string directory, alert;
   WallTime now;
   std::vector<rules::RuleGroup> groups;
   rules::GroupSettings settings;
   replay::Tunings tunings;
   std::stop_token stop;
-  Result<std::string> html;
 };
 
 Result<ReplayedWeek> play_week(const WeekReplay& job) {
@@ -40,7 +41,7 @@ Result<ReplayedWeek> play_week(const WeekReplay& job) {
   constexpr std::size_t kEstimatedBytes = (kReplayMebibytes - 8) << 20U;
   const auto since = job.now - kWeek;
   const auto read = [&](recording::Reader& into) {
-    return recording::read_folder(recording::recording_folder(job.folder), since, into);
+    return recording::read_directory(recording::recording_directory(job.directory), since, into);
   };
   auto played = replay::play_alert(read, since, job.alert, job.groups, job.settings, job.tunings,
                                    kEstimatedBytes, job.stop);
@@ -49,10 +50,16 @@ Result<ReplayedWeek> play_week(const WeekReplay& job) {
   if (!played) return std::unexpected(played.error());
   ReplayedWeek week{.made = job.now, .outcome = std::move(*played), .then = {}};
   if (!week.outcome.span.from) return week;
-  auto then = replay::raised_then(journal_folder(job.folder), week.outcome.span, job.alert);
+  auto then = replay::raised_then(journal_folder(job.directory), week.outcome.span, job.alert);
   if (!then) return std::unexpected(then.error());
   week.then = std::move(*then);
   return week;
+}
+
+Result<std::string> week_page(const WeekReplay& job) {
+  const auto week = play_week(job);
+  if (!week) return std::unexpected(week.error());
+  return replay_page(job.alert, rules::replay_path(job.alert), *week);
 }
 
 }  // namespace
@@ -68,7 +75,7 @@ void Replays::forget_stale(const std::vector<rules::RuleGroup>& groups, const re
 
 Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleGroup> groups,
                                      rules::GroupSettings settings, replay::Tunings tunings) {
-  if (parts_.folder.empty())
+  if (parts_.directory.empty())
     co_return net::text_reply(404, "recording is disabled because --storage.path is not set\n");
   const auto known = std::ranges::any_of(groups, [&](const rules::RuleGroup& group) {
     return std::ranges::any_of(
@@ -79,23 +86,28 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
   if (!held) co_return net::text_reply(503, "the daemon is shutting down\n");
   forget_stale(groups, tunings);
   if (!pages_.contains(alert)) {
-    if (!worker_) worker_.emplace(1);
     co_await parts_.recorder.flush();
     const auto began = parts_.clock.steady();
-    auto job = std::make_shared<WeekReplay>(parts_.folder, alert, parts_.clock.wall(), std::move(groups),
-                                            std::move(settings), std::move(tunings), stop_.get_token(),
-                                            std::string());
-    co_await worker_->run([job] {
-      if (const auto week = play_week(*job)) {
-        job->html = replay_page(job->alert, rules::replay_path(job->alert), *week);
-      } else {
-        job->html = std::unexpected(week.error());
-      }
-      trim_heap();
-    });
-    if (!job->html) co_return net::text_reply(500, job->html.error().message() + "\n");
+    WeekReplay job{.directory = parts_.directory,
+                   .alert = alert,
+                   .now = parts_.clock.wall(),
+                   .groups = std::move(groups),
+                   .settings = std::move(settings),
+                   .tunings = std::move(tunings),
+                   .stop = stop_.get_token()};
+    auto replaying = async::run(&parts_.disk,
+                                [job = std::move(job)] {
+                                  auto html = week_page(job);
+                                  trim_heap();
+                                  return html;
+                                },
+                                {.lane = "replay", .timeout = kReplayTimeout});
+    auto page_html = co_await std::move(replaying);
+    if (!page_html && page_html.error().kind() == ErrorKind::timeout)
+      co_return exporting::timeout_reply(page_html.error());
+    if (!page_html) co_return net::text_reply(500, page_html.error().message() + "\n");
     const auto now = parts_.clock.steady();
-    pages_[alert] = {.html = std::move(*job->html), .fresh_until = now + (now - began) * kOneIn};
+    pages_[alert] = {.html = std::move(*page_html), .fresh_until = now + (now - began) * kCacheFactor};
   }
   auto reply = net::reply(200, "text/html; charset=utf-8", pages_.at(alert).html);
   reply.headers.emplace_back("Cache-Control", "no-store");

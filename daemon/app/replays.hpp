@@ -1,7 +1,6 @@
 #pragma once
 #include <map>
 #include <memory>
-#include <optional>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -14,20 +13,20 @@
 
 namespace qw {
 
-/// Plays the daemon's own recording when somebody asks, on threads of its own.
+/// Replays the daemon's own recording on request.
 class Replays {
  public:
   struct Parts {
     const Clock& clock;
+    async::WorkerPool& disk;
     recording::Recorder& recorder;
-    std::string folder;  ///< of all state; empty: nothing is recorded
+    std::string directory;  ///< the storage directory; empty: nothing is recorded
   };
   explicit Replays(Parts parts) : parts_(std::move(parts)) {}
-  ~Replays() { stop_.request_stop(); }
-  Replays(const Replays&) = delete;
-  Replays& operator=(const Replays&) = delete;
 
-  /// /replay/NAME. Takes seconds the first time; then the answer is kept for a while.
+  /// Aborts a running replay.
+  void stop() { stop_.request_stop(); }
+  /// /replay/NAME. A replay takes seconds, so the page is cached.
   Task<net::ServerReply> page(std::string alert, std::vector<rules::RuleGroup> groups,
                               rules::GroupSettings settings, replay::Tunings tunings);
 
@@ -40,11 +39,10 @@ class Replays {
 
   Parts parts_;
   std::stop_source stop_;
-  std::shared_ptr<async::Slots> one_ = std::make_shared<async::Slots>(1);  ///< plays at a time
+  std::shared_ptr<async::Slots> one_ = std::make_shared<async::Slots>(1);  ///< one replay at a time
   std::map<std::string, Page> pages_;                                      ///< by alert
-  std::vector<std::uint64_t> fingerprints_;                                ///< of the rules that they played
-  replay::Tunings tunings_;                                                ///< with which they played
-  std::optional<async::WorkerPool> worker_;  ///< once somebody asks; goes first, and waits for what it does
+  std::vector<std::uint64_t> fingerprints_;  ///< of the rules that the cached pages used
+  replay::Tunings tunings_;                  ///< that the cached pages used
 };
 
 }  // namespace qw

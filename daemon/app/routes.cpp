@@ -40,7 +40,6 @@ Reply runbook(Responders& by, ServerRequest request) {
     std::vector<std::shared_ptr<const config::TargetDefinition>> discovered;
     status::AlertViews alerts;
     WallTime wall;
-    ServerReply reply;
   };
   auto page = std::make_shared<Page>();
   page->path = std::move(request.path);
@@ -53,8 +52,8 @@ Reply runbook(Responders& by, ServerRequest request) {
   }
   page->alerts = by.rules.alerts(exporting::runbook_name(page->path));
   page->wall = by.clock.wall();
-  co_await by.pool.run([page] {
-    page->reply = exporting::runbook_reply(page->path, [page](const exporting::RunbookSource& source) {
+  auto writing = async::run(&by.pool, [page] {
+    return exporting::runbook_reply(page->path, [page](const exporting::RunbookSource& source) {
       std::vector<config::WrittenTarget> targets;
       if (!page->alerts.shown.empty()) {
         for (const auto& one : page->discovered) targets.push_back(config::written_target(*one));
@@ -64,7 +63,8 @@ Reply runbook(Responders& by, ServerRequest request) {
       return runbook_now(source.html, page->alerts, targets, page->url, page->wall);
     });
   });
-  co_return std::move(page->reply);
+  auto reply = co_await std::move(writing);
+  co_return reply ? std::move(*reply) : exporting::timeout_reply(reply.error());
 }
 
 Reply is_healthy(Responders& /*by*/, ServerRequest /*request*/) {
@@ -82,9 +82,9 @@ Reply reload(Responders& by, ServerRequest /*request*/) {
   co_return net::text_reply(200, "reloaded\n");
 }
 
-/// What comes after the folder of the pages.
-std::string_view name_in(const ServerRequest& request, std::string_view folder) {
-  return std::string_view(request.path).substr(folder.size());
+/// The part of the path after `prefix`.
+std::string_view name_in(const ServerRequest& request, std::string_view prefix) {
+  return std::string_view(request.path).substr(prefix.size());
 }
 
 constexpr Route kRoutes[] = {
@@ -195,7 +195,7 @@ bool fits(std::string_view pattern, std::string_view path) {
     const auto end = pattern.find_first_not_of(kCapitals, word);
     if (end == std::string_view::npos) return true;
     pattern.remove_prefix(end);
-    // The text ends where the pattern goes on; what the pattern ends with is the end of the path.
+    // A placeholder ends at the next fixed part. The last fixed part must match the end of the path.
     const bool last = pattern.find_first_of(kCapitals) == std::string_view::npos;
     const auto next =
         last ? path.rfind(pattern) : path.find(pattern.substr(0, pattern.find_first_of(kCapitals)));
@@ -241,7 +241,7 @@ Task<ServerReply> answer(Responders& by, ServerRequest request) {
   co_return reply;
 }
 
-/// What a script meets; daemon/export and daemon/journal write it.
+/// The fields that daemon/export and daemon/journal write.
 constexpr std::string_view kFields = R"(
 ## Fields
 

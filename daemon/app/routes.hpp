@@ -15,7 +15,7 @@
 
 namespace qw {
 
-/// The parts of the daemon that are asked over HTTP.
+/// The components that serve HTTP requests.
 struct Responders {
   const Clock& clock;
   async::WorkerPool& pool;
@@ -31,18 +31,18 @@ struct Responders {
 
 struct Route {
   std::string_view path;     ///< a word in capitals stands for any text: "/runbooks/NAME"
-  std::string_view methods;  ///< as the header Allow has them
-  std::string_view what;     ///< what it answers, for the reference
+  std::string_view methods;  ///< as in the Allow header
+  std::string_view what;     ///< the description in the reference
   Task<net::ServerReply> (*answer)(Responders& by, net::ServerRequest request);
 };
 
-/// All that is served over HTTP, in the order of the reference.
+/// All routes, in the order of the reference.
 std::span<const Route> routes();
-/// The one that serves a path; null: none does.
+/// Null if no route serves `path`.
 const Route* find_route(std::string_view path);
 
-/// The answer of the route; 401 where the users' file wants a password first, 404 for other paths and 405 for
-/// other methods.
+/// The route's response, or 401 without valid credentials, 404 for an unknown path and 405 for another
+/// method.
 Task<net::ServerReply> answer(Responders& by, net::ServerRequest request);
 
 /// The routes as a page of Markdown.

@@ -30,7 +30,7 @@ const config::WrittenTarget* find_target(std::span<const config::WrittenTarget> 
 void write_alert(status::Html& html, const status::AlertView& alert, WallTime now) {
   const auto line = html.in("p");
   if (!alert.target.name.empty()) {
-    // The page is one folder down, wherever a proxy has put the daemon.
+    // A relative link also works behind a proxy that adds a path prefix.
     const auto link = html.in("a", {{"href", ".." + status::path_of(alert.target)}});
     html.text(alert.target.system + " ");
     html.leaf("strong", alert.target.name);

@@ -6,7 +6,7 @@
 #include "config/written.hpp"
 #include "daemon/status/alert_view.hpp"
 
-/// What the page of a runbook says besides the text that is the same for everybody.
+/// The part of a runbook page that describes the active alerts.
 namespace qw {
 
 /// Each alert of `alerts` that is pending or fires, with the page of its target and the lines to paste before

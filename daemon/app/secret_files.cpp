@@ -10,10 +10,10 @@ bool SecretFiles::are_renewed(const std::vector<config::FileRead>& read) {
     now.push_back(config::stamp_of(file.path));
     differ = differ || now.back() != file.stamp;
   }
-  const bool rest = now == before_;
+  const bool stable = now == before_;
   before_ = now;
-  if (!differ || !rest || now == told_) return false;
-  told_ = std::move(now);
+  if (!differ || !stable || now == reported_) return false;
+  reported_ = std::move(now);
   return true;
 }
 

@@ -5,17 +5,16 @@
 
 namespace qw {
 
-/// Notices that files from which a configuration took passwords, certificates or keys hold others by now.
+/// Detects changes in the files from which a configuration read passwords, certificates or keys.
 class SecretFiles {
  public:
-  /// Whether some are not as they were read. True once for each change, and only when they were the same at
-  /// the look before: what is still being written is left alone. Blocks: it runs on a worker, one look at a
-  /// time.
+  /// True once for each change, and only if the files are the same as at the previous poll, so that a file is
+  /// not read while it is being written. Blocks.
   bool are_renewed(const std::vector<config::FileRead>& read);
 
  private:
   std::vector<config::FileStamp> before_;
-  std::vector<config::FileStamp> told_;
+  std::vector<config::FileStamp> reported_;
 };
 
 }  // namespace qw

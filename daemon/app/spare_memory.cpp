@@ -20,7 +20,7 @@ Task<void> give_back_memory(const Clock& clock, async::WorkerPool& pool) {
   for (auto wait = kFirst;; wait = kEvery) {
     const bool slept = co_await async::sleep_until(clock.steady() + wait);
     if (!slept) co_return;
-    co_await pool.run([] { trim_heap(); });
+    pool.post(trim_heap);
   }
 }
 

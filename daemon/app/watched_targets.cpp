@@ -10,6 +10,17 @@
 #include "daemon/model/tuning.hpp"
 
 namespace qw {
+namespace {
+
+/// How long a large round waits for a worker to prepare its journal findings.
+constexpr Nanoseconds kPreparationWait = std::chrono::seconds(1);
+
+Task<Result<void>> run_preparation(async::WorkerPool& pool, std::function<void()> job) {
+  co_await async::run_borrowed(&pool, std::move(job));
+  co_return Result<void>();
+}
+
+}  // namespace
 
 WatchedTargets::WatchedTargets(Parts parts)
     : parts_(std::move(parts)),
@@ -18,6 +29,7 @@ WatchedTargets::WatchedTargets(Parts parts)
       members_({.clock = parts_.clock,
                 .resolver = parts_.resolver,
                 .pool = parts_.pool,
+                .disk = parts_.disk,
                 .storage = parts_.storage},
                {.changed = [this](const TargetId& id, const config::FoundPlan& plan,
                                   std::uint64_t fingerprint) { return on_members(id, plan, fingerprint); },
@@ -49,7 +61,8 @@ probes::ProbeContext WatchedTargets::context() {
               [this](std::string system, std::weak_ptr<probes::LocalWord> word) {
                 offered_[std::move(system)] = std::move(word);
               },
-          .storage = parts_.storage};
+          .storage = parts_.storage,
+          .disk = &parts_.disk};
 }
 
 Task<net::ServerReply> WatchedTargets::local_reply(std::string system) {
@@ -206,8 +219,13 @@ Task<RoundPtr> WatchedTargets::prepare(RoundPtr round) {
   constexpr std::size_t kSeriesPerTurn = 500;
   const auto* const address = round.get();
   RoundPtr shared(parts_.pool.freed_by_worker(std::move(round)), address);
-  const bool wanted = co_await parts_.pool.run_to_end(parts_.chronicle.preparation(*shared));
-  for (bool staged = !wanted; !staged;) {
+  auto preparation = parts_.chronicle.preparation(*shared);
+  auto on_worker = run_preparation(parts_.pool, [&preparation] { std::exchange(preparation, nullptr)(); });
+  [[maybe_unused]] const auto in_time =
+      co_await async::with_deadline(std::move(on_worker), parts_.clock.steady() + kPreparationWait);
+  // No worker was free. The alerts of this round matter more than a short hold of the event loop.
+  if (preparation) preparation();
+  for (bool staged = false; !staged;) {
     staged = parts_.store.stage(shared, kSeriesPerTurn);
     co_await asio::post(parts_.executor, asio::use_awaitable);
   }

@@ -34,6 +34,7 @@ class WatchedTargets final : public schedule::Observer {
     net::Net& net;
     net::Resolver& resolver;
     async::WorkerPool& pool;
+    async::WorkerPool& disk;
     store::Store& store;
     exporting::SelfMetrics& self;
     Chronicle& chronicle;

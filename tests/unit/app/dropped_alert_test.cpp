@@ -24,11 +24,11 @@ bool eventually_serves(const std::string& address, const std::string& path, cons
 }
 
 TEST(DroppedAlert, IsMarkedOnThePageInExplainAndInTheApi) {
-  const TempFolder folder;
-  folder.write(
+  const TempFolder directory;
+  directory.write(
       "a.rules.yml",
       "groups: [{name: g, rules: [{alert: Kept, expr: vector(1)}, {alert: Unsent, expr: vector(1)}]}]\n");
-  const auto config = folder.write(
+  const auto config = directory.write(
       "q.yml",
       "targets: [{system: redis, name: r, members: ['127.0.0.1:" + std::to_string(test::closed_port()) +
           "']}]\nrules: {files: ['*.rules.yml'], interval: 200ms}\n"

@@ -16,9 +16,13 @@ using testing::HasSubstr;
 
 class EffectiveRules : public testing::Test {
  protected:
-  EffectiveRules() { folder.write("own.yml", "groups: [{name: own, rules: [{alert: Own, expr: up == 0}]}]"); }
+  EffectiveRules() {
+    directory.write("own.yml", "groups: [{name: own, rules: [{alert: Own, expr: up == 0}]}]");
+  }
 
-  std::string config(const std::string& text) const { return folder.write("q.yml", "targets: []\n" + text); }
+  std::string config(const std::string& text) const {
+    return directory.write("q.yml", "targets: []\n" + text);
+  }
   Inputs read(const std::string& text) const { return read_inputs(config(text), ""); }
   std::string problems(const std::string& text) const {
     std::string out;
@@ -39,7 +43,7 @@ class EffectiveRules : public testing::Test {
     return nullptr;
   }
 
-  test::TempFolder folder;
+  test::TempFolder directory;
 };
 
 TEST_F(EffectiveRules, TheBuiltInRulesAreTheShippedFiles) {
@@ -66,7 +70,7 @@ TEST_F(EffectiveRules, CheckCountsRulesAndWarns) {
   EXPECT_THAT(check(alertmanager + "rules: {builtin: false}"),
               HasSubstr("warning: Alertmanagers are configured but no alerting rules are loaded"));
   EXPECT_THAT(check("rules: {builtin: false}"), testing::Not(HasSubstr("warning")));
-  folder.write(
+  directory.write(
       "copy.yml",
       "groups: [{name: g, rules: [{alert: QuorumwatchSplitBrain, expr: up, labels: {severity: critical}}]}]");
   EXPECT_THAT(check("rules: {files: [copy.yml], builtin: true}"),
@@ -141,7 +145,7 @@ TEST_F(EffectiveRules, AWrittenRuleFileReadsBackUnchanged) {
   EXPECT_EQ(again.groups.back().name, "it's: #1-2");
 }
 
-TEST_F(EffectiveRules, ExplainSaysThatAnAlertIsDisabled) {
+TEST_F(EffectiveRules, ExplainReportsThatAnAlertIsDisabled) {
   test::Child daemon(
       {"run", "--config.file=" + config("rules: {overrides: {QuorumwatchNoLeader: {enabled: false}}}"),
        "--web.listen-address=127.0.0.1:0"});

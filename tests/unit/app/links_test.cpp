@@ -40,7 +40,7 @@ std::string without_escapes(std::string link) {
   return link;
 }
 
-/// Asks until the body says it; the body, or an empty one.
+/// Polls until the body contains `text`. Returns the body, or an empty string after a timeout.
 std::string wait_for(const std::string& address, const std::string& path, const std::string& text) {
   const auto limit = steady_clock::now() + seconds(20);
   while (steady_clock::now() < limit) {
@@ -51,19 +51,19 @@ std::string wait_for(const std::string& address, const std::string& path, const 
   return "";
 }
 
-/// As a browser puts it together: `link` stands at the path `from`.
+/// Resolves `link` against the path `from`, as a browser does.
 std::string resolved(const std::string& from, std::string link) {
   if (link.starts_with('/')) return link;
-  auto folder = from.substr(0, from.find('?'));
-  folder.resize(folder.rfind('/') + 1);
+  auto directory = from.substr(0, from.find('?'));
+  directory.resize(directory.rfind('/') + 1);
   for (;;) {
     if (link.starts_with("./")) {
       link.erase(0, 2);
     } else if (link.starts_with("../")) {
       link.erase(0, 3);
-      if (folder.size() > 1) folder.resize(folder.rfind('/', folder.size() - 2) + 1);
+      if (directory.size() > 1) directory.resize(directory.rfind('/', directory.size() - 2) + 1);
     } else {
-      return folder + link;
+      return directory + link;
     }
   }
 }
@@ -117,16 +117,16 @@ class Walk {
 };
 
 TEST(Links, AllLeadSomewhere) {
-  const test::TempFolder folder;
+  const test::TempFolder directory;
   test::Alertmanager alertmanager;
-  folder.write("own.rules.yml",
-               "groups:\n- name: g\n  rules:\n"
-               "  - alert: QuorumwatchTargetDown\n    expr: quorumwatch_probe_success == 0\n"
-               "    annotations: {summary: down, runbook_url: "
-               "'http://quorumwatch:10979/runbooks/QuorumwatchTargetDown'}\n"
-               "  - alert: 'An alert + 1/2?'\n    expr: vector(1)\n    annotations: {summary: odd, table: "
-               "'{{ $externalURL }}{{ tableLink \"up > 0\" }}'}\n");
-  const auto config = folder.write(
+  directory.write("own.rules.yml",
+                  "groups:\n- name: g\n  rules:\n"
+                  "  - alert: QuorumwatchTargetDown\n    expr: quorumwatch_probe_success == 0\n"
+                  "    annotations: {summary: down, runbook_url: "
+                  "'http://quorumwatch:10979/runbooks/QuorumwatchTargetDown'}\n"
+                  "  - alert: 'An alert + 1/2?'\n    expr: vector(1)\n    annotations: {summary: odd, table: "
+                  "'{{ $externalURL }}{{ tableLink \"up > 0\" }}'}\n");
+  const auto config = directory.write(
       "q.yml", fmt::format("targets:\n  - {{system: redis, name: 'no:body', members: ['127.0.0.1:{}'], "
                            "interval: 100ms, timeout: 80ms}}\n"
                            "rules: {{files: ['own.rules.yml', '{}/dashboards/alerts/*.rules.yml'], "
@@ -141,9 +141,10 @@ TEST(Links, AllLeadSomewhere) {
   Walk walk(address);
 
   alertmanager.wait_for("\"summary\":\"odd\"");
-  const auto& told = alertmanager.wait_for("\"summary\":\"down\"");
-  EXPECT_THAT(told, HasSubstr("\"generatorURL\":\"http://" + address + "/alert/QuorumwatchTargetDown\""));
-  EXPECT_GE(walk.follow_text("an alert", told), 4U);
+  const auto& notifications = alertmanager.wait_for("\"summary\":\"down\"");
+  EXPECT_THAT(notifications,
+              HasSubstr("\"generatorURL\":\"http://" + address + "/alert/QuorumwatchTargetDown\""));
+  EXPECT_GE(walk.follow_text("an alert", notifications), 4U);
   // Delivery events name the Alertmanager's URL, which is not a page of the daemon.
   const auto journal = wait_for(address, "/api/v1/journal?kind=alert", "runbook_url");
   EXPECT_GE(walk.follow_text("the journal", journal), 1U);
@@ -199,9 +200,9 @@ TEST(Links, OfShippedRulesLeadToThisDaemon) {
 
 /// A query finds what a rule fires on.
 TEST(Links, QueriesSeeTheLabelsThatRulesSee) {
-  const test::TempFolder folder;
+  const test::TempFolder directory;
   const auto configured = [&](const std::string& job) {
-    return folder.write(
+    return directory.write(
         "q.yml", "targets:\n  - {system: redis, name: nobody, members: ['127.0.0.1:" +
                      std::to_string(test::closed_port()) +
                      "'], interval: 100ms, timeout: 80ms}\nrules: {scrape_labels: {job: " + job + "}}\n");

@@ -31,7 +31,7 @@ ReplayedWeek week(std::vector<replay::Fired> now, std::vector<replay::Fired> the
   return out;
 }
 
-TEST(ReplayPage, SaysHowOftenAndHowLongAndWhatWasRaised) {
+TEST(ReplayPage, ShowsHowOftenAndHowLongAndWhatWasRaised) {
   const auto page = replay_page(
       "Lag", "/replay/Lag",
       week({fired("Lag member=x", 5h, 10min), fired("Lag member=y", 3h, 20min), fired("Unlike", 3h, 1h)},

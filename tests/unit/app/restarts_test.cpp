@@ -1,5 +1,5 @@
-// What people are told while the daemon is started, reloaded and started again: nothing, as long as nothing
-// changes. Real daemons, and an Alertmanager that writes down what it hears.
+// Starts, reloads and restarts must not change any notification. The daemons are real, and a mock
+// Alertmanager records what it receives.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -47,14 +47,14 @@ class Alertmanager {
     return done();
   }
 
-  struct Heard {
+  struct Received {
     WallTime first_start = WallTime::max(), last_start = WallTime::min();
     unsigned ends = 0;
     unsigned times = 0;
   };
-  std::map<std::string, Heard> heard;  ///< by labels
+  std::map<std::string, Received> received;  ///< by labels
   std::string url;
-  std::string token;  ///< that it wants to see; empty: none
+  std::string token;  ///< the expected bearer token; empty: none
 
  private:
   Task<net::ServerReply> answer(net::ServerRequest request) {
@@ -68,7 +68,7 @@ class Alertmanager {
     const auto now = format_time(std::chrono::system_clock::now());
     const auto alerts = boost::json::parse(body);
     for (const auto& alert : alerts.as_array()) {
-      auto& about = heard[boost::json::serialize(alert.at("labels"))];
+      auto& about = received[boost::json::serialize(alert.at("labels"))];
       ++about.times;
       // With nine digits, as we write time stamps ourselves.
       auto start = std::string(alert.at("startsAt").as_string().c_str());
@@ -87,7 +87,7 @@ class Alertmanager {
       net::HttpServer::Limits(), [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }};
 };
 
-/// Rules that ask for failed rounds, for absence, for a rate, for what lasts, and of the daemon itself.
+/// Rules on failed rounds, absence, a rate, a duration and the daemon's own metrics.
 constexpr auto kRules = R"(groups:
 - name: g
   rules:
@@ -112,8 +112,8 @@ class Restarts : public ::testing::Test {
     }
     text += "rules: {files: [r.yml], interval: 200ms}\nalerting: {watchdog: false, resend_interval: 1s}\n";
     text += "alertmanagers: [{url: '" + alertmanager_.url + "'" + more + "}]\n";
-    folder_.write("r.yml", kRules);
-    return folder_.write("q.yml", text);
+    directory_.write("r.yml", kRules);
+    return directory_.write("q.yml", text);
   }
   std::unique_ptr<Child> start(const std::string& config) {
     const auto state = std::filesystem::path(config).parent_path() / "state";
@@ -122,18 +122,18 @@ class Restarts : public ::testing::Test {
                                                             "--storage.path=" + state.string()});
   }
 
-  TempFolder folder_;
+  TempFolder directory_;
   int closed_ = test::closed_port();
   Alertmanager alertmanager_;
 };
 
-TEST_F(Restarts, TellNobodyThatADeadTargetIsWell) {
+TEST_F(Restarts, DoNotResolveTheAlertsOfADeadTarget) {
   const auto config = write();
   auto daemon = start(config);
   auto address = daemon->address();
   ASSERT_NE(address, "") << daemon->output();
-  ASSERT_TRUE(alertmanager_.comes([&] { return alertmanager_.heard.size() == kAlerts; }))
-      << alertmanager_.heard.size();
+  ASSERT_TRUE(alertmanager_.comes([&] { return alertmanager_.received.size() == kAlerts; }))
+      << alertmanager_.received.size();
   std::mt19937 random(7);
   for (int i = 0; i < 6; ++i) {
     if (random() % 2 == 0) {
@@ -146,39 +146,39 @@ TEST_F(Restarts, TellNobodyThatADeadTargetIsWell) {
       write(70 + i);  // each target is another one then
       ASSERT_EQ(http(address, "POST", "/-/reload").status, 200) << daemon->output();
     }
-    const auto before = alertmanager_.heard;
+    const auto before = alertmanager_.received;
     ASSERT_TRUE(alertmanager_.comes([&] {
-      const auto now = alertmanager_.heard;
+      const auto now = alertmanager_.received;
       return std::ranges::all_of(
           now, [&](const auto& one) { return one.second.times >= before.at(one.first).times + 2; });
     })) << "each is said again";
   }
-  for (const auto& [labels, heard] : alertmanager_.heard) {
-    EXPECT_EQ(heard.ends, 0U) << labels;
+  for (const auto& [labels, received] : alertmanager_.received) {
+    EXPECT_EQ(received.ends, 0U) << labels;
     // Each start of the daemon may move it by a few milliseconds.
-    EXPECT_LT(heard.last_start - heard.first_start, milliseconds(500)) << labels;
+    EXPECT_LT(received.last_start - received.first_start, milliseconds(500)) << labels;
   }
-  EXPECT_EQ(alertmanager_.heard.size(), kAlerts);
+  EXPECT_EQ(alertmanager_.received.size(), kAlerts);
 }
 
 TEST_F(Restarts, ATokenThatIsRenewedIsUsedWithoutAReload) {
-  folder_.write("token", "first\n");
+  directory_.write("token", "first\n");
   alertmanager_.token = "first";
   const auto config = write(80, ", bearer_token_file: token");
   auto daemon = start(config);
   ASSERT_NE(daemon->address(), "") << daemon->output();
-  ASSERT_TRUE(alertmanager_.comes([&] { return alertmanager_.heard.size() == kAlerts; }));
+  ASSERT_TRUE(alertmanager_.comes([&] { return alertmanager_.received.size() == kAlerts; }));
   alertmanager_.token = "second";
-  // The configuration is half edited meanwhile, which is nobody's business yet.
-  folder_.write("q.yml", "targets: [");
-  folder_.write("token", "second\n");
-  const auto before = alertmanager_.heard.begin()->second.times;
-  EXPECT_TRUE(alertmanager_.comes([&] { return alertmanager_.heard.begin()->second.times > before; }))
+  // The configuration is partly edited, which must not matter before a reload.
+  directory_.write("q.yml", "targets: [");
+  directory_.write("token", "second\n");
+  const auto before = alertmanager_.received.begin()->second.times;
+  EXPECT_TRUE(alertmanager_.comes([&] { return alertmanager_.received.begin()->second.times > before; }))
       << daemon->output();
   EXPECT_TRUE(daemon->wait_for("renewed secrets are in use"));
 }
 
-TEST_F(Restarts, AStorageFolderHasOneOwner) {
+TEST_F(Restarts, AStorageDirectoryHasOneOwner) {
   const auto config = write();
   auto first = start(config);
   ASSERT_NE(first->address(), "") << first->output();
@@ -191,26 +191,26 @@ TEST_F(Restarts, AStorageFolderHasOneOwner) {
   EXPECT_NE(third->address(), "") << third->output();
 }
 
-TEST_F(Restarts, ADaemonThatFailedIsToldByTheNext) {
+TEST_F(Restarts, TheNextDaemonReportsACrash) {
   const auto config = write();
-  const auto says = [](const std::string& address, const std::string& value) {
+  const auto reports = [](const std::string& address, const std::string& value) {
     return http(address, "GET", "/metrics")
         .body.contains("\nquorumwatch_started_after_failure " + value + "\n");
   };
   auto first = start(config);
-  EXPECT_TRUE(says(first->address(), "0")) << first->output();
+  EXPECT_TRUE(reports(first->address(), "0")) << first->output();
   first->signal(SIGKILL);
   first->wait_exit();
   auto second = start(config);
-  EXPECT_TRUE(says(second->address(), "1")) << second->output();
+  EXPECT_TRUE(reports(second->address(), "1")) << second->output();
   second->signal(SIGTERM);
   EXPECT_EQ(second->wait_exit(), 0);
   auto third = start(config);
-  EXPECT_TRUE(says(third->address(), "0")) << third->output();
+  EXPECT_TRUE(reports(third->address(), "0")) << third->output();
 }
 
-TEST_F(Restarts, RuleFilesThatAreNotThereAreToldAndRefusedByCheck) {
-  const auto config = folder_.write("none.yml", "targets: []\nrules: {files: ['alerts/*.rules.yml']}\n");
+TEST_F(Restarts, MissingRuleFilesAreReportedAndRejectedByCheck) {
+  const auto config = directory_.write("none.yml", "targets: []\nrules: {files: ['alerts/*.rules.yml']}\n");
   Child check({"check", config});
   EXPECT_EQ(check.wait_exit(), 2);
   EXPECT_THAT(check.output(), HasSubstr("alerts/*.rules.yml; use an absolute path"));
@@ -222,10 +222,10 @@ TEST_F(Restarts, RuleFilesThatAreNotThereAreToldAndRefusedByCheck) {
 }
 
 TEST_F(Restarts, ASecretThatIsGoneKeepsNoOtherFromBeingRenewed) {
-  folder_.write("token", "first");
-  const auto password = folder_.write("password", "of redis");
+  directory_.write("token", "first");
+  const auto password = directory_.write("password", "of redis");
   alertmanager_.token = "second";
-  auto daemon = start(folder_.write(
+  auto daemon = start(directory_.write(
       "q.yml",
       fmt::format(
           "targets: [{{system: redis, name: r, members: '127.0.0.1:{}', password_file: password}}]\n"
@@ -233,16 +233,16 @@ TEST_F(Restarts, ASecretThatIsGoneKeepsNoOtherFromBeingRenewed) {
           closed_, alertmanager_.url)));
   ASSERT_NE(daemon->address(), "") << daemon->output();
   std::filesystem::remove(password);
-  folder_.write("token", "second");
-  EXPECT_TRUE(alertmanager_.comes([&] { return !alertmanager_.heard.empty(); })) << daemon->output();
+  directory_.write("token", "second");
+  EXPECT_TRUE(alertmanager_.comes([&] { return !alertmanager_.received.empty(); })) << daemon->output();
   EXPECT_TRUE(daemon->wait_for("targets[0].password_file"));
 }
 
 TEST_F(Restarts, NoMessageRepeatsASecretThatStandsInTheWrongPlace) {
-  Child check(
-      {"check", folder_.write("q.yml",
-                              "targets:\n- {system: redis, name: a, members: a, password:hunter2}\n"
-                              "- {system: redis, name: b, members: 'a:1,b:1', tls: {key_file: hunter2}}\n")});
+  Child check({"check", directory_.write(
+                            "q.yml",
+                            "targets:\n- {system: redis, name: a, members: a, password:hunter2}\n"
+                            "- {system: redis, name: b, members: 'a:1,b:1', tls: {key_file: hunter2}}\n")});
   EXPECT_EQ(check.wait_exit(), 2);
   EXPECT_THAT(check.output(), testing::Not(HasSubstr("hunter2")));
   EXPECT_THAT(check.output(), HasSubstr("a space is missing after 'password:'"));
@@ -250,10 +250,10 @@ TEST_F(Restarts, NoMessageRepeatsASecretThatStandsInTheWrongPlace) {
 }
 
 TEST_F(Restarts, NoPageOrLinkRepeatsASecretInAUrl) {
-  folder_.write(
+  directory_.write(
       "r.yml",
       "groups: [{name: g, rules: [{alert: A, expr: vector(1), annotations: {at: '{{ $externalURL }}'}}]}]");
-  auto daemon = start(folder_.write(
+  auto daemon = start(directory_.write(
       "q.yml",
       fmt::format("targets: [{{system: clocks, name: c, interval: 1s, members: "
                   "'http://127.0.0.1:{}/?token=hunter2'}}]\n"
@@ -271,7 +271,7 @@ TEST_F(Restarts, NoPageOrLinkRepeatsASecretInAUrl) {
 TEST_F(Restarts, AnAlertmanagerGetsTheHeadersThatAreNamed) {
   alertmanager_.token = "tenant";
   auto daemon = start(write(80, ", headers: {Authorization: Bearer tenant}"));
-  EXPECT_TRUE(alertmanager_.comes([&] { return !alertmanager_.heard.empty(); })) << daemon->output();
+  EXPECT_TRUE(alertmanager_.comes([&] { return !alertmanager_.received.empty(); })) << daemon->output();
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The table of routes: the program answers as it says, and the documents say the same.
+// The daemon and the documentation both agree with the table of routes.
 #include "daemon/app/routes.hpp"
 
 #include <gmock/gmock.h>
@@ -78,7 +78,7 @@ TEST(Routes, AreServedWithTheirMethodsAndNoOthers) {
   EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
 }
 
-/// "`/metrics`", but no folder of a machine, nor a path of etcd.
+/// "`/metrics`", but neither a file system path nor an etcd path.
 TEST(Routes, DocumentsNameNoOthers) {
   std::size_t found = 0;
   for (const std::string page : {"README.md", "SECURITY.md", "docs/alerting.md", "docs/operations.md",

@@ -1,5 +1,4 @@
-// What the page of a runbook says of the alerts that fire: whose they are, and the lines to paste before its
-// commands.
+// A runbook page lists the firing alerts, with their targets and the variables for its commands.
 #include "daemon/app/runbook_now.hpp"
 
 #include <gmock/gmock.h>

@@ -9,16 +9,16 @@
 namespace qw {
 namespace {
 
-TEST(SecretFiles, AreRenewedOnceTheyHaveComeToRest) {
-  const test::TempFolder folder;
-  const auto file = folder.write("token", "first");
+TEST(SecretFiles, AreRenewedOnceTheyStopChanging) {
+  const test::TempFolder directory;
+  const auto file = directory.write("token", "first");
   std::vector<config::FileRead> read{{.path = file, .stamp = config::stamp_of(file)}};
   SecretFiles files;
   EXPECT_FALSE(files.are_renewed(read));
   EXPECT_FALSE(files.are_renewed(read));
-  folder.write("token", "sec");
+  directory.write("token", "sec");
   EXPECT_FALSE(files.are_renewed(read)) << "it may be half written";
-  folder.write("token", "second");
+  directory.write("token", "second");
   EXPECT_FALSE(files.are_renewed(read)) << "it was";
   EXPECT_TRUE(files.are_renewed(read));
   EXPECT_FALSE(files.are_renewed(read)) << "told once, as it may be of no use";

@@ -1,0 +1,27 @@
+#pragma once
+#include <array>
+#include <chrono>
+#include <string_view>
+#include <utility>
+
+#include "daemon/async/worker.hpp"
+
+namespace qw {
+
+/// The daemon's worker pools. They are separate so that neither a disk nor a query can delay an alert.
+struct Workers {
+  /// Every job has a lane, so a file system that hangs occupies one thread per lane.
+  async::WorkerPool disk{32, std::chrono::seconds(10)};
+  /// Rules are evaluated one at a time. The timeout applies to each rule.
+  async::WorkerPool rules{1, std::chrono::seconds(10)};
+  async::WorkerPool probes{2};
+  /// Queries occupy at most two threads, which leaves one for /metrics, pages and password checks.
+  async::WorkerPool http{3, std::chrono::seconds(30)};
+
+  /// The names are the values of the `pool` label.
+  std::array<std::pair<std::string_view, const async::WorkerPool*>, 4> by_name() const {
+    return {{{"disk", &disk}, {"rules", &rules}, {"probes", &probes}, {"http", &http}}};
+  }
+};
+
+}  // namespace qw
