@@ -12,7 +12,7 @@ namespace qw::net {
 namespace {
 
 constexpr unsigned kTypeCname = 5, kTypeOpt = 41;
-constexpr unsigned kNoSuchName = 3, kRefused = 5;
+constexpr unsigned kServerFailure = 2, kNoSuchName = 3, kRefused = 5;
 constexpr unsigned kIsReply = 0x8000, kIsAuthoritative = 0x400, kIsCut = 0x200, kWantsRecursion = 0x100,
                    kHasRecursion = 0x80;
 
@@ -24,9 +24,10 @@ Result<void> check_flags(unsigned flags, unsigned answers) {
   const auto code = flags & 0xfU;
   if (code == kRefused)
     return fail(ErrorKind::rejected,
-                "REFUSED: the name server rejects queries from this host or for this name");
+                "REFUSED: the name server rejects queries from this host or for this name", "REFUSED");
+  if (code == kServerFailure) return fail(ErrorKind::rejected, "SERVFAIL", "SERVFAIL");
   if (code != 0 && code != kNoSuchName)
-    return fail(ErrorKind::rejected, code == 2 ? "SERVFAIL" : "error " + std::to_string(code));
+    return fail(ErrorKind::rejected, "error " + std::to_string(code), "RCODE_" + std::to_string(code));
   if (answers > 0) return {};
   if ((flags & kIsCut) != 0)
     return fail(ErrorKind::too_large, "the DNS response is truncated (too large for UDP)");
@@ -56,7 +57,7 @@ std::string AddressQuestion::write() const {
   out += '\0';
   append_numbers(out, {std::to_underlying(type), 1});
   out += '\0';
-  append_numbers(out, {kTypeOpt, 1232, 0, 0, 0});  // EDNS (RFC 6891): so many bytes may come back
+  append_numbers(out, {kTypeOpt, 1232, 0, 0, 0});  // EDNS (RFC 6891): the largest response, in bytes
   return out;
 }
 
@@ -89,17 +90,17 @@ Result<AddressReply> read_address_reply(std::string_view message, const AddressQ
     const auto owner = lower_case(reader.name());
     const auto type = reader.uint16();
     reader.skip(2);
-    const auto told = reader.uint32(), length = reader.uint16();
+    const auto raw_ttl = reader.uint32(), length = reader.uint16();
     auto data = reader;
     reader.skip(length);
     if (reader.broken()) return fail(ErrorKind::protocol, "malformed DNS message");
-    const Nanoseconds ttl = std::chrono::seconds(told > 0x7fffffff ? 0 : told);  // RFC 2181 8
-    const bool wanted = type == std::to_underlying(question.type);
+    const Nanoseconds ttl = std::chrono::seconds(raw_ttl > 0x7fffffff ? 0 : raw_ttl);  // RFC 2181 8
+    const bool is_requested = type == std::to_underlying(question.type);
     if (soa) {
-      if (wanted) read_soa(data, owner, question.name, out);
+      if (is_requested) read_soa(data, owner, question.name, out);
       continue;
     }
-    if (wanted && length == (ipv6 ? 16 : 4)) {
+    if (is_requested && length == (ipv6 ? 16 : 4)) {
       std::array<char, INET6_ADDRSTRLEN> text{};
       out.addresses.insert(
           ::inet_ntop(ipv6 ? AF_INET6 : AF_INET, &message[data.at()], text.data(), text.size()));

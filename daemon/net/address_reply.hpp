@@ -32,7 +32,7 @@ struct AddressReply {
   std::string zone;
   std::optional<std::uint32_t> serial;
 };
-/// Whether the server asks for the query to be repeated over TCP.
+/// Whether the query has to be repeated over TCP.
 bool is_truncated(std::string_view message);
 /// Errors: rejected (REFUSED, SERVFAIL, a referral), too_large (it needs TCP), protocol.
 Result<AddressReply> read_address_reply(std::string_view message, const AddressQuestion& question);

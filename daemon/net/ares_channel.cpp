@@ -70,7 +70,7 @@ Result<Answer<Addresses>> read_answer(const ares_addrinfo* info) {
     auto address = to_address(*node);
     if (address && answer.value.size() < kMaxAddresses) answer.value.push_back(*address);
   }
-  if (answer.value.empty()) return fail(ErrorKind::unreachable, kNoHost);
+  if (answer.value.empty()) return fail(ErrorKind::unreachable, kNoHost, "NODATA");
   return answer;
 }
 
@@ -81,13 +81,23 @@ bool is_servers_fault(int status) {
          status == ARES_EFORMERR || status == ARES_EBADRESP || status == ARES_ECONNREFUSED;
 }
 
+/// The DNS response code. Empty if the status does not show it.
+std::string_view response_code(int status) {
+  if (status == ARES_ENOTFOUND) return "NXDOMAIN";
+  if (status == ARES_ENODATA) return "NODATA";
+  if (status == ARES_ESERVFAIL) return "SERVFAIL";
+  if (status == ARES_EREFUSED) return "REFUSED";
+  if (status == ARES_ENOTIMP) return "NOTIMP";
+  return status == ARES_EFORMERR ? "FORMERR" : "";
+}
+
 Error failure(int status, const char* nothing) {
   switch (status) {
     case ARES_ENOTFOUND:
     case ARES_ENODATA:
     case ARES_ENONAME:
     case ARES_EBADNAME:
-      return {ErrorKind::unreachable, nothing};
+      return {ErrorKind::unreachable, nothing, response_code(status)};
     case ARES_ETIMEOUT:
       return {ErrorKind::timeout, "the name servers are not responding"};
     case ARES_ECONNREFUSED:
@@ -98,7 +108,8 @@ Error failure(int status, const char* nothing) {
     case ARES_ENOMEM:
       return {ErrorKind::internal, "out of memory"};
     default:
-      return {ErrorKind::protocol, fmt::format("name servers: {}", ares_strerror(status))};
+      return {ErrorKind::protocol, fmt::format("name servers: {}", ares_strerror(status)),
+              response_code(status)};
   }
 }
 

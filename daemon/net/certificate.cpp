@@ -140,7 +140,7 @@ Served served_by(const SSL* ssl, const TlsContext::Impl& context, const std::str
   for (int i = 0; i < sk_X509_num(chain); ++i) out.chain.push_back(certificate_of(sk_X509_value(chain, i)));
   if (out.chain.empty() || !context.verify) return out;
   for (const int error : errors) out.defects.push_back(defect_of(error, chain, context, host));
-  // Without a configured CA or name, nothing says that clients verify a private certificate at all.
+  // Without a configured CA or name, it is unknown whether clients verify a private certificate at all.
   const auto is_private = [](const CertificateDefect& one) {
     return one.reason == CertificateDefect::Reason::untrusted && one.is_guess;
   };

@@ -20,8 +20,8 @@ struct CertificateDefect {
   enum class Reason : std::uint8_t { expired, wrong_name, untrusted, not_yet_valid };
   Reason reason = Reason::untrusted;
   std::string text;
-  /// The configuration does not say what clients expect, so they may accept the certificate: they may trust a
-  /// private CA, or connect by a name instead of the member's IP address.
+  /// The configuration does not show what clients expect, so they may accept the certificate: they may trust
+  /// a private CA, or connect by a name instead of the member's IP address.
   bool is_guess = false;
 };
 

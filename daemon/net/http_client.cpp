@@ -7,6 +7,8 @@
 #include <cassert>
 
 #include "daemon/base/ascii.hpp"
+#include "daemon/base/error_codes.hpp"
+#include "daemon/net/connection_limit.hpp"
 #include "daemon/net/http_reply.hpp"
 #include "daemon/net/limited_http_client.hpp"
 
@@ -67,10 +69,11 @@ Result<std::string> compose(const HttpRequest& request, const HostPort& to) {
   return out;
 }
 
-/// The implementation of both clients.
-struct HttpSession {
-  HttpSession(Net& net_, const Clock& clock_, HostPort to_, std::shared_ptr<TlsContext> tls_,
-              HttpClient::Options options_)
+}  // namespace
+
+struct HttpClient::Impl {
+  Impl(Net& net_, const Clock& clock_, HostPort to_, std::shared_ptr<TlsContext> tls_,
+       HttpClient::Options options_)
       : net(net_), clock(clock_), to(std::move(to_)), tls(std::move(tls_)) {
     limits.max_body = options_.max_body;
     limits.max_header = options_.max_header;
@@ -100,7 +103,7 @@ struct HttpSession {
   std::shared_ptr<LimitedRequest> limited;  ///< null: no limit
 };
 
-Task<Result<HttpReply>> HttpSession::exchange(HttpRequest request, SteadyTime deadline) {
+Task<Result<HttpReply>> HttpClient::Impl::exchange(HttpRequest request, SteadyTime deadline) {
   const Busy exchanging(busy);
   auto bytes = compose(request, to);
   if (!bytes) co_return std::unexpected(bytes.error());
@@ -132,8 +135,9 @@ Task<Result<HttpReply>> HttpSession::exchange(HttpRequest request, SteadyTime de
   co_return std::move(attempted.reply);
 }
 
-Task<HttpSession::Attempt> HttpSession::attempt(std::unique_ptr<Stream> stream, std::string_view bytes,
-                                                const HttpRequest& request, SteadyTime deadline) const {
+Task<HttpClient::Impl::Attempt> HttpClient::Impl::attempt(std::unique_ptr<Stream> stream,
+                                                          std::string_view bytes, const HttpRequest& request,
+                                                          SteadyTime deadline) const {
   HttpReply reply;
   reply.wall_sent = clock.wall();
   reply.sent = clock.steady();
@@ -148,7 +152,7 @@ Task<HttpSession::Attempt> HttpSession::attempt(std::unique_ptr<Stream> stream, 
     auto got = co_await stream->read_some(buffer, deadline);
     reply.received = clock.steady();
     reply.wall_received = clock.wall();
-    const bool closed = !got && got.error().message() == kClosedByPeer;
+    const bool closed = !got && got.error().code() == codes::kEndOfStream && reader.started();
     Result<void> taken;
     if (got) {
       taken = reader.put(std::string_view(buffer.data(), *got));
@@ -164,7 +168,7 @@ Task<HttpSession::Attempt> HttpSession::attempt(std::unique_ptr<Stream> stream, 
       taken = fail(ErrorKind::too_large, fmt::format("http: the body exceeds {} bytes", limits.max_body));
     }
     if (!taken) {
-      Attempt failed(std::unexpected(taken.error()));
+      Attempt failed(fail_at(ErrorStep::request, taken.error()));
       failed.reply_started = reader.started();
       co_return failed;
     }
@@ -178,45 +182,22 @@ Task<HttpSession::Attempt> HttpSession::attempt(std::unique_ptr<Stream> stream, 
   co_return done;
 }
 
-}  // namespace
-
-struct HttpClient::Impl {
-  HttpSession session;
-};
-
 HttpClient::HttpClient(Net& net, const Clock& clock, HostPort to, std::shared_ptr<TlsContext> tls,
                        Options options)
-    : impl_(std::make_unique<Impl>(
-          HttpSession(net, clock, std::move(to), std::move(tls), std::move(options)))) {}
+    : impl_(std::make_unique<Impl>(net, clock, std::move(to), std::move(tls), std::move(options))) {}
 HttpClient::~HttpClient() = default;
 
 Task<Result<HttpReply>> HttpClient::exchange(HttpRequest request, SteadyTime deadline) {
-  return impl_->session.exchange(std::move(request), deadline);
+  return impl_->exchange(std::move(request), deadline);
 }
 
 void HttpClient::close() {
-  impl_->session.kept.reset();
+  impl_->kept.reset();
 }
 
-struct LimitedHttpClient::Impl {
-  HttpSession session;
-};
-
-LimitedHttpClient::LimitedHttpClient(Net& net, const Clock& clock, HostPort to,
-                                     std::shared_ptr<TlsContext> tls, HttpClient::Options options)
-    : impl_(std::make_unique<Impl>(
-          HttpSession(net, clock, std::move(to), std::move(tls), std::move(options)))) {
-  impl_->session.limited = std::make_shared<LimitedRequest>(
-      std::make_shared<ConnectionLimit>(clock, ConnectionLimit::Mode::may_be_balanced));
-}
-LimitedHttpClient::~LimitedHttpClient() = default;
-
-Task<Result<HttpReply>> LimitedHttpClient::exchange(HttpRequest request, SteadyTime deadline) {
-  return impl_->session.exchange(std::move(request), deadline);
-}
-
-void LimitedHttpClient::close() {
-  impl_->session.kept.reset();
+void HttpClient::limit_connections() {
+  impl_->limited = std::make_shared<LimitedRequest>(
+      std::make_shared<ConnectionLimit>(impl_->clock, ConnectionLimit::Mode::may_be_balanced));
 }
 
 std::string endpoint_of(const HttpRequest& request) {

@@ -57,6 +57,9 @@ class HttpClient {
   /// The next exchange makes a fresh connection.
   void close();
 
+ protected:
+  void limit_connections();
+
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;

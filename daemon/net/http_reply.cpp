@@ -10,6 +10,8 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/base/error_codes.hpp"
+
 namespace qw::net {
 namespace {
 
@@ -138,7 +140,7 @@ Result<void> HttpReplyReader::put(std::string_view bytes) {
 Result<void> HttpReplyReader::put_eof() {
   auto& self = *impl_;
   if (done()) return {};
-  if (!self.started) return fail(ErrorKind::refused, "closed by peer");
+  if (!self.started) return fail(ErrorKind::refused, "closed by peer", codes::kEndOfStream);
   error_code error;
   if (self.parser->got_some()) self.parser->put_eof(error);
   if (error || !done()) return fail(ErrorKind::protocol, "http: the response is truncated");
@@ -209,7 +211,8 @@ Result<void> HttpReplyReader::Impl::check_start() const {
   const auto first = std::string_view(rest).substr(offset, kStart.size());
   if (kStart.starts_with(first)) return {};
   const bool tls = first[0] == '\x15' || first[0] == '\x16';  // an alert or a handshake record (RFC 8446 5.1)
-  return fail(ErrorKind::protocol, tls ? "http: the peer uses TLS" : "http: not an http reply");
+  if (tls) return fail(ErrorKind::protocol, "http: the peer uses TLS", "PEER_USES_TLS");
+  return fail(ErrorKind::protocol, "http: not an http reply", codes::kNotHttp);
 }
 
 Result<void> HttpReplyReader::Impl::check_caps() const {

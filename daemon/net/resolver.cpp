@@ -77,7 +77,7 @@ AresChannel::Options channel_options(const Resolver::Options& from) {
 }
 
 Task<Result<Addresses>> pinned_answer(Result<asio::ip::address> address) {
-  if (!address) co_return std::unexpected(address.error());
+  if (!address) co_return fail_at(ErrorStep::resolve, address.error());
   co_return Addresses(1, *address);
 }
 
@@ -138,17 +138,21 @@ Task<Result<Addresses>> Resolver::Impl::resolve_host(std::shared_ptr<Impl> self,
   boost::system::error_code not_literal;
   const auto literal = asio::ip::make_address(host, not_literal);
   if (!not_literal) co_return Addresses(1, literal);
-  if (host.empty() || host.size() > kMaxName) co_return fail(ErrorKind::unreachable, "no such host");
+  if (host.empty() || host.size() > kMaxName)
+    co_return fail_at(ErrorStep::resolve, Error(ErrorKind::unreachable, "no such host"));
   if (host == "localhost.") host.pop_back();  // as /etc/hosts has it
   // Names are compared without case (RFC 4343).
   auto addresses = co_await resolve(self, &self->hosts, lower_case(std::move(host)), deadline);
+  if (!addresses) co_return fail_at(ErrorStep::resolve, addresses.error());
   co_return addresses;
 }
 
 Task<Result<Services>> Resolver::Impl::resolve_service(std::shared_ptr<Impl> self, std::string name,
                                                        SteadyTime deadline) {
-  if (name.empty() || name.size() > kMaxName) co_return fail(ErrorKind::unreachable, "no such service");
+  if (name.empty() || name.size() > kMaxName)
+    co_return fail_at(ErrorStep::resolve, Error(ErrorKind::unreachable, "no such service"));
   auto services = co_await resolve(self, &self->services, lower_case(std::move(name)), deadline);
+  if (!services) co_return fail_at(ErrorStep::resolve, services.error());
   co_return services;
 }
 

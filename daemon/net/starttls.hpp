@@ -9,7 +9,7 @@ namespace qw::net {
 
 enum class Greeting : std::uint8_t { none, postgres, mysql, smtp, imap, ldap };
 
-/// Asks the server to continue with TLS.
+/// Requests the switch to TLS.
 Task<Result<void>> greet(Stream& plain, Greeting greeting, SteadyTime deadline);
 /// Ends the session after the handshake, so that the server does not count it as aborted.
 Task<void> end_session(Stream& stream, Greeting greeting, SteadyTime deadline);

@@ -56,9 +56,10 @@ class Connection final : public Stream {
  private:
   Result<void> prepare_tls(const std::string& host);
   Task<Result<void>> run_handshake(SteadyTime deadline);
-  Error failed(const error_code& error, std::string_view while_what);
+  Error failed(const error_code& error);
+  Error timed_out() const { return deadline_error(activity_).at(step_); }
   OwnCertificate own_certificate();
-  bool arm(SteadyTime deadline, std::string_view activity);
+  bool arm(SteadyTime deadline, ErrorStep step, std::string_view activity);
   void abandon();
   void close();
 
@@ -67,6 +68,7 @@ class Connection final : public Stream {
   std::shared_ptr<TlsContext> context_;
   std::shared_ptr<const LimitedRequest> limited_;
   std::string_view activity_;  ///< a literal: "reading"
+  ErrorStep step_ = ErrorStep::connect;
   std::optional<asio::ssl::stream<tcp::socket&>> tls_;
   std::string peer_;
   bool heard_ = false;  ///< the peer has said something
@@ -75,14 +77,14 @@ class Connection final : public Stream {
 Task<Result<void>> Connection::open(tcp::endpoint to, SteadyTime deadline) {
   peer_ = HostPort(to.address().to_string(), to.port()).print();
   auto opened = open_socket(socket_, to.protocol());
-  if (!opened) co_return opened;
+  if (!opened) co_return fail_at(ErrorStep::connect, opened.error());
   error_code ignored;
   socket_.set_option(tcp::no_delay(true), ignored);
-  if (!arm(deadline, "connecting")) co_return std::unexpected(deadline_error(activity_));
+  if (!arm(deadline, ErrorStep::connect, "connecting")) co_return std::unexpected(timed_out());
   auto done = co_await socket_.async_connect(to, kToken);
   const auto& [error] = done;
   deadline_.disarm();
-  if (error || deadline_.expired()) co_return std::unexpected(failed(error, "connecting"));
+  if (error || deadline_.expired()) co_return std::unexpected(failed(error));
   co_return Result<void>();
 }
 
@@ -101,19 +103,19 @@ Result<void> Connection::prepare_tls(const std::string& host) {
 
 Task<Result<void>> Connection::shake_hands(std::string host, SteadyTime deadline) {
   auto prepared = prepare_tls(host);
-  if (!prepared) co_return prepared;
+  if (!prepared) co_return fail_at(ErrorStep::tls, prepared.error());
   co_return co_await run_handshake(deadline);
 }
 
 Task<Result<void>> Connection::run_handshake(SteadyTime deadline) {
-  if (!arm(deadline, "performing the TLS handshake")) co_return std::unexpected(deadline_error(activity_));
+  if (!arm(deadline, ErrorStep::tls, "performing the TLS handshake")) co_return std::unexpected(timed_out());
   auto done = co_await tls_->async_handshake(asio::ssl::stream_base::client, kToken);
   const auto& [error] = done;
   deadline_.disarm();
   if (error || deadline_.expired()) {
     const bool foreign =
         SSL_get_state(tls_->native_handle()) == TLS_ST_CW_CLNT_HELLO && is_no_handshake(error);
-    auto why = failed(error, "performing the TLS handshake");
+    auto why = failed(error);
     co_return std::unexpected(foreign && why.kind() != ErrorKind::canceled ? said_nothing(why, true) : why);
   }
   co_return Result<void>();
@@ -123,7 +125,7 @@ Task<Result<Served>> Connection::see_chain(std::shared_ptr<TlsContext> context, 
                                            SteadyTime deadline) {
   context_ = std::move(context);
   if (const auto prepared = prepare_tls(question.to.host); !prepared)
-    co_return std::unexpected(prepared.error());
+    co_return fail_at(ErrorStep::tls, prepared.error());
   prepare_inspection(tls_->native_handle(), question.key_type);
   // The handshake continues after each error, so that all are found and the server sees an orderly client.
   const auto errors = std::make_shared<std::vector<int>>();
@@ -134,8 +136,9 @@ Task<Result<Served>> Connection::see_chain(std::shared_ptr<TlsContext> context, 
   const auto shaken = co_await run_handshake(deadline);
   auto served = served_by(tls_->native_handle(), context_->impl(), question.to.host, *errors);
   if (served.chain.empty())
-    co_return std::unexpected(shaken ? Error(ErrorKind::protocol, "the server presented no certificate")
-                                     : shaken.error());
+    co_return fail_at(ErrorStep::tls, shaken
+                                          ? Error(ErrorKind::protocol, "the server presented no certificate")
+                                          : shaken.error());
   if (shaken) co_await end_session(*this, question.greeting, deadline);
   // Servers write a line to their log for a connection that ends without a word.
   if (shaken && socket_.is_open() && deadline_.arm(deadline)) {
@@ -148,7 +151,7 @@ Task<Result<Served>> Connection::see_chain(std::shared_ptr<TlsContext> context, 
 
 Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime deadline) {
   assert(!into.empty());
-  if (!arm(deadline, "reading")) co_return std::unexpected(deadline_error(activity_));
+  if (!arm(deadline, ErrorStep::request, "reading")) co_return std::unexpected(timed_out());
   error_code error;
   std::size_t count = 0;
   const auto buffer = asio::buffer(into.data(), into.size());
@@ -159,7 +162,7 @@ Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime
   }
   deadline_.disarm();
   if (error || deadline_.expired()) {
-    const auto why = failed(error, "reading");
+    const auto why = failed(error);
     const bool mute = !heard_ && !tls_ && why.kind() == ErrorKind::refused;
     co_return std::unexpected(mute ? said_nothing(why, false) : why);
   }
@@ -169,7 +172,7 @@ Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime
 
 Task<Result<void>> Connection::write(std::string_view bytes, SteadyTime deadline) {
   if (limited_) limited_->limit->forget_closed();
-  if (!arm(deadline, "writing")) co_return std::unexpected(deadline_error(activity_));
+  if (!arm(deadline, ErrorStep::request, "writing")) co_return std::unexpected(timed_out());
   error_code error;
   std::size_t count = 0;
   const auto buffer = asio::buffer(bytes.data(), bytes.size());
@@ -185,7 +188,7 @@ Task<Result<void>> Connection::write(std::string_view bytes, SteadyTime deadline
     }
   }
   deadline_.disarm();
-  if (error || deadline_.expired()) co_return std::unexpected(failed(error, "writing"));
+  if (error || deadline_.expired()) co_return std::unexpected(failed(error));
   co_return Result<void>();
 }
 
@@ -197,13 +200,13 @@ bool Connection::quiet() const {
   return got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK);
 }
 
-Error Connection::failed(const error_code& error, std::string_view while_what) {
+Error Connection::failed(const error_code& error) {
   const bool expired = deadline_.expired();
   const long verdict = tls_ ? SSL_get_verify_result(tls_->native_handle()) : X509_V_OK;
   const auto own = own_certificate();
   close();
-  if (expired) return deadline_error(while_what);
-  return socket_error(error, verdict, own);
+  if (expired) return timed_out();
+  return socket_error(error, verdict, own).at(step_);
 }
 
 OwnCertificate Connection::own_certificate() {
@@ -212,7 +215,8 @@ OwnCertificate Connection::own_certificate() {
   return X509_cmp_current_time(X509_get0_notAfter(own)) < 0 ? OwnCertificate::expired : OwnCertificate::valid;
 }
 
-bool Connection::arm(SteadyTime deadline, std::string_view activity) {
+bool Connection::arm(SteadyTime deadline, ErrorStep step, std::string_view activity) {
+  step_ = step;
   activity_ = activity;
   return deadline_.arm(deadline);
 }
@@ -221,7 +225,7 @@ void Connection::abandon() {
   if (!limited_->counts_timeout) return;
   error_code error;
   const int socket = socket_.release(error);
-  if (!error) limited_->limit->abandon(socket, limited_->name, deadline_error(activity_));
+  if (!error) limited_->limit->abandon(socket, limited_->name, timed_out());
 }
 
 void Connection::close() {
@@ -263,7 +267,7 @@ Task<Result<std::unique_ptr<Stream>>> connect_within(std::shared_ptr<const Limit
   if (!resolved) co_return std::unexpected(resolved.error());
   const auto& addresses = *resolved;
   const std::size_t count = std::min(addresses.size(), kMaxAddresses);
-  Error last(ErrorKind::unreachable, "the host name resolves to no address");
+  auto last = Error(ErrorKind::unreachable, "the host name resolves to no address").at(ErrorStep::resolve);
   for (std::size_t i = 0; i < count; ++i) {
     const SteadyTime now = std::chrono::steady_clock::now();
     // A mute address must leave time for those after it.
@@ -295,7 +299,7 @@ Task<Result<Served>> read_served(Net& net, ServedQuestion question, std::shared_
   const auto plain = co_await connect_within(question.limited, net, to, nullptr, deadline);
   if (!plain) co_return std::unexpected(plain.error());
   const auto greeted = co_await greet(**plain, question.greeting, deadline);
-  if (!greeted) co_return std::unexpected(greeted.error());
+  if (!greeted) co_return fail_at(ErrorStep::tls, greeted.error());
   co_return co_await dynamic_cast<Connection&>(**plain).see_chain(std::move(tls), std::move(question),
                                                                   deadline);
 }

@@ -51,7 +51,7 @@ class Net {
   Resolver& resolver_;
 };
 
-/// The message of the error that says end of file; a reset has words of its own.
+/// The message of an error with codes::kEndOfStream.
 inline constexpr std::string_view kClosedByPeer = "closed by peer";
 
 /// One connected byte stream, TCP or TLS over TCP. Every operation has a deadline and ends at it; after an
@@ -67,8 +67,8 @@ class Stream {
   static Task<Result<std::unique_ptr<Stream>>> connect(Net& net, HostPort to, std::shared_ptr<TlsContext> tls,
                                                        SteadyTime deadline);
 
-  /// At least one byte, or an error; end of file is ErrorKind::refused, kClosedByPeer. Bytes that came before
-  /// the deadline never move it.
+  /// At least one byte, or an error; end of file is ErrorKind::refused with codes::kEndOfStream. Bytes that
+  /// came before the deadline never move it.
   virtual Task<Result<std::size_t>> read_some(std::span<char> into, SteadyTime deadline) = 0;
   /// All of `bytes`, which must stay valid until it returns.
   virtual Task<Result<void>> write(std::string_view bytes, SteadyTime deadline) = 0;

@@ -38,15 +38,15 @@ Task<Result<TcpRtt>> measure_tcp_rtt(asio::any_io_executor executor, tcp::endpoi
   tcp::socket socket(executor);
   SocketDeadline limit(socket);
   auto opened = open_socket(socket, to.protocol());
-  if (!opened) co_return std::unexpected(opened.error());
-  if (!limit.arm(deadline)) co_return std::unexpected(deadline_error("connecting"));
+  if (!opened) co_return fail_at(ErrorStep::connect, opened.error());
+  if (!limit.arm(deadline)) co_return fail_at(ErrorStep::connect, deadline_error("connecting"));
   const SteadyTime sent = std::chrono::steady_clock::now();
   auto connected = co_await socket.async_connect(to, asio::as_tuple(asio::use_awaitable));
   const SteadyTime received = std::chrono::steady_clock::now();
   const auto& [error] = connected;
   limit.disarm();
-  if (limit.expired()) co_return std::unexpected(deadline_error("connecting"));
-  if (error) co_return std::unexpected(socket_error(error));
+  if (limit.expired()) co_return fail_at(ErrorStep::connect, deadline_error("connecting"));
+  if (error) co_return fail_at(ErrorStep::connect, socket_error(error));
   auto measured = read_info(socket);
   if (reset) {
     error_code ignored;

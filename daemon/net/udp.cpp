@@ -184,7 +184,7 @@ Sent DatagramSocket::send(std::span<const Outgoing> packets) {
     self.recover();
     // The first refusal may be about an earlier packet, whose report the kernel gives to whoever sends next.
     if (again || number == EAGAIN) {
-      sent.error = socket_error({number, boost::system::system_category()});
+      sent.error = system_error(number).at(ErrorStep::request);
       break;
     }
     again = true;
@@ -229,7 +229,7 @@ Task<Result<void>> DatagramSocket::wait(SteadyTime deadline) {
   watch->expired = watch->woken = false;
   if (deadline != SteadyTime::max()) {
     if (std::chrono::steady_clock::now() >= deadline)
-      co_return std::unexpected(deadline_error("waiting for a packet"));
+      co_return fail_at(ErrorStep::request, deadline_error("waiting for a packet"));
     self.timer.expires_at(deadline);
     self.timer.async_wait([watch, turn = watch->turn](const error_code& error) {
       if (error || watch->impl == nullptr || watch->turn != turn) return;
@@ -246,8 +246,8 @@ Task<Result<void>> DatagramSocket::wait(SteadyTime deadline) {
   ++watch->turn;
   if (deadline != SteadyTime::max()) self.timer.cancel();
   if (!error || watch->woken) co_return Result<void>();
-  if (watch->expired) co_return std::unexpected(deadline_error("waiting for a packet"));
-  co_return std::unexpected(socket_error(error));
+  if (watch->expired) co_return fail_at(ErrorStep::request, deadline_error("waiting for a packet"));
+  co_return fail_at(ErrorStep::request, socket_error(error));
 }
 
 void DatagramSocket::wake() {
@@ -319,7 +319,7 @@ void DatagramSocket::Impl::take_error(Batch& batch, std::size_t i) {
       stamps.push_back({.id = restarted_at + *facts.stamp_id, .at = *facts.stamp});
   } else if (facts.undelivered && undelivered.size() < kMostUndelivered) {
     undelivered.push_back(
-        {.to = batch.name(i), .error = socket_error({*facts.undelivered, boost::system::system_category()})});
+        {.to = batch.name(i), .error = system_error(*facts.undelivered).at(ErrorStep::request)});
   }
 }
 

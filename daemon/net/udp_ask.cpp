@@ -59,7 +59,7 @@ Task<Result<UdpAnswer>> ask_udp(asio::any_io_executor executor, UdpQuestion ques
     others += static_cast<unsigned>(arrivals.datagrams.size());
     for (const auto& undelivered : arrivals.undelivered) co_return std::unexpected(undelivered.error);
   }
-  co_return fail(ErrorKind::protocol, "too many unrelated packets");
+  co_return fail_at(ErrorStep::request, Error(ErrorKind::protocol, "too many unrelated packets"));
 }
 
 }  // namespace qw::net

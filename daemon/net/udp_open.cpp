@@ -139,7 +139,7 @@ Result<int> open_datagram(const DatagramOptions& options) {
   if (options.connect) {
     const auto& to = *options.connect;
     if (::connect(descriptor.number, to.data(), static_cast<socklen_t>(to.size())) != 0) {
-      return std::unexpected(system_error(errno));
+      return fail_at(ErrorStep::connect, system_error(errno));
     }
   }
   return descriptor.release();

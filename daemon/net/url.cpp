@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 #include <boost/url/url_view.hpp>
+
+#include "daemon/base/percent.hpp"
 
 namespace qw::net {
 namespace {
@@ -43,7 +43,7 @@ Result<Url> Url::parse(std::string_view text, std::uint16_t default_port) {
 }
 
 std::string encode_path(std::string_view path) {
-  return boost::urls::encode({path.data(), path.size()}, boost::urls::unreserved_chars + '/');
+  return percent_encode(path, "/");
 }
 
 std::string Url::print() const {
@@ -51,7 +51,7 @@ std::string Url::print() const {
 }
 
 std::string encode_part(std::string_view part) {
-  return boost::urls::encode({part.data(), part.size()}, boost::urls::unreserved_chars);
+  return percent_encode(part);
 }
 
 }  // namespace qw::net

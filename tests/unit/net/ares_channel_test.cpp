@@ -11,52 +11,52 @@ namespace {
 using test::milliseconds;
 using Addresses = AresChannel::Addresses;
 
-/// A channel with a resolv.conf of its own, which asks our server whatever the file says.
+/// A channel with its own resolv.conf. It queries the test's server, regardless of that file.
 class AresChannelTest : public test::LoopbackTest {
  protected:
   AresChannelTest() : dns_(std::make_unique<test::DnsServer>(loop())) {
-    std::string folder = (std::filesystem::temp_directory_path() / "quorumwatch-test-XXXXXX").string();
-    folder_ = mkdtemp(folder.data());
+    std::string directory = (std::filesystem::temp_directory_path() / "quorumwatch-test-XXXXXX").string();
+    directory_ = mkdtemp(directory.data());
   }
-  ~AresChannelTest() override { std::filesystem::remove_all(folder_); }
+  ~AresChannelTest() override { std::filesystem::remove_all(directory_); }
   void TearDown() override {
     channel_.reset();
     dns_.reset();
     LoopbackTest::TearDown();
   }
 
-  void write_settings(const std::string& text) { std::ofstream(folder_ + "/resolv.conf") << text; }
+  void write_settings(const std::string& text) { std::ofstream(directory_ + "/resolv.conf") << text; }
   AresChannel& channel() {
     if (!channel_) {
       AresChannel::Options options;
       options.servers = dns_->address();
       options.try_timeout = milliseconds(200);
-      options.settings = folder_ + "/resolv.conf";
+      options.settings = directory_ + "/resolv.conf";
       options.look_again = Nanoseconds(0);
       channel_ = std::make_unique<AresChannel>(loop().executor(), options);
     }
     return *channel_;
   }
   std::string resolve_service(const std::string& name) {
-    auto said = std::make_shared<std::string>();
-    channel().look_up(name, AresChannel::Done<AresChannel::Services>([said](const auto& answer) {
-                        *said = answer ? answer->value.front().host : answer.error().message();
+    auto outcome = std::make_shared<std::string>();
+    channel().look_up(name, AresChannel::Done<AresChannel::Services>([outcome](const auto& answer) {
+                        *outcome = answer ? answer->value.front().host : answer.error().message();
                       }));
-    EXPECT_TRUE(loop().until([&] { return !said->empty(); }));
-    return *said;
+    EXPECT_TRUE(loop().until([&] { return !outcome->empty(); }));
+    return *outcome;
   }
   std::string resolve(const std::string& name) {
-    auto said = std::make_shared<std::string>();
-    channel().look_up(name, AresChannel::Done<Addresses>([said](const auto& answer) {
-                        *said = answer ? answer->value.front().to_string() : answer.error().message();
+    auto outcome = std::make_shared<std::string>();
+    channel().look_up(name, AresChannel::Done<Addresses>([outcome](const auto& answer) {
+                        *outcome = answer ? answer->value.front().to_string() : answer.error().message();
                       }));
-    EXPECT_TRUE(loop().until([&] { return !said->empty(); }));
-    return *said;
+    EXPECT_TRUE(loop().until([&] { return !outcome->empty(); }));
+    return *outcome;
   }
   test::DnsServer& dns() { return *dns_; }
 
  private:
-  std::string folder_;
+  std::string directory_;
   std::unique_ptr<test::DnsServer> dns_;
   std::unique_ptr<AresChannel> channel_;
 };

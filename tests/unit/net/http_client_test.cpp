@@ -158,10 +158,11 @@ TEST_F(HttpClientTest, DoesNotTryAgainOnAFreshConnection) {
   auto& script = serve(test::answer_and_close, "");
   const auto got = get();
   ASSERT_FALSE(got);
-  EXPECT_EQ(
-      got.error(),
-      Error(ErrorKind::refused,
-            "closed by peer: the server may require TLS (set 'tls'), or another service uses this port"));
+  EXPECT_EQ(got.error(),
+            Error(ErrorKind::refused,
+                  "closed by peer: the server may require TLS (set 'tls'), or another service uses this port",
+                  "EOF")
+                .at(ErrorStep::request));
   EXPECT_EQ(script.connections, 1);
 }
 
@@ -225,6 +226,9 @@ TEST_F(HttpClientTest, ReportsEachWayInWhichAPeerFails) {
     const auto got = get();
     ASSERT_FALSE(got) << c.name;
     EXPECT_EQ(got.error().kind(), c.kind) << c.name << ": " << got.error().message();
+    EXPECT_EQ(got.error().step(), ErrorStep::request) << c.name;
+    EXPECT_EQ(got.error().code() == "NOT_HTTP", std::string_view(c.words) == "http: not an http reply")
+        << c.name;
     EXPECT_NE(got.error().message().find(c.words), std::string::npos)
         << c.name << ": " << got.error().message();
   }
@@ -295,7 +299,8 @@ TEST_F(HttpClientTest, RecoversWhenThePeerComesBack) {
   make_client(address);
   const auto refused = get();
   ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error(), Error(ErrorKind::refused, "connection refused"));
+  EXPECT_EQ(refused.error(),
+            Error(ErrorKind::refused, "connection refused", "ECONNREFUSED").at(ErrorStep::connect));
   Server back(loop(), test::answer, "127.0.0.1", address.port);
   back.script().reply = kOk;
   EXPECT_TRUE(get());

@@ -150,7 +150,7 @@ TEST(HttpReplyReader, RefusesWhatIsNoReply) {
 TEST(HttpReplyReader, CallsAnEmptyStreamClosed) {
   const auto got = read("", 1);
   ASSERT_FALSE(got.result);
-  EXPECT_EQ(got.result.error(), Error(ErrorKind::refused, "closed by peer"));
+  EXPECT_EQ(got.result.error(), Error(ErrorKind::refused, "closed by peer", "EOF"));
 }
 
 TEST(HttpReplyReader, StopsAtItsCaps) {

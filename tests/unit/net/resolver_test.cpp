@@ -77,14 +77,17 @@ TEST_F(ResolverTest, AsksForBothFamilies) {
 }
 
 TEST_F(ResolverTest, TellsNoSuchHostFromNoAnswer) {
-  EXPECT_EQ(resolve("missing.example").error(), Error(ErrorKind::unreachable, "no such host"));
+  EXPECT_EQ(resolve("missing.example").error(),
+            Error(ErrorKind::unreachable, "no such host", "NXDOMAIN").at(ErrorStep::resolve));
   dns().records()["empty.example"] = {};
-  EXPECT_EQ(resolve("empty.example").error(), Error(ErrorKind::unreachable, "no such host"));
+  const auto empty = resolve("empty.example").error();  // NODATA or NXDOMAIN, depending on c-ares
+  EXPECT_EQ(empty, Error(ErrorKind::unreachable, "no such host", empty.code()).at(ErrorStep::resolve));
   EXPECT_EQ(resolve("").error().kind(), ErrorKind::unreachable);
   EXPECT_EQ(resolve(std::string(64, 'a') + ".example").error().kind(), ErrorKind::unreachable);
   EXPECT_EQ(resolve(std::string(5000, 'a')).error().kind(), ErrorKind::unreachable);
   dns().set_mood(Mood::mute);
-  EXPECT_EQ(resolve("x.example").error(), Error(ErrorKind::timeout, "the name servers are not responding"));
+  EXPECT_EQ(resolve("x.example").error(),
+            Error(ErrorKind::timeout, "the name servers are not responding").at(ErrorStep::resolve));
   dns().set_mood(Mood::servfail);
   EXPECT_NE(resolve("y.example").error().kind(), ErrorKind::unreachable);
   dns().set_mood(Mood::garbage);
@@ -95,7 +98,8 @@ TEST_F(ResolverTest, EndsAtTheWaitersOwnDeadline) {
   resolver(qw::test::kLongTimeout);
   dns().set_mood(Mood::mute);
   const auto got = resolve("mute.example", milliseconds(50));
-  EXPECT_EQ(got.error(), Error(ErrorKind::timeout, "deadline exceeded while resolving the name"));
+  EXPECT_EQ(got.error(),
+            Error(ErrorKind::timeout, "deadline exceeded while resolving the name").at(ErrorStep::resolve));
 }
 
 TEST_F(ResolverTest, AsksOnceForManyWaitersAndOnceForItsTime) {
@@ -132,7 +136,8 @@ TEST_F(ResolverTest, AsksAgainAfterItsTimeAndLivesThroughDeadServers) {
   dns().set_mood(Mood::answer);
   ASSERT_TRUE(loop().until([&] { return !resolve("moving.example").has_value(); }))
       << "the servers' word is not taken";
-  EXPECT_EQ(resolve("moving.example").error(), Error(ErrorKind::unreachable, "no such host"));
+  EXPECT_EQ(resolve("moving.example").error(),
+            Error(ErrorKind::unreachable, "no such host", "NXDOMAIN").at(ErrorStep::resolve));
 }
 
 TEST_F(ResolverTest, ThousandDeadNamesDelayNobody) {
@@ -226,10 +231,12 @@ TEST_F(ResolverTest, FindsTheServersOfAService) {
   EXPECT_EQ(dns().questions(name), 1) << "an answer is kept for its time";
 
   const auto missing = loop().run(resolver().resolve_service("_x._udp.example", in(milliseconds(3000))));
-  EXPECT_EQ(missing.error(), Error(ErrorKind::unreachable, "no such service"));
+  EXPECT_EQ(missing.error(),
+            Error(ErrorKind::unreachable, "no such service", "NXDOMAIN").at(ErrorStep::resolve));
   dns().records()["four.example"] = {{"10.0.0.4"}};
   const auto host = loop().run(resolver().resolve_service("four.example", in(milliseconds(3000))));
-  EXPECT_EQ(host.error(), Error(ErrorKind::unreachable, "no such service"));
+  EXPECT_EQ(host.error(),
+            Error(ErrorKind::unreachable, "no such service", host.error().code()).at(ErrorStep::resolve));
   const auto empty = loop().run(resolver().resolve_service("", in(milliseconds(3000))));
   EXPECT_EQ(empty.error().kind(), ErrorKind::unreachable);
 }

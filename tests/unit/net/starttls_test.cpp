@@ -18,7 +18,7 @@ TEST(StartTls, AnLdapResultMayArriveInPartsAndWithLongLengths) {
   EXPECT_FALSE(read_ldap_result("220 mail.example ESMTP\r\n"));
 }
 
-TEST(StartTls, AMysqlGreetingOffersTlsOrSaysWhyNot) {
+TEST(StartTls, AMysqlGreetingOffersTlsOrGivesAnError) {
   const auto start = "\n8.4.0\0"s + std::string(13, 'x');
   EXPECT_TRUE(mysql_offers_tls(start + "\xff\xff").value());
   EXPECT_FALSE(mysql_offers_tls(start + "\xff\xf7").value());

@@ -64,7 +64,7 @@ TEST_F(StreamTest, CarriesBytesBothWaysAndEndsWithTheStream) {
   EXPECT_TRUE(loop().run(write_all(*stream, "ping\r\n\r\n", in(milliseconds(2000)))));
   std::string got;
   EXPECT_EQ(loop().run(read_all(*stream, got, in(milliseconds(2000)))),
-            Error(ErrorKind::refused, "closed by peer"));
+            Error(ErrorKind::refused, "closed by peer", "EOF").at(ErrorStep::request));
   EXPECT_EQ(got, "pong");
   EXPECT_EQ(server.script().request, "ping\r\n\r\n");
 }
@@ -77,7 +77,8 @@ TEST_F(StreamTest, SaysThatNobodyListens) {
   }
   const auto got = connect(closed, qw::test::kLongTimeout);
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error(), Error(ErrorKind::refused, "connection refused"));
+  EXPECT_EQ(got.error(),
+            Error(ErrorKind::refused, "connection refused", "ECONNREFUSED").at(ErrorStep::connect));
 }
 
 TEST_F(StreamTest, GivesUpConnectingAtTheDeadline) {
@@ -85,7 +86,8 @@ TEST_F(StreamTest, GivesUpConnectingAtTheDeadline) {
   const auto start = steady_clock::now();
   const auto got = connect(hole.address(), milliseconds(100));
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error(), Error(ErrorKind::timeout, "deadline exceeded while connecting"));
+  EXPECT_EQ(got.error(),
+            Error(ErrorKind::timeout, "deadline exceeded while connecting").at(ErrorStep::connect));
   EXPECT_GE(steady_clock::now() - start, milliseconds(100));
 }
 
@@ -119,7 +121,8 @@ TEST_F(StreamTest, GivesUpWritingToAPeerThatNeverReads) {
   const auto start = steady_clock::now();
   const auto written = loop().run(write_all(*stream, std::string(64 << 20, 'x'), start + milliseconds(100)));
   ASSERT_FALSE(written);
-  EXPECT_EQ(written.error(), Error(ErrorKind::timeout, "deadline exceeded while writing"));
+  EXPECT_EQ(written.error(),
+            Error(ErrorKind::timeout, "deadline exceeded while writing").at(ErrorStep::request));
 }
 
 TEST_F(StreamTest, SaysThatThePeerResetTheConnection) {
@@ -130,7 +133,9 @@ TEST_F(StreamTest, SaysThatThePeerResetTheConnection) {
   EXPECT_EQ(loop().run(read_all(*stream, got, in(milliseconds(1000)))),
             Error(ErrorKind::refused,
                   "connection reset by peer: the server may require TLS (set 'tls'), or another service uses "
-                  "this port"));
+                  "this port",
+                  "ECONNRESET")
+                .at(ErrorStep::request));
 }
 
 TEST_F(StreamTest, ADeadlineThatHasPassedIsAnErrorEvenWhenBytesWait) {
@@ -185,7 +190,8 @@ TEST_F(StreamTest, CallsALackOfDescriptorsItsOwnTrouble) {
   ASSERT_FALSE(got);
   EXPECT_EQ(got.error(),
             Error(ErrorKind::internal,
-                  "out of file descriptors: allow one per member plus 64 (LimitNOFILE=, ulimit -n)"));
+                  "out of file descriptors: allow one per member plus 64 (LimitNOFILE=, ulimit -n)", "EMFILE")
+                .at(ErrorStep::connect));
 }
 
 TEST_F(StreamTest, CallsAnAddressWithoutRouteUnreachable) {

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "daemon/net/socket_error.hpp"
 #include "daemon/net/stream.hpp"
 #include "tests/unit/net/certificates.hpp"
 #include "tests/unit/net/loopback.hpp"
@@ -192,6 +193,8 @@ TEST_F(StreamTlsTest, NamesTheFaultOfABadCertificate) {
     EXPECT_EQ(got.error().kind(), ErrorKind::rejected) << c.stem << ": " << got.error().message();
     EXPECT_NE(got.error().message().find(c.error), std::string::npos)
         << c.stem << ": " << got.error().message();
+    EXPECT_TRUE(is_tls_failure(got.error())) << c.stem;
+    EXPECT_EQ(got.error().code() == "X509_CERT_HAS_EXPIRED", std::string_view(c.stem) == "expired") << c.stem;
     EXPECT_EQ(seen().request, "") << "bytes went to a peer that was not verified";
   }
 }
@@ -203,7 +206,9 @@ TEST_F(StreamTlsTest, RefusesAnAuthorityThatItDoesNotKnow) {
   ASSERT_FALSE(got);
   EXPECT_EQ(got.error(),
             Error(ErrorKind::rejected,
-                  "certificate: unable to get local issuer certificate: set ca_file to the issuing CA"));
+                  "certificate: unable to get local issuer certificate: set ca_file to the issuing CA",
+                  "X509_UNABLE_TO_GET_ISSUER_CERT_LOCALLY")
+                .at(ErrorStep::tls));
   // Nor does the system know it.
   listen(stranger.issue("server", Authority::Wish()));
   TlsFiles system;
@@ -267,9 +272,10 @@ TEST_F(StreamTlsTest, SaysThatItsOwnCertificateHasExpired) {
     listen(authority().issue("server", Authority::Wish()), true, version);
     const auto got = ask(files, "127.0.0.1");
     ASSERT_FALSE(got);
-    EXPECT_EQ(got.error(),
-              Error(ErrorKind::rejected,
-                    "certificate: the peer rejected the expired client certificate (cert_file)"));
+    EXPECT_EQ(got.error(), Error(ErrorKind::rejected,
+                                 "certificate: the peer rejected the expired client certificate (cert_file)",
+                                 "TLS_ALERT_CERTIFICATE_EXPIRED")
+                               .at(ErrorStep::tls));
   }
 }
 
@@ -286,7 +292,9 @@ TEST_F(StreamTlsTest, SaysThatThePeerDoesNotAcceptItsCertificate) {
     const auto got = ask(files, "127.0.0.1");
     ASSERT_FALSE(got);
     EXPECT_EQ(got.error(), Error(ErrorKind::rejected,
-                                 "certificate: the peer does not trust the CA of the client certificate"));
+                                 "certificate: the peer does not trust the CA of the client certificate",
+                                 "TLS_ALERT_UNKNOWN_CA")
+                               .at(ErrorStep::tls));
   }
 }
 
@@ -308,14 +316,19 @@ TEST_F(StreamTlsTest, GivesUpTheHandshakeAtTheDeadlineAndAtAPlainAnswer) {
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error(), Error(ErrorKind::timeout,
                                 "deadline exceeded while performing the TLS handshake: the server may not "
-                                "use TLS on this port; if so, remove 'tls'"));
+                                "use TLS on this port; if so, remove 'tls'")
+                              .at(ErrorStep::tls));
+  EXPECT_FALSE(is_tls_failure(late.error()));
   test::Server plain(loop(), test::greet);
   plain.script().reply = "SSH-2.0-OpenSSH_9.2\r\n";
   const auto foreign = loop().run(ping(net, plain.address(), *tls, in(milliseconds(3000))));
   ASSERT_FALSE(foreign);
   EXPECT_EQ(foreign.error(),
             Error(ErrorKind::protocol,
-                  "tls: wrong version number: the server may not use TLS on this port; if so, remove 'tls'"));
+                  "tls: wrong version number: the server may not use TLS on this port; if so, remove 'tls'",
+                  "TLS_WRONG_VERSION_NUMBER")
+                .at(ErrorStep::tls));
+  EXPECT_TRUE(is_tls_failure(foreign.error()));
   test::Server closing(loop(), test::greet);
   closing.script().reply = "\x16\x03\x03";  // the beginning of a record, and nothing more
   const auto cut = loop().run(ping(net, closing.address(), *tls, in(milliseconds(100))));
