@@ -7,6 +7,7 @@
 #include <deque>
 #include <utility>
 
+#include "daemon/base/backoff.hpp"
 #include "daemon/base/duration.hpp"
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/log.hpp"
@@ -86,11 +87,10 @@ Task<void> Alertmanager::run() {
     SteadyTime next = outbox_.next_due().value_or(SteadyTime::max());
     if (!batch.empty()) {
       const bool delivered = co_await deliver(std::move(batch));
-      failures_ = delivered ? 0 : failures_ + 1;
+      backoff_ = delivered ? Nanoseconds{} : doubled(backoff_, kFirstBackoff, kLongestBackoff);
       if (delivered) continue;
-      const auto limit = std::min(kLongestBackoff, kFirstBackoff * (1 << std::min(failures_, 10U)) / 2);
       next = clock_.steady() +
-             Nanoseconds(std::uniform_int_distribution<std::int64_t>(0, limit.count())(random_));
+             Nanoseconds(std::uniform_int_distribution<std::int64_t>(0, backoff_.count())(random_));
       // Something new does not shorten the wait: it would be sent to a server that has just failed.
       const bool waited = co_await async::sleep_until(next);
       if (!waited) co_return;

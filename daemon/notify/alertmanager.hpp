@@ -54,7 +54,7 @@ class Alertmanager {
   net::HttpClient client_;
   async::ConditionVariable changed_;  ///< the outbox has something new
   std::minstd_rand random_;
-  unsigned failures_ = 0;  ///< in a row
+  Nanoseconds backoff_{};  ///< the longest pause before the next attempt
   Nanoseconds ahead_{};    ///< by how much our wall clock is provably ahead of theirs; 0: it is not
   struct Date {
     WallTime said;

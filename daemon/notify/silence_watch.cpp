@@ -11,7 +11,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr Nanoseconds kEvery = std::chrono::seconds(15);
-/// Of an Alertmanager that thousands are silenced in.
+/// Enough for thousands of silenced alerts.
 constexpr std::size_t kMaxReply = 16 << 20;
 
 Labels labels_of(const json::value* value) {
@@ -56,7 +56,7 @@ Task<void> SilenceWatch::run() {
         "GET", endpoint_.url.path + "/api/v2/alerts?active=false&inhibited=false&unprocessed=false");
     request.headers = endpoint_.headers();
     auto reply = co_await client_.exchange(std::move(request), clock_.steady() + endpoint_.timeout);
-    // Who does not answer is told of elsewhere. What was silenced stays so until somebody knows better.
+    // The notifier reports an Alertmanager that fails. The last known silences stay in effect.
     if (!reply || reply->status != 200) continue;
     if (auto silenced = read_silenced(reply->body)) silenced_ = std::move(*silenced);
   }

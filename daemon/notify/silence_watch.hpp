@@ -7,18 +7,16 @@
 
 namespace qw::notify {
 
-/// The labels of all alerts in an answer of `GET /api/v2/alerts` that somebody has silenced. Errors:
-/// protocol.
+/// The labels of the silenced alerts in a response to `GET /api/v2/alerts`. Errors: protocol.
 Result<std::set<Labels>> read_silenced(std::string_view body);
 
-/// Asks one Alertmanager now and then which alerts people have silenced there, so that those who look at the
-/// page see that nobody is told of them.
+/// Polls one Alertmanager for silenced alerts, so that the status page can mark them.
 class SilenceWatch {
  public:
   SilenceWatch(net::Net& net, const Clock& clock, HttpEndpoint endpoint);
-  /// Asks until it is cancelled, for the first time after a while: a silence is never urgent.
+  /// Polls until it is cancelled. The first poll comes after one interval.
   Task<void> run();
-  /// `labels` as the Alertmanager was told them.
+  /// `labels` as they were sent to the Alertmanager.
   bool is_silenced(const Labels& labels) const { return silenced_.contains(labels); }
   const std::set<Labels>& silenced() const { return silenced_; }
   void adopt(const SilenceWatch& old) { silenced_ = old.silenced_; }
