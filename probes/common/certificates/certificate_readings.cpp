@@ -128,7 +128,7 @@ ClockOffsets find_clock_offsets(const std::vector<std::string>& members,
   for (const auto& member : members) by_host.emplace(host_in(member), member);
   ClockOffsets out;
   for (const auto& round : rounds) {
-    // A source that may be asked only rarely has no fact in most rounds, and its target no claims.
+    // A source that is rarely polled has no fact in most rounds, and its target no claims.
     const auto& facts = *round->facts;
     if (!facts.claims.empty() && std::ranges::none_of(facts.clocks, [&](const ClockReading& one) {
           return by_host.contains(host_in(one.member));
@@ -149,7 +149,8 @@ ClockOffsets find_clock_offsets(const std::vector<std::string>& members,
 }
 
 Nanoseconds expected_renewal(const PlacedCertificate& one) {
-  // cert-manager renews with a third left, certbot with 30 days. A renewal that came early is no habit.
+  // cert-manager renews with a third left, certbot with 30 days. An earlier renewal does not change the
+  // expectation.
   const auto life = one.certificate.not_after - one.certificate.not_before;
   return std::min({life / 3, Nanoseconds(std::chrono::days(30)), one.habit.value_or(life)});
 }

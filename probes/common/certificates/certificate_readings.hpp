@@ -13,19 +13,19 @@ struct PlacedCertificate {
   std::string member;     ///< or the path of a file
   std::string_view part;  ///< "leaf", "authority", "file"
   net::Certificate certificate;
-  /// How much of its life is left when it is renewed, as was seen or configured; nothing: neither.
+  /// The remaining lifetime at which it is renewed, as observed or configured. Empty if unknown.
   std::optional<Nanoseconds> habit = std::nullopt;
 };
 
-/// How far a host's clock is ahead of ours: between these two.
+/// Bounds on how far a host's clock is ahead of the local clock.
 struct ClockOffset {
   Nanoseconds least, most;
 };
-/// By member; those of which any target reads the clock of the same host.
+/// By member, for the members whose host's clock any target measures.
 using ClockOffsets = std::map<std::string, ClockOffset>;
 ClockOffsets find_clock_offsets(const std::vector<std::string>& members, const std::vector<RoundPtr>& rounds);
 
-/// When a renewal is to be expected, in time before the end.
+/// How long before the expiry a renewal is expected.
 Nanoseconds expected_renewal(const PlacedCertificate& one);
 void add_certificate_readings(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks,
                               WallTime now, Facts& into);

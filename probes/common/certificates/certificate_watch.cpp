@@ -1,6 +1,8 @@
 #include "probes/common/certificates/certificate_watch.hpp"
 
+#include <fmt/format.h>
 #include <filesystem>
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "daemon/net/connection_limit.hpp"
@@ -70,11 +72,9 @@ Task<Result<net::Served>> read_every_address(net::Net& net, net::ServedQuestion 
   co_return worst_of(all);
 }
 
-/// Whether the server accepted the connection and did not get to the end of its handshake.
+/// Whether the server accepted the connection, but its handshake was not completed.
 bool aborted_handshake(const Error& error) {
-  const auto& text = error.message();
-  return is_tls_failure(error) || (error.kind() == ErrorKind::timeout &&
-                                   (text.contains("while reading") || text.contains("TLS handshake")));
+  return is_tls_failure(error) || (error.kind() == ErrorKind::timeout && error.step() > ErrorStep::connect);
 }
 
 class WithCertificates final : public Probe {
@@ -83,16 +83,16 @@ class WithCertificates final : public Probe {
       : probe_(std::move(probe)), watch_(std::move(watch)) {}
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
-    const bool first_look = question.only.empty() && question.about() == Look::About::members;
+    const bool first_poll = question.only.empty() && question.about() == Look::About::members;
     auto facts = co_await probe_->ask(std::move(question), deadline);
-    // Readings would pass for an answer.
-    if (!first_look || !facts || facts->round_trips.empty()) co_return facts;
+    if (!first_poll || !facts || facts->responded.empty()) co_return facts;
+    // A round trip shows that the member has an address of its own that was contacted.
     std::set<std::string> members;
     for (const auto& trip : facts->round_trips) members.insert(trip.member);
     for (const auto& one : facts->unanswered) {
-      if (one.error.message().contains("certificate has expired")) members.insert(one.member);
+      if (one.error.code() == codes::kCertificateExpired) members.insert(one.member);
     }
-    co_await watch_.ask(std::move(members), *facts, deadline);
+    co_await watch_.poll(std::move(members), *facts, deadline);
     co_return facts;
   }
 
@@ -105,59 +105,85 @@ class WithCertificates final : public Probe {
 
 CertificateWatch::CertificateWatch(const ProbeContext& context, std::shared_ptr<net::TlsContext> tls,
                                    Options options)
-    : context_(context), tls_(std::move(tls)), options_(std::move(options)), habits_(context, "renewals") {}
+    : context_(context),
+      tls_(std::move(tls)),
+      options_(std::move(options)),
+      sources_(context.memory.keep<Sources>()),
+      habits_(context, "renewals") {}
 
-Task<std::vector<Unanswered>> CertificateWatch::ask(std::set<std::string> members, Facts& into,
-                                                    SteadyTime deadline) {
-  co_await habits_.load();
+Task<void> CertificateWatch::read_due(const std::set<std::string>& members, SteadyTime deadline) {
   const auto now = context_.clock.steady();
-  std::erase_if(sources_, [now](const auto& one) {
-    return one.second.next != SteadyTime() && now - one.second.next > std::chrono::hours(1);
-  });
+  if (std::exchange(first_poll_, false)) {
+    // This watch may have replaced another one because a secret has changed.
+    for (auto& [name, source] : *sources_) {
+      source.next = {};
+      source.handshakes.succeeded();
+    }
+  }
+  const auto is_due = [&](const std::string& name) {
+    auto& source = source_of(name);
+    source.listed = now;
+    return source.next <= now && now < deadline;
+  };
   std::vector<Task<bool>> reads;
   for (const auto& member : members) {
-    if (sources_[member].next <= now && now < deadline) reads.push_back(read_member(member, deadline));
+    if (is_due(member)) reads.push_back(read_member(member, deadline));
   }
   for (const auto& file : options_.files) {
-    if (sources_[file.value].next <= now) reads.push_back(read_file(file.value));
+    if (is_due(file.value)) reads.push_back(read_file(file.value, (deadline - now) / 2));
   }
+  std::erase_if(*sources_,
+                [now](const auto& one) { return now - one.second.listed > std::chrono::hours(1); });
   co_await async::all(std::move(reads));
+}
 
+Task<CertificateWatch::Outcome> CertificateWatch::poll(std::set<std::string> members, Facts& into,
+                                                       SteadyTime deadline) {
+  co_await habits_.load();
+  co_await read_due(members, deadline);
   std::vector<PlacedCertificate> all;
-  std::vector<Unanswered> silent;
+  Outcome outcome;
   for (const auto& member : members) {
-    const auto& source = sources_[member];
-    if (source.failure) silent.push_back(*source.failure);
+    const auto& source = source_of(member);
+    if (source.failure) outcome.unanswered.push_back(*source.failure);
     if (source.failure || source.served.chain.empty()) continue;
+    outcome.responded.push_back({member});
     place(member, "leaf", all);
     if (options_.as_client) add_certificate_verdict(member, source.served, into);
   }
   for (const auto& file : options_.files) {
-    if (const auto& failure = sources_[file.value].failure) {
-      into.warnings.push_back(
-          gap(GapPart::certificates, GapReason::unreadable, file.value + ": " + failure->error.message()));
-    } else {
+    const auto& source = source_of(file.value);
+    if (source.failure) {
+      const auto& error = source.failure->error;
+      const bool timed_out = error.kind() == ErrorKind::timeout;
+      outcome.file_timed_out |= timed_out;
+      into.warnings.push_back(gap(GapPart::certificates,
+                                  timed_out ? GapReason::timeout : GapReason::unreadable,
+                                  file.value + ": " + error.message()));
+    } else if (!source.served.chain.empty()) {
+      outcome.file_read = true;
       place(file.value, "file", all);
     }
   }
+  const auto now = context_.clock.steady();
   if (context_.last_rounds && now >= next_clocks_) {
     clocks_ = find_clock_offsets({members.begin(), members.end()}, context_.last_rounds());
     next_clocks_ = now + options_.pause / 20;
   }
   if (!all.empty()) add_certificate_readings(all, clocks_, context_.clock.wall(), into);
   habits_.save(into);
-  co_return silent;
+  co_return outcome;
 }
 
 Task<bool> CertificateWatch::read_member(std::string member, SteadyTime deadline) {
   const auto address = net::HostPort::parse(member);
   if (!address) co_return false;
   const auto sent = context_.clock.steady();
-  if (!sources_[member].handshakes.check(sent)) {
-    sources_[member].next = sent + options_.pause / 10;
+  if (!source_of(member).handshakes.check(sent)) {
+    source_of(member).next = sent + options_.pause / 10;
     co_return false;
   }
-  auto& connections = sources_[member].connections;
+  auto& connections = source_of(member).connections;
   if (!connections) {
     connections = std::make_shared<net::LimitedRequest>(
         std::make_shared<net::ConnectionLimit>(context_.clock, net::ConnectionLimit::Mode::may_be_balanced));
@@ -178,28 +204,33 @@ Task<bool> CertificateWatch::read_member(std::string member, SteadyTime deadline
     served = std::unexpected(
         is_tls_failure(one.error())
             ? Error(ErrorKind::rejected,
-                    "the server has no " + type + " certificate: install one, or remove 'dual_certificates'")
+                    "the server has no " + type + " certificate: install one, or remove 'dual_certificates'",
+                    one.error().code())
+                  .at(ErrorStep::tls)
             : one.error());
   }
   if (served) {
-    sources_[member].handshakes.succeeded();
+    source_of(member).handshakes.succeeded();
   } else if (options_.greeting == net::Greeting::mysql && aborted_handshake(served.error())) {
-    sources_[member].handshakes.failed(served.error(), sent);
+    source_of(member).handshakes.failed(served.error(), sent);
   }
   note(member, std::move(served), sent);
   co_return true;
 }
 
-Task<bool> CertificateWatch::read_file(std::string path) {
-  const auto read = std::make_shared<Result<net::Served>>();
-  co_await context_.work([read, path] { *read = certificates_in(path); });
-  note(path, std::move(*read), context_.clock.steady());
+Task<bool> CertificateWatch::read_file(std::string path, Nanoseconds timeout) {
+  // With one lane, a hung mount occupies only one thread, however many files and rounds there are.
+  const auto lane = fmt::format("certificates of {} {}", context_.target.system, context_.target.name);
+  auto reading =
+      async::run(context_.disk, [path] { return certificates_in(path); }, {.lane = lane, .timeout = timeout});
+  auto served = co_await std::move(reading);
+  note(path, std::move(served), context_.clock.steady());
   co_return true;
 }
 
 void CertificateWatch::note(const std::string& name, Result<net::Served> served, SteadyTime sent) {
   constexpr std::size_t kMostHabits = 1000;
-  auto& source = sources_[name];
+  auto& source = source_of(name);
   source.next = sent + options_.pause / 10;
   if (!served) {
     source.failure = {name, {sent, context_.clock.steady()}, served.error()};
@@ -208,7 +239,7 @@ void CertificateWatch::note(const std::string& name, Result<net::Served> served,
   const auto wall = context_.clock.wall();
   if (!source.served.chain.empty() &&
       served->chain.front().not_after > source.served.chain.front().not_after) {
-    // A renewal in the last hundredth of its life was a rescue.
+    // A renewal in the last 1% of the lifetime was an emergency, so it is not remembered.
     const auto& old = source.served.chain.front();
     if (old.not_after - wall > (old.not_after - old.not_before) / 100 &&
         habits_.values().size() < kMostHabits)
@@ -224,7 +255,7 @@ void CertificateWatch::note(const std::string& name, Result<net::Served> served,
 void CertificateWatch::place(const std::string& name, std::string_view part,
                              std::vector<PlacedCertificate>& into) {
   into.push_back(place_first(name, part));
-  const auto& chain = sources_[name].served.chain;
+  const auto& chain = source_of(name).served.chain;
   if (chain.size() < 2) return;
   // A file may have a CA beside its renewal, but a served chain needs all of its certificates.
   const auto* const authority = part == "file" ? first_authority_to_expire(chain)
@@ -234,7 +265,7 @@ void CertificateWatch::place(const std::string& name, std::string_view part,
 }
 
 PlacedCertificate CertificateWatch::place_first(const std::string& name, std::string_view part) {
-  PlacedCertificate out{name, part, sources_[name].served.chain.front(), options_.renew_before};
+  PlacedCertificate out{name, part, source_of(name).served.chain.front(), options_.renew_before};
   const auto habit = habits_.values().find(habit_key(out.certificate));
   if (habit != habits_.values().end())
     out.habit = parse_uint64(habit->second).transform(&wire::bounded_time<std::chrono::seconds>);

@@ -1,4 +1,4 @@
-// Measures when the certificates that members serve and that files hold end, by each member's clock, and
+// Measures when the certificates of members and files expire, by each member's clock, and
 // whether clients accept them. Performs a handshake, and ends the session after it.
 // Cannot see client certificates that are not among `files`.
 #include "probes/common/certificates/certificate_watch.hpp"
@@ -14,13 +14,15 @@ class Certificates final : public Probe {
   }
   Task<Result<Facts>> ask(Question /*question*/, SteadyTime deadline) override {
     Facts facts;
-    facts.unanswered = co_await watch_.ask(members_, facts, deadline);
-    if (members_.empty() && facts.readings.empty() && !facts.warnings.empty())
+    auto outcome = co_await watch_.poll(members_, facts, deadline);
+    facts.unanswered = std::move(outcome.unanswered);
+    facts.responded = std::move(outcome.responded);
+    // Files are not members. A hung mount is reported as a gap, which only a successful round can have.
+    if (facts.responded.empty() && (outcome.file_read || (members_.empty() && outcome.file_timed_out)))
+      facts.responded.emplace_back();
+    if (members_.empty() && facts.responded.empty() && !facts.warnings.empty())
       co_return fail(ErrorKind::config, facts.warnings.front().text);
     co_return facts;
-  }
-  void inherit(Probe& before) override {
-    if (auto* const other = dynamic_cast<Certificates*>(&before)) watch_.inherit(other->watch_);
   }
 
  private:

@@ -16,13 +16,13 @@ PlacedCertificate leaf(Nanoseconds life, Nanoseconds left, std::optional<Nanosec
 
 class CertificateReadings : public ::testing::Test {
  protected:
-  void look(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks = {}) {
+  void poll(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks = {}) {
     Facts facts;
     add_certificate_readings(all, clocks, kToday, facts);
     seen_.round(facts);
   }
   bool is_overdue(const PlacedCertificate& one) {
-    look({one});
+    poll({one});
     return seen_("certificate_expiry_seconds") < seen_("certificate_renewal_seconds");
   }
   Judged seen_;
@@ -38,21 +38,21 @@ TEST_F(CertificateReadings, ARenewalIsOverdueByItsOwnHabit) {
 }
 
 TEST_F(CertificateReadings, AMemberRefusesOnlyWhereItsWholeIntervalDoes) {
-  look({leaf(days(90), days(2))}, {{"n2:1", {days(3), days(3) + 1s}}, {"n3:1", {days(1), days(3)}}});
+  poll({leaf(days(90), days(2))}, {{"n2:1", {days(3), days(3) + 1s}}, {"n3:1", {days(1), days(3)}}});
   EXPECT_EQ(seen_("certificate_refused_seconds", "member", "n2:1"), 86400);
   EXPECT_EQ(seen_("certificate_refused_seconds", "member", "n3:1"), 0);
   EXPECT_FALSE(seen_("certificate_refused_seconds", "member", "n1:1"));
-  look({leaf(days(90), days(90) - 2min)}, {{"n3:1", {-11min, -10min}}});
+  poll({leaf(days(90), days(90) - 2min)}, {{"n3:1", {-11min, -10min}}});
   EXPECT_EQ(seen_("certificate_refused_seconds", "reason", "not_yet_valid"), 480);
 }
 
 TEST_F(CertificateReadings, AFileIsHeldAgainstWhatIsServedUnderItsSubject) {
   auto file = leaf(days(90), days(89));
   file.part = "file";
-  look({leaf(days(90), days(1)), file});
+  poll({leaf(days(90), days(1)), file});
   EXPECT_EQ(seen_("certificate_file_newer"), 1);
   file.certificate.subject = "CN=client";
-  look({leaf(days(90), days(1)), file});
+  poll({leaf(days(90), days(1)), file});
   EXPECT_FALSE(seen_("certificate_file_newer"));
 }
 
