@@ -77,16 +77,18 @@ std::span<const MetricFamily* const> event_families() {
 }
 
 EventCheck::EventCheck(const ProbeContext& context, EventOptions options, PrintPlace print)
-    : context_(context),
+    : clock_(&context.clock),
+      pool_(context.pool),
       options_(std::move(options)),
       print_(print),
       bookmarks_(context, "events " + options_.topic),
-      books_(std::make_shared<Books>(options_.window)) {}
+      ledger_(options_.window) {}
 
 Task<void> EventCheck::begin() {
   const bool first = co_await bookmarks_.load();
-  const auto before = std::exchange(now_, context_.clock.steady());
-  if (first) {
+  const auto before = std::exchange(now_, clock_->steady());
+  temporary_places_.clear();
+  if (first || !bookmarks_.is_loaded()) {
     caught_up_ = now_;
   } else {
     allowed_ =
@@ -105,16 +107,11 @@ void EventCheck::skip(std::string why) {
 
 Task<void> EventCheck::enter(std::size_t bytes, Entries entries) {
   allowed_ -= static_cast<double>(bytes);
-  const auto counts = std::make_shared<EventCounts>();
-  co_await context_.work([books = books_, counts, add = std::move(entries), pointers = options_.pointers,
-                          now = now_, forgets = forgets_] {
-    const std::scoped_lock lock(books->mutex);
-    if (forgets) books->ledger.forget_sequences();
-    add(books->ledger, pointers, now);
-    *counts = books->ledger.counts();
+  auto entering = async::run_borrowed(pool_, [this, &entries] {
+    if (std::exchange(forgets_, false)) ledger_.forget_sequences();
+    entries(ledger_, options_.pointers, now_);
   });
-  forgets_ = false;
-  counts_ = *counts;
+  co_await std::move(entering);
 }
 
 Task<void> EventCheck::end(Result<bool> outcome, Facts& into) {
@@ -130,6 +127,7 @@ Task<void> EventCheck::end(Result<bool> outcome, Facts& into) {
 }
 
 void EventCheck::add_readings(Facts& into) const {
+  const auto& counts = ledger_.counts();
   const auto out = Readings(into).of("topic", options_.topic);
   const auto add = [&](const MetricFamily& family, const EventCounts::Count& count, std::string_view what,
                        std::string_view where) {
@@ -138,12 +136,12 @@ void EventCheck::add_readings(Facts& into) const {
                 ? ""
                 : fmt::format("{} {} so far, first {} {}", count.total, what, where, print_(count.first)));
   };
-  out.add(kEventsRead, counts_.read);
-  add(kEventsOutOfOrder, counts_.out_of_order, "out of order", "at");
-  add(kEventsMissing, counts_.missing, "missing", "before");
-  add(kEventsDuplicated, counts_.duplicated, "duplicated", "at");
-  add(kEventsCollisions, counts_.collisions, "with a reused ID", "at");
-  out.add(kEventsUnreadable, counts_.unreadable.total);
+  out.add(kEventsRead, counts.read);
+  add(kEventsOutOfOrder, counts.out_of_order, "out of order", "at");
+  add(kEventsMissing, counts.missing, "missing", "before");
+  add(kEventsDuplicated, counts.duplicated, "duplicated", "at");
+  add(kEventsCollisions, counts.collisions, "with a reused ID", "at");
+  out.add(kEventsUnreadable, counts.unreadable.total);
   out.add(kEventsBehind, seconds(now_ - caught_up_));
   out.add(kEventsSkips, skips_);
 }
@@ -166,19 +164,20 @@ void EventCheck::add_warnings(const Result<bool>& outcome, Facts& into) const {
   if (skips_ > 0 && lately(skipped_at_))
     warn(GapReason::limit, "some events were not checked: " + skipped_why_,
          skipped_before_ && is_ongoing(*skipped_before_));
-  const auto& unreadable = counts_.unreadable;
-  const bool none_readable = unreadable.total == counts_.read;
+  const auto& counts = ledger_.counts();
+  const auto& unreadable = counts.unreadable;
+  const bool none_readable = unreadable.total == counts.read;
   if (unreadable.total > 0 && (none_readable || lately(unreadable.last)))
     warn(GapReason::unreadable,
          fmt::format("some events are not valid JSON or lack a configured field, first at {}: check "
                      "'stream', 'sequence', 'id' and 'content'",
                      print_(unreadable.first)),
          none_readable || is_ongoing(unreadable.last));
-  if (counts_.overflowed && lately(*counts_.overflowed))
+  if (counts.overflowed && lately(*counts.overflowed))
     warn(GapReason::limit,
          "the window has too many IDs, streams or gaps to track, so the counts may be too low: shorten "
          "'window'",
-         is_ongoing(*counts_.overflowed));
+         is_ongoing(*counts.overflowed));
 }
 
 }  // namespace qw::probes

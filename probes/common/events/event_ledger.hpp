@@ -7,7 +7,7 @@
 
 namespace qw::probes {
 
-/// Where an event stands: partition and offset, or the two parts of an entry's id.
+/// An event's position: partition and offset, or the two parts of an entry's id.
 using EventPlace = std::pair<std::uint64_t, std::uint64_t>;
 
 struct EventCounts {
@@ -18,29 +18,29 @@ struct EventCounts {
   };
   std::uint64_t read = 0;
   Count out_of_order, missing, duplicated, collisions, unreadable;
-  std::optional<SteadyTime> overflowed;  ///< when something was last forgotten before its time
+  std::optional<SteadyTime> overflowed;  ///< when an entry was last dropped for lack of room
 };
 
-/// Keeps the books of one topic's events in bounded memory. No I/O, and time is a parameter.
+/// Counts the anomalies among one topic's events in bounded memory. No I/O, and time is a parameter.
 class EventLedger {
  public:
-  /// So many ids and so many streams are remembered at least, and twice as many at most.
+  /// At least this many IDs and streams are remembered, and at most twice as many.
   static constexpr std::size_t kRemembered = 200'000;
   static constexpr std::size_t kMostGaps = 50'000;
   static constexpr std::size_t kMostOldRuns = 20'000;
 
   explicit EventLedger(Nanoseconds window) : window_(window) {}
 
-  /// Nothing for `event`: it could not be read.
+  /// `event` is empty if it could not be parsed.
   void add(const std::optional<wire::Event>& event, EventPlace place, SteadyTime now);
-  /// All that there is has been read: what has been awaited for `patience` is missing.
+  /// Call at the end of the topic. Counts the events of gaps older than `patience` as missing.
   void close_gaps(Nanoseconds patience, SteadyTime now);
-  /// Events were left out, which must not count as missing.
+  /// Call after skipping events, so that they do not count as missing.
   void forget_sequences();
   const EventCounts& counts() const { return counts_; }
 
  private:
-  /// Numbers by hashes, in two halves of which the older is dropped whole.
+  /// A map from hashes to numbers, in two generations. The older one is dropped as a whole.
   struct Table {
     struct Entry {
       std::uint64_t value;

@@ -77,7 +77,7 @@ TEST(EventLedger, ForgetsAfterItsWindowAndAfterASkip) {
 TEST(EventLedger, TenMillionStreamsStayUnderTheCap) {
   const auto taken = [] { return ::mallinfo2().uordblks + ::mallinfo2().hblkhd; };
   const auto before = taken();
-  // A sanitizer has an allocator of its own, which does not tell.
+  // A sanitizer has an allocator of its own, which reports no statistics.
   const std::uint64_t streams = before == 0 ? 250'000 : 10'000'000;
   EventLedger ledger(10min);
   for (std::uint64_t stream = 0; stream < streams; ++stream) {
