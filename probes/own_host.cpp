@@ -22,7 +22,7 @@ bool extends_name(std::string_view name, std::string_view prefix) {
          name[prefix.size()] == '.';
 }
 
-bool is_listed_together(std::string_view host, const OwnNames& own, const Tuning* tuning) {
+bool is_listed_as_own_host(std::string_view host, const OwnNames& own, const Tuning* tuning) {
   if (tuning == nullptr || !tuning->hosts) return false;
   const auto machine = machine_of(tuning, host);
   return std::ranges::any_of(
@@ -52,7 +52,7 @@ std::string find_own_host(const Facts& facts, const OwnNames& own, const Tuning*
       if (std::exchange(previous, fact.member) == fact.member) continue;
       const auto host = host_of(fact.member);
       if (host.empty()) continue;
-      if (own.addresses.contains(host) || host == own.host_name || is_listed_together(host, own, tuning))
+      if (own.addresses.contains(host) || host == own.host_name || is_listed_as_own_host(host, own, tuning))
         exact = host;
       if (extends_name(host, own.host_name) || extends_name(own.host_name, host)) similar.insert(host);
     }

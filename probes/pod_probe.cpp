@@ -13,7 +13,8 @@
 namespace qw::probes {
 namespace {
 
-/// A Pod without an address counts as refusing, not as silent: it is no evidence that its node is down.
+/// A Pod without an address counts as refused, not as unreachable, because it is no evidence that its node is
+/// down.
 net::Resolver::Pinned pinned_addresses(const std::vector<Pod>& pods) {
   net::Resolver::Pinned out;
   for (const auto& pod : pods) {

@@ -21,7 +21,7 @@ class Readings {
   void add(const MetricFamily& family, Number value, std::string detail = {}) const {
     into_->readings.push_back({&family, labels_, static_cast<double>(value), std::move(detail)});
   }
-  /// What is not known gives no reading.
+  /// An empty value adds no reading.
   template <class Number>
   void add(const MetricFamily& family, std::optional<Number> value, std::string detail = {}) const {
     if (value) add(family, *value, std::move(detail));

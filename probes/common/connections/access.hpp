@@ -9,10 +9,10 @@
 
 namespace qw::probes {
 
-/// The keys that most systems have: whom to ask, and how to speak to them.
+/// The keys that most systems have: the members and the TLS settings.
 struct Access {
   std::vector<net::HostPort> members;
-  bool found = false;  ///< files or DNS name the members, and there may be none yet
+  bool found = false;  ///< the members come from service discovery, and there may be none yet
   config::TlsOptions tls;
 
   /// The members as they are named in facts.
@@ -21,8 +21,8 @@ struct Access {
 
 /// Declares `members` and `tls` and reads them. `members`: a sentence for the reference.
 Access read_access(config::Fields& fields, std::uint16_t default_port, std::string_view members);
-/// The same where `http://` or `https://` may stand before each address; the latter switches TLS on.
-/// Members that are not `required` may be none.
+/// As read_access(), but an address may start with `http://`, or with `https://`, which enables TLS.
+/// Unless `required` is set, the list may be empty.
 Access read_http_access(config::Fields& fields, std::uint16_t default_port, std::string_view members,
                         bool required = true);
 

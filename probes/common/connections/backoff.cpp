@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/base/backoff.hpp"
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
 
@@ -14,7 +15,7 @@ Result<void> Backoff::check(SteadyTime now) const {
 
 void Backoff::failed(Error error, SteadyTime now, Nanoseconds at_least) {
   if (!check(now)) return;
-  if (++failures_ > policy_.free_retries) pause_ = std::clamp(2 * pause_, policy_.first, policy_.longest);
+  if (++failures_ > policy_.free_retries) pause_ = doubled(pause_, policy_.first, policy_.longest);
   retry_at_ = now + std::max(pause_, at_least);
   error_ = std::move(error);
 }
@@ -26,11 +27,6 @@ Nanoseconds parse_retry_after(std::string_view retry_after, std::string_view dat
   const auto until = parse_http_date(trim(retry_after)), now = parse_http_date(date);
   if (!until || !now || *until <= *now) return {};
   return std::min<Nanoseconds>(*until - *now, kLongestRetryAfter);
-}
-
-bool is_tls_failure(const Error& error) {
-  if (error.kind() == ErrorKind::rejected) return error.message().contains("certificate: ");
-  return error.kind() == ErrorKind::protocol && error.message().contains("tls: ");
 }
 
 }  // namespace qw::probes

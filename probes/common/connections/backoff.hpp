@@ -4,6 +4,7 @@
 
 #include "daemon/base/error.hpp"
 #include "daemon/base/time.hpp"
+#include "daemon/net/socket_error.hpp"
 
 namespace qw::probes {
 
@@ -41,7 +42,6 @@ class Backoff {
 /// absolute time is compared with the reply's Date header, since the server's clock may differ from ours.
 Nanoseconds parse_retry_after(std::string_view retry_after, std::string_view date);
 
-/// Whether an error of net::Stream means that one side rejected the other's certificate or TLS parameters.
-bool is_tls_failure(const Error& error);
+using net::is_tls_failure;
 
 }  // namespace qw::probes

@@ -2,6 +2,7 @@
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include "daemon/base/error_codes.hpp"
 #include "daemon/net/socket_error.hpp"
 
 namespace qw::probes {
@@ -24,12 +25,14 @@ Task<Result<void>> become_ready(asio::any_io_executor executor, int descriptor,
 
 Task<Result<void>> wait_for_descriptor(net::Net& net, int descriptor, stream_descriptor::wait_type what,
                                        SteadyTime deadline, std::string_view doing) {
-  if (descriptor < 0) co_return fail(ErrorKind::refused, std::string(net::kClosedByPeer));
+  if (descriptor < 0)
+    co_return fail_at(ErrorStep::request,
+                      Error(ErrorKind::refused, std::string(net::kClosedByPeer), codes::kEndOfStream));
   auto awaited = become_ready(net.executor(), descriptor, what);
   auto done = co_await async::with_deadline(std::move(awaited), deadline);
-  if (!done && done.error().kind() == ErrorKind::timeout)
-    co_return std::unexpected(net::deadline_error(doing));
-  co_return done;
+  if (done) co_return done;
+  co_return fail_at(ErrorStep::request,
+                    done.error().kind() == ErrorKind::timeout ? net::deadline_error(doing) : done.error());
 }
 
 }  // namespace qw::probes

@@ -4,8 +4,9 @@
 
 namespace qw::probes {
 
-/// Lends a descriptor to the loop for one wait: a client library may close it and open another between two.
-/// `doing` is a literal for the error: "deadline exceeded while connecting".
+/// Registers the descriptor for one wait only, because a client library may replace it between waits.
+/// `doing` is a literal for the error: "deadline exceeded while connecting". Errors have the step `request`;
+/// a caller that is connecting applies an earlier one with Error::at().
 Task<Result<void>> wait_for_descriptor(net::Net& net, int descriptor,
                                        asio::posix::stream_descriptor::wait_type what, SteadyTime deadline,
                                        std::string_view doing);

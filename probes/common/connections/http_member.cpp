@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/base64.hpp"
 #include "probes/common/connections/http_timing.hpp"
@@ -20,17 +21,19 @@ std::vector<Secret> secrets_of(const HttpMember::Token& token) {
   return token.parts.empty() ? std::vector{token.value} : token.parts;
 }
 
-Error describe_status(std::span<const Secret> secrets, const net::HttpReply& reply) {
-  const bool refused = reply.status == 401 || reply.status == 403;
-  const auto words = mask_secrets(trim(reply.body), secrets);
-  const std::string_view fix = reply.status == 401 ? " (check the username and password, or the token)" : "";
-  return {refused ? ErrorKind::rejected : ErrorKind::protocol,
-          fmt::format("HTTP status {}{}{}{}", reply.status, words.empty() ? "" : ": ", words, fix)};
-}
-
 /// Status 403 normally means a missing permission, but Consul also uses it for an unknown token.
 bool is_failed_http_login(const net::HttpReply& reply) {
   return reply.status == 401 || (reply.status == 403 && reply.body.contains("ACL not found"));
+}
+
+Error describe_status(std::span<const Secret> secrets, const net::HttpReply& reply) {
+  const bool refused = reply.status == 401 || reply.status == 403;
+  const auto body = mask_secrets(trim(reply.body), secrets);
+  const std::string_view fix = reply.status == 401 ? " (check the username and password, or the token)" : "";
+  const Error error(refused ? ErrorKind::rejected : ErrorKind::protocol,
+                    fmt::format("HTTP status {}{}{}{}", reply.status, body.empty() ? "" : ": ", body, fix),
+                    codes::http(reply.status));
+  return error.at(is_failed_http_login(reply) ? ErrorStep::login : ErrorStep::request);
 }
 
 Task<Result<void>> put_piece(async::WorkerPool* pool,
@@ -113,7 +116,7 @@ std::shared_ptr<HttpMember> HttpMember::listing_client() {
 }
 
 Error HttpMember::masked(const Error& error) const {
-  return {error.kind(), mask_secrets(error.message(), secrets_, 1024)};
+  return error.reworded(mask_secrets(error.message(), secrets_, 1024));
 }
 
 Error HttpMember::refusal_in(const net::HttpReply& reply) const {

@@ -15,10 +15,10 @@
 
 namespace qw::probes {
 
-/// One member that is asked over HTTP.
+/// A member that is queried over HTTP.
 class HttpMember {
  public:
-  /// A header that says who we are ("X-Consul-Token"); none where the value is empty.
+  /// An authentication header, such as "X-Consul-Token". It is not sent if the value is empty.
   struct Token {
     Token() = default;
     Token(std::string its_header, Secret its_value, std::vector<Secret> its_parts = {})
@@ -33,7 +33,7 @@ class HttpMember {
   };
   HttpMember(const ProbeContext& context, const net::HostPort& to, std::shared_ptr<net::TlsContext> tls,
              Token token);
-  /// One for each. Errors: those of the files of `tls`.
+  /// One for each member. Fails if a TLS file cannot be loaded.
   static Result<std::deque<HttpMember>> make(const ProbeContext& context, const Access& access,
                                              const Token& token = {});
 
@@ -41,9 +41,9 @@ class HttpMember {
   template <class T>
   struct Response {
     T value;
-    RequestTimes asked;
+    RequestTimes times;
   };
-  /// Errors: rejected, with the server's words, where it wants somebody else; protocol.
+  /// Any status but 200 is an error, as in refusal_in().
   template <class T>
   Task<Result<Response<T>>> get(std::string path, Result<T> (*parse)(std::string_view), SteadyTime deadline) {
     auto reply = co_await exchange(net::HttpRequest("GET", path), deadline);
@@ -63,13 +63,13 @@ class HttpMember {
       bytes += piece.size();
       return reader->put(piece);
     };
-    const auto asked = co_await get_in_pieces(path, put, deadline);
-    if (!asked) co_return std::unexpected(asked.error());
+    const auto times = co_await get_in_pieces(path, put, deadline);
+    if (!times) co_return std::unexpected(times.error());
     std::optional<Result<T>> value;
     co_await async::run_borrowed(bytes < kLargeReplyBytes ? nullptr : pool_,
                                  [&] { value.emplace(reader->finish()); });
     if (!*value) co_return std::unexpected(masked(value->error()).within(path.substr(0, path.find('?'))));
-    co_return Response<T>{std::move(**value), *asked};
+    co_return Response<T>{std::move(**value), *times};
   }
   static constexpr std::size_t kMaxStreamedBytes = 128U << 20U;
   /// Any status is a reply. During the backoff after status 401 or 429, the error is its refusal_in().
@@ -81,7 +81,8 @@ class HttpMember {
     if (!value) co_return std::unexpected(masked(value.error()));
     co_return value;
   }
-  /// What a status that was not expected means, with the server's words. Credentials are masked.
+  /// The error for an unexpected status: rejected for 401 and 403, otherwise protocol. It has the code
+  /// codes::http(), and quotes the body with credentials masked.
   Error refusal_in(const net::HttpReply& reply) const;
   /// The last reply was valid despite its status, so it causes no backoff.
   void cancel_backoff() { client_->cancel_backoff(); }
@@ -90,7 +91,7 @@ class HttpMember {
   /// A second connection to the member, for a listing that outlasts the probe round.
   std::shared_ptr<HttpMember> listing_client();
 
-  /// What the shortest exchange since forget_timing() says about the way there and the member's clock.
+  /// Adds the round trip and the clock reading of the fastest exchange since forget_timing().
   void add_timing(Facts& into) const;
   void forget_timing() {
     shortest_.reset();

@@ -4,7 +4,7 @@
 
 namespace qw::probes {
 
-/// How much of it is the server's own work is not known, so there is no error to state.
+/// The server's processing time is unknown, so the measurement has no error bound.
 RoundTrip round_trip_of(const std::string& member, const net::HttpReply& reply) {
   return {.member = member,
           .method = "http",

@@ -5,11 +5,11 @@
 #include "daemon/model/facts.hpp"
 #include "daemon/net/http_client.hpp"
 
-/// What any reply over HTTP says besides its body.
+/// The measurements that every HTTP reply provides.
 namespace qw::probes {
 
 RoundTrip round_trip_of(const std::string& member, const net::HttpReply& reply);
-/// By its Date; nothing where it has none.
+/// From the Date header. Empty if there is none.
 std::optional<ClockReading> clock_of(const std::string& member, const net::HttpReply& reply);
 
 }  // namespace qw::probes

@@ -1,19 +1,19 @@
 #pragma once
 #include "probes/probe.hpp"
 
-/// Systems that answer on this host alone. An answer has 16 MiB at most.
+/// Queries for systems that are reachable only on this host. A response has at most 16 MiB.
 namespace qw::probes {
 
-/// Whether an answer is whole; null: it is when the other side closes.
+/// Whether a response is complete. If null, a response ends when the peer closes the connection.
 using IsWhole = bool (*)(std::string_view);
 
-/// One question at a Unix socket; a path that begins with '@' is an abstract one.
-Task<Result<std::string>> query_socket(const ProbeContext& context, std::string path, std::string question,
+/// Sends one request to a Unix socket. A path that starts with '@' names an abstract socket.
+Task<Result<std::string>> query_socket(const ProbeContext& context, std::string path, std::string request,
                                        IsWhole is_whole, SteadyTime deadline);
 
-/// What a program prints, errors too. It is run without a shell and without our environment, and killed at
-/// the deadline. The first word is its path.
+/// A program's standard output and standard error. It runs without a shell and with an empty environment, and
+/// is killed at the deadline. The first word is its path.
 Task<Result<std::string>> program_output(const ProbeContext& context, std::vector<std::string> words,
-                                      SteadyTime deadline);
+                                         SteadyTime deadline);
 
 }  // namespace qw::probes

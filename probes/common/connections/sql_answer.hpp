@@ -4,9 +4,9 @@
 
 namespace qw::probes {
 
-/// What a server said to one statement, and when.
+/// A server's response to one statement, with its times.
 struct SqlAnswer {
-  Result<wire::SqlRows> rows;  ///< or the server's refusal, after which the connection goes on
+  Result<wire::SqlRows> rows;  ///< or the server's error, which leaves the connection usable
   RequestTimes asked;
   WallTime wall_sent, wall_received;
 
@@ -18,7 +18,7 @@ struct SqlAnswer {
     asked.received = clock.steady();
     wall_received = clock.wall();
   }
-  /// Of a statement that read the server's clock: `since_1970` in `unit`s.
+  /// For a statement that read the server's clock. `since_1970` is in multiples of `unit`.
   void add_timing(const std::string& member, const std::string& method,
                   std::optional<std::uint64_t> since_1970, Nanoseconds unit, Facts& into) const {
     into.round_trips.push_back({.member = member,

@@ -2,11 +2,14 @@
 
 #include <array>
 
+#include "daemon/base/error_codes.hpp"
+
 namespace qw::probes {
 
 TextClient::TextClient(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls)
     : clock_(context.clock),
       name_(to.print()),
+      uses_tls_(tls != nullptr),
       connector_(context.net, context.clock, std::move(to), std::move(tls)) {}
 
 Result<std::deque<TextClient>> TextClient::make(const ProbeContext& context, const Access& access) {
@@ -17,32 +20,36 @@ Result<std::deque<TextClient>> TextClient::make(const ProbeContext& context, con
   return out;
 }
 
-Task<Result<TextClient::Response>> TextClient::ask(std::string_view question, SteadyTime deadline) {
+Task<Result<TextClient::Response>> TextClient::query(std::string_view command, SteadyTime deadline) {
   auto stream = co_await connector_.connect(deadline);
   if (!stream) co_return std::unexpected(stream.error());
-  auto told = co_await exchange(**stream, question, deadline);
-  told ? connector_.succeeded() : connector_.failed(told.error());
-  co_return told;
+  auto response = co_await exchange(**stream, command, deadline);
+  response ? connector_.succeeded() : connector_.failed(response.error());
+  co_return response;
 }
 
-Task<Result<TextClient::Response>> TextClient::exchange(net::Stream& stream, std::string_view question,
+Task<Result<TextClient::Response>> TextClient::exchange(net::Stream& stream, std::string_view command,
                                                         SteadyTime deadline) {
-  Response told{.text = {}, .asked = {.sent = clock_.steady(), .received = {}}};
-  const auto written = co_await stream.write(question, deadline);
+  Response response{.text = {}, .times = {.sent = clock_.steady(), .received = {}}};
+  const auto written = co_await stream.write(command, deadline);
   if (!written) co_return std::unexpected(written.error());
   std::array<char, 4096> block{};
   while (true) {
     const auto count = co_await stream.read_some(block, deadline);
-    if (!count && count.error().message() != net::kClosedByPeer) co_return std::unexpected(count.error());
-    if (!count) break;
-    told.text.append(block.data(), *count);
-    if (told.text.size() > kMostBytes)
-      co_return fail(ErrorKind::too_large, "the response exceeds the size limit");
+    if (!count) {
+      // A server that requires TLS closes a plain connection without a response.
+      if (count.error().code() == codes::kEndOfStream && (uses_tls_ || !response.text.empty())) break;
+      co_return std::unexpected(count.error());
+    }
+    response.text.append(block.data(), *count);
+    if (response.text.size() > kMostBytes)
+      co_return fail_at(ErrorStep::request,
+                        Error(ErrorKind::too_large, "the response exceeds the size limit"));
   }
-  told.asked.received = clock_.steady();
-  const auto length = [](const RequestTimes& asked) { return asked.received - asked.sent; };
-  if (!shortest_ || length(told.asked) < length(*shortest_)) shortest_ = told.asked;
-  co_return told;
+  response.times.received = clock_.steady();
+  const auto length = [](const RequestTimes& times) { return times.received - times.sent; };
+  if (!shortest_ || length(response.times) < length(*shortest_)) shortest_ = response.times;
+  co_return response;
 }
 
 void TextClient::add_timing(Facts& into) const {

@@ -11,30 +11,31 @@
 
 namespace qw::probes {
 
-/// Speaks to a server that answers one question a connection in plain text and closes it.
+/// The client for a server that responds to one plain-text command and then closes the connection.
 class TextClient {
  public:
   TextClient(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls);
-  /// One for each member. Errors: those of the files of `tls`.
+  /// One for each member. Fails if a TLS file cannot be loaded.
   static Result<std::deque<TextClient>> make(const ProbeContext& context, const Access& access);
 
   const std::string& name() const { return name_; }
   struct Response {
     std::string text;    ///< at most kMostBytes
-    RequestTimes asked;  ///< from the question on, without the time that connecting takes
+    RequestTimes times;  ///< without the time to connect
   };
-  Task<Result<Response>> ask(std::string_view question, SteadyTime deadline);
-  /// What the shortest exchange since forget_timing() says about the way there.
+  Task<Result<Response>> query(std::string_view command, SteadyTime deadline);
+  /// Adds the round trip of the fastest exchange since forget_timing().
   void add_timing(Facts& into) const;
   void forget_timing() { shortest_.reset(); }
 
  private:
   static constexpr std::size_t kMostBytes = 256U << 10U;
 
-  Task<Result<Response>> exchange(net::Stream& stream, std::string_view question, SteadyTime deadline);
+  Task<Result<Response>> exchange(net::Stream& stream, std::string_view command, SteadyTime deadline);
 
   const Clock& clock_;
   std::string name_;
+  bool uses_tls_;
   Connector connector_;
   std::optional<RequestTimes> shortest_;
 };

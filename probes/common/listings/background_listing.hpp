@@ -24,8 +24,8 @@ class BackgroundListing {
   Nanoseconds running_for() const;
   /// `task` may outlive the probe, so it owns all that it touches. `expected` is zero if unknown.
   void start(Task<void> task, Nanoseconds expected);
-  /// When the listing started and ended, once it has. The first call waits if it may end well before
-  /// `deadline`.
+  /// The listing's start and end, or empty while it runs. The first call waits if the listing is expected to
+  /// end in time for `deadline`.
   Task<std::optional<RequestTimes>> collect(SteadyTime deadline);
   void cancel();
 

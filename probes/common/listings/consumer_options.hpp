@@ -11,7 +11,7 @@ NameFilter read_name_filter(config::Fields& fields, std::string_view key, std::s
 /// The keys of every system with queues.
 struct QueueOptions {
   ConsumerDetail detail;
-  NameFilter worked;           ///< wants all names but those of `parked`
+  NameFilter worked;           ///< matches all names except those of `parked`
   bool parked_is_set = false;  ///< false: `parked` has its default, which is a guess
 };
 /// `parked` is the default of that key.

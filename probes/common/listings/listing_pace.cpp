@@ -62,11 +62,11 @@ Nanoseconds ListingPace::cost() const {
 
 Nanoseconds ListingPace::interval() const {
   const bool hurried = round_ && *round_ < hurried_until_;
-  const auto wanted = cost() * (hurried ? kHurriedRatio : ratio_);
+  const auto needed = cost() * (hurried ? kHurriedRatio : ratio_);
   Nanoseconds step{};
   for (const int whole : kIntervalSeconds) {
     step = std::chrono::seconds(whole);
-    if (step >= wanted) break;
+    if (step >= needed) break;
   }
   return std::max(step, shortest_);
 }

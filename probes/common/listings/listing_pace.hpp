@@ -37,7 +37,7 @@ class ListingPace {
     made_due_ = true;
   }
 
-  /// The least of the last three, because one slow reply says little about the work. Zero before the first.
+  /// The least of the last three, because one slow reply may have other causes. Zero before the first.
   Nanoseconds cost() const;
   Nanoseconds interval() const;
   /// If listings are further apart than probe rounds, adds a warning and the two metrics.

@@ -23,9 +23,9 @@ Task<void> LockHistory::annotate(std::span<const std::string> configured, Facts&
   const bool just_loaded = co_await bookmarks_.load();
   auto& held = bookmarks_.values();
   if (just_loaded) {
-    std::set<std::string> wanted;
-    for (const auto& name : configured) wanted.insert(lock_bookmark(name));
-    std::erase_if(held, [&wanted](const auto& entry) { return !wanted.contains(entry.first); });
+    std::set<std::string> keys;
+    for (const auto& name : configured) keys.insert(lock_bookmark(name));
+    std::erase_if(held, [&keys](const auto& entry) { return !keys.contains(entry.first); });
   }
   for (auto& grant : facts.grants) {
     const auto key = lock_bookmark(grant.scope);

@@ -8,8 +8,8 @@
 
 namespace qw::probes {
 
-/// Remembers across restarts which locks have had a live holder. A store cannot tell a key whose holder is
-/// gone from a key that nothing ever used.
+/// Remembers across restarts which locks have had a live holder. A store cannot distinguish a key whose
+/// holder is gone from a key that nothing ever used.
 class LockHistory {
  public:
   /// `keyspace` distinguishes locks of the same name in one target, such as the number of a Redis database.

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/random.hpp"
 #include "daemon/base/shown_name.hpp"
 #include "daemon/base/typed_text.hpp"
@@ -45,7 +46,7 @@ namespace {
 /// Only `timeout` and `unavailable` suggest that the lock's clients fail too.
 std::string_view unreadable_reason(const Error& error) {
   if (error.kind() == ErrorKind::unreachable) return "unreachable";
-  if (error.message().contains("HTTP status 429")) return "throttled";
+  if (codes::http_status(error) == 429U) return "throttled";
   return name(gap_reason(error));
 }
 
@@ -118,13 +119,13 @@ void Locks::skip(Facts& into) const {
   report_unread(unread, unread.size(), into);
 }
 
-Task<void> Locks::ask(LockStore& store, const Clock& clock, Facts& into, SteadyTime deadline) {
+Task<void> Locks::query(LockStore& store, const Clock& clock, Facts& into, SteadyTime deadline) {
   const auto now = clock.steady();
   const bool due = options_.canary_interval && now >= next_canary_;
   // The canary must not fail because there are many locks to read.
   co_await read_all(store, into, due ? now + (deadline - now) / 2 : deadline);
   if (due) {
-    // Rounds are never exactly on time, and an interval as long as theirs means each of them.
+    // The margin lets a canary with the target's own interval run in every round, despite jitter.
     next_canary_ = now + *options_.canary_interval / 20 * 19;
     co_await try_canary(store, clock, deadline);
   }
@@ -171,7 +172,7 @@ Task<void> Locks::read_all(LockStore& store, Facts& into, SteadyTime deadline) {
 
 Task<void> Locks::try_canary(LockStore& store, const Clock& clock, SteadyTime deadline) {
   const auto began = clock.steady();
-  // With a new name each time it meets neither another daemon nor what its last failure left.
+  // A random name avoids conflicts with other daemons and with locks that a failed attempt left behind.
   const auto done = co_await store.take_and_release(options_.canary_prefix + random_name(), deadline);
   last_canary_ = done ? Result<Nanoseconds>(clock.steady() - began) : std::unexpected(done.error());
   if (!done && done.error().kind() == ErrorKind::rejected) co_return;

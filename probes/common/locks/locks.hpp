@@ -7,7 +7,7 @@
 
 #include "probes/probe.hpp"
 
-/// What the probes of all systems that keep locks share.
+/// Lock monitoring, for all systems that store locks.
 namespace qw::probes {
 
 extern const MetricFamily kLockCanaryAttempts, kLockCanaryFailures, kLockCanarySeconds, kLockCanaryUp,
@@ -15,38 +15,38 @@ extern const MetricFamily kLockCanaryAttempts, kLockCanaryFailures, kLockCanaryS
 
 class LockHistory;
 
-/// In bytes; a holder that is the value of a key may be anything.
+/// In bytes. A holder is often the value of a key, which has no limit of its own.
 inline constexpr std::size_t kLongestHolder = 200;
 
 struct LockOptions {
   std::vector<std::string> names;
-  std::optional<Nanoseconds> canary_interval;  ///< nothing: there is no canary
+  std::optional<Nanoseconds> canary_interval;  ///< empty: no canary
   std::string canary_prefix = "quorumwatch/canary/";
   std::uint64_t database = 0;  ///< Redis only
 };
 /// Declares `locks` and `lock_canary` and reads them. `locks`: a sentence for the reference.
 LockOptions read_lock_options(config::Fields& fields, std::string_view locks);
-/// Reports names under `key` that are empty, too many or there twice.
+/// Reports names under `key` that are empty, too many or duplicated.
 void check_lock_names(config::Fields& fields, std::string_view key, const std::vector<std::string>& names);
 
-/// How one system is asked about locks, during one look.
+/// Access to one system's locks during one poll.
 class LockStore {
  public:
   virtual ~LockStore() = default;
-  /// All but the scope. Errors: rejected, where a right is missing; any other.
+  /// Fills all fields except the scope. A missing permission is ErrorKind::rejected.
   virtual Task<Result<Grant>> read(std::string name, SteadyTime deadline) = 0;
-  /// Takes a lock that nobody else knows, and gives it back. What a failure leaves behind ends by itself.
+  /// Acquires and releases a lock that no other client uses. A lock that a failure leaves behind expires.
   virtual Task<Result<void>> take_and_release(std::string name, SteadyTime deadline);
 };
 
-/// The locks of one target and its canary, from look to look.
+/// The configured locks and the lock canary of one target.
 class Locks {
  public:
   Locks(const ProbeContext& context, LockOptions options);
 
   bool any() const { return !options_.names.empty() || options_.canary_interval; }
   /// Adds a grant for each lock that can be read, a warning for the others, and the readings of the canary.
-  Task<void> ask(LockStore& store, const Clock& clock, Facts& into, SteadyTime deadline);
+  Task<void> query(LockStore& store, const Clock& clock, Facts& into, SteadyTime deadline);
   /// Reports all locks as unreadable, for a probe round in which there is no leader to read them from.
   void skip(Facts& into) const;
 
@@ -55,8 +55,8 @@ class Locks {
   Task<void> try_canary(LockStore& store, const Clock& clock, SteadyTime deadline);
 
   LockOptions options_;
-  std::shared_ptr<LockHistory> history_;  ///< shared with the probe that replaces this one
-  std::size_t first_ = 0;  ///< where the time ran out in the last look: all locks have their turn
+  std::shared_ptr<LockHistory> history_;
+  std::size_t first_ = 0;  ///< where the last poll ran out of time, so that every lock gets its turn
   SteadyTime next_canary_;
   std::uint64_t attempts_ = 0, failures_ = 0;
   std::optional<Result<Nanoseconds>> last_canary_;

@@ -16,15 +16,15 @@ class AwsCredentials {
   Task<Result<Credentials>> fetch(SteadyTime deadline);
 
  private:
-  Task<Result<AwsSource>> choose_source();
+  Task<Result<AwsSource>> choose_source(SteadyTime deadline);
   Task<Result<wire::AwsKeys>> from(AwsSource source, SteadyTime deadline);
   Result<wire::AwsKeys> from_environment() const;
-  Task<Result<wire::AwsKeys>> from_file();
+  Task<Result<wire::AwsKeys>> from_file(SteadyTime deadline);
   Task<Result<wire::AwsKeys>> from_web_identity(SteadyTime deadline);
   Task<Result<wire::AwsKeys>> from_container(SteadyTime deadline);
   Task<Result<wire::AwsKeys>> from_instance_profile(SteadyTime deadline);
-  Task<Result<Secret>> read_file(std::string path);
-  Result<void> use_endpoint(std::string_view name, const Result<EndpointUrl>& url);
+  Task<Result<Secret>> read_file(std::string path, SteadyTime deadline);
+  Task<Result<void>> use_endpoint(std::string_view name, Result<EndpointUrl> url, SteadyTime deadline);
   Result<wire::AwsKeys> from_endpoint(Result<wire::AwsKeys> keys) const;
 
   ProbeContext context_;

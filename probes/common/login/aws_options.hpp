@@ -19,7 +19,8 @@ struct AwsIamOptions {
 void aws_iam_fields(config::Fields& fields, AwsIamOptions& options,
                     const std::function<void(config::Fields&)>& more = {});
 
-/// Whether the server's certificate is verified. Whoever receives a token can log in with it for 15 minutes.
+/// Whether the server's certificate is verified. Any server that receives a token can log in with it for 15
+/// minutes.
 inline bool is_verified(const config::TlsOptions& tls) {
   return tls.enabled && !tls.insecure_skip_verify;
 }

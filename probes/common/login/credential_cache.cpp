@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "daemon/base/backoff.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -29,7 +31,7 @@ void CredentialCache::succeeded(Credentials credentials, SteadyTime requested) {
 }
 
 void CredentialCache::failed(Error error, SteadyTime now) {
-  pause_ = std::clamp(2 * pause_, kShortestRenewalPause, kLongestRetryPause);
+  pause_ = doubled(pause_, kShortestRenewalPause, kLongestRetryPause);
   renew_at_ = now + pause_;
   error_ = std::move(error);
 }

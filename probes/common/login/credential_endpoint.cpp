@@ -5,8 +5,9 @@
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
 
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/masking.hpp"
-#include "daemon/net/url.hpp"
+#include "daemon/base/percent.hpp"
 
 namespace qw::probes {
 namespace {
@@ -18,7 +19,8 @@ net::HttpClient::Options credential_reply_limits() {
 }
 
 Error status_error(const net::HttpReply& reply) {
-  return {ErrorKind::rejected, fmt::format("HTTP status {}", reply.status)};
+  return Error(ErrorKind::rejected, fmt::format("HTTP status {}", reply.status), codes::http(reply.status))
+      .at(ErrorStep::login);
 }
 
 }  // namespace
@@ -50,7 +52,7 @@ net::HttpRequest form_request(std::string target, const FormFields& fields) {
   request.headers.emplace_back("Content-Type", "application/x-www-form-urlencoded");
   for (const auto& [key, value] : fields) {
     if (!request.body.empty()) request.body += '&';
-    request.body += net::encode_part(key) + "=" + net::encode_part(value);
+    request.body += percent_encode(key) + "=" + percent_encode(value);
   }
   return request;
 }
@@ -74,8 +76,8 @@ Task<Result<Secret>> CredentialEndpoint::exchange(net::HttpRequest request, std:
     message += ": " + explanation;
   // A server may repeat the request as it was sent.
   for (std::size_t i = 0, count = secrets.size(); i < count; ++i)
-    secrets.emplace_back(net::encode_part(secrets[i].reveal()));
-  co_return fail(error.kind(), fmt::format("{}: {}", name_, mask_secrets(message, secrets)));
+    secrets.emplace_back(percent_encode(secrets[i].reveal()));
+  co_return std::unexpected(error.reworded(mask_secrets(message, secrets)).within(name_));
 }
 
 }  // namespace qw::probes

@@ -28,9 +28,10 @@ struct LoginTokens::Shared {
 
   Result<Secret> token(const net::HostPort& member, SteadyTime now, WallTime wall) const {
     if (const auto* const credentials = cache.usable(now)) return sign(*credentials, member, wall);
-    return fail(ErrorKind::credentials,
-                fmt::format("cannot obtain {}: {}", what,
-                            cache.error() ? cache.error()->message() : "the request is still in progress"));
+    // The step and the code of the cause are not passed on, because they describe another server.
+    const auto cause = cache.error() ? cache.error()->message() : "the request is still in progress";
+    return fail_at(ErrorStep::login,
+                   Error(ErrorKind::credentials, fmt::format("cannot obtain {}: {}", what, cause)));
   }
 
   const std::string what;

@@ -8,9 +8,9 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/base/percent.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/base64.hpp"
-#include "daemon/net/url.hpp"
 #include "probes/common/login/credential_endpoint.hpp"
 #include "probes/common/login/wire/oauth_reply.hpp"
 
@@ -52,8 +52,8 @@ class OauthClient {
  private:
   /// RFC 6749, section 2.3.1: both parts are form-encoded first.
   Secret basic_login() const {
-    return Secret(net::base64(net::encode_part(options_.client_id) + ":" +
-                              net::encode_part(options_.client_secret.value.reveal())));
+    return Secret(net::base64(percent_encode(options_.client_id) + ":" +
+                              percent_encode(options_.client_secret.value.reveal())));
   }
 
   net::HttpRequest request() const {

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <string_view>
 
+#include "daemon/base/percent.hpp"
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/digest.hpp"
-#include "daemon/net/url.hpp"
 
 namespace qw::probes {
 namespace {
@@ -31,8 +31,8 @@ std::string amz_date(WallTime time) {
 /// Sorted after encoding, as the specification requires.
 std::string canonical_query(std::vector<std::pair<std::string, std::string>> query) {
   for (auto& [key, value] : query) {
-    key = net::encode_part(key);
-    value = net::encode_part(value);
+    key = percent_encode(key);
+    value = percent_encode(value);
   }
   std::ranges::sort(query);
   std::string text;

@@ -7,18 +7,18 @@
 
 namespace qw::probes {
 
-/// Tells an address behind which servers take turns from one whose server was replaced.
+/// Distinguishes the address of a load balancer from one whose server was replaced.
 class Balancers {
  public:
-  /// `client` has just heard of this identity. While that is in doubt its connection is closed, since a
-  /// balancer chooses once a connection. Errors: config, where it is a balancer.
+  /// Records the identity that the server reported. Until the identity is stable, the connection is closed,
+  /// because a balancer chooses a server for each connection. A balancer is ErrorKind::config.
   template <class Client>
   Result<void> observe(Client& client, const std::string& identity) {
     auto& known = known_[client.name()];
-    const bool changed = known.looks > 0 && known.identity != identity;
+    const bool changed = known.polls > 0 && known.identity != identity;
     known.changes = static_cast<std::uint16_t>(known.changes * 2U + (changed ? 1U : 0U));
     known.identity = identity;
-    if (++known.looks < kFreshLooks || known.changes != 0) client.close();
+    if (++known.polls < kInitialPolls || known.changes != 0) client.close();
     if (std::popcount(known.changes) < 2) return {};
     return fail(ErrorKind::config,
                 "several servers respond at this address, so it is a load balancer or router: list each "
@@ -26,11 +26,11 @@ class Balancers {
   }
 
  private:
-  static constexpr std::uint64_t kFreshLooks = 4;
+  static constexpr std::uint64_t kInitialPolls = 4;
   struct Known {
     std::string identity;
-    std::uint64_t looks = 0;
-    std::uint16_t changes = 0;  ///< a bit for each of the last looks
+    std::uint64_t polls = 0;
+    std::uint16_t changes = 0;  ///< a bit for each of the last polls
   };
   std::map<std::string, Known> known_;
 };

@@ -10,16 +10,16 @@
 
 namespace qw::probes {
 
-/// What one member said.
+/// One member's response.
 template <class State>
 struct Answer {
   std::string member;
-  RequestTimes asked;  ///< of the words that the facts are made of
+  RequestTimes times;  ///< of the request that the facts come from
   State state;
 };
 
-/// Asks all members at the same time, each by a Client of its own (text_client.hpp, http_member.hpp). Whoever
-/// does not answer is a fact.
+/// Queries all members concurrently, each with its own Client (text_client.hpp, http_member.hpp). A member
+/// that fails is listed in `unanswered`.
 template <class Client, class State>
 class MemberProbe : public Probe {
  public:
@@ -27,24 +27,25 @@ class MemberProbe : public Probe {
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) final {
     const bool is_confirmation = !question.only.empty();
-    // A member that hangs must not take the time of what is asked after all have answered.
+    // A hanging member must leave time for query_cluster().
     const bool more = !is_confirmation && queries_cluster();
-    const auto soon = more ? half_way(deadline) : deadline;
+    const auto members_deadline = more ? half_way(deadline) : deadline;
     std::vector<Task<Tried>> tasks;
     for (auto& client : clients_) {
-      if (question.includes(client.name())) tasks.push_back(look(client, is_confirmation, soon));
+      if (question.includes(client.name()))
+        tasks.push_back(try_member(client, is_confirmation, members_deadline));
     }
     auto tried = co_await async::all(std::move(tasks));
     std::vector<Answer<State>> answers;
-    std::vector<Client*> heard;
+    std::vector<Client*> responding;
     std::vector<Unanswered> unanswered;
     for (auto& one : tried) {
       if (one.answer) {
         answers.push_back(std::move(*one.answer));
-        heard.push_back(one.client);
+        responding.push_back(one.client);
       } else {
         unanswered.push_back({.member = one.client->name(),
-                              .asked = one.asked,
+                              .asked = one.times,
                               .error = one.answer.error().at(ErrorStep::request)});
       }
     }
@@ -55,9 +56,9 @@ class MemberProbe : public Probe {
       facts = read(answers);
     }
     if constexpr (kTimes) {
-      for (auto* const client : heard) client->add_timing(facts);
+      for (auto* const client : responding) client->add_timing(facts);
     }
-    for (auto* const client : heard) facts.responded.push_back({client->name()});
+    for (auto* const client : responding) facts.responded.push_back({client->name()});
     facts.unanswered = std::move(unanswered);
     if (more && !answers.empty()) co_await query_cluster(answers, facts, deadline);
     if (!is_confirmation) co_await add_history(facts);
@@ -66,14 +67,15 @@ class MemberProbe : public Probe {
   }
 
  protected:
-  /// `second_look`: only whether it leads is in question.
+  /// `is_confirmation`: only the member's leadership claim is needed.
   virtual Task<Result<Answer<State>>> query_member(Client& client, bool is_confirmation,
                                                    SteadyTime deadline) = 0;
-  /// The facts of one look, from those who answered.
+  /// The facts of one poll, from the members that responded.
   virtual Facts read(std::span<const Answer<State>> answers) = 0;
   /// The pool on which read() runs if the answers are large. Null: on the event loop.
   virtual async::WorkerPool* worker_for(std::span<const Answer<State>> /*answers*/) const { return nullptr; }
-  /// What any one member can tell for all (a lock) is asked once a round, where somebody has answered.
+  /// Whether query_cluster() reads cluster-wide state, such as locks. It runs once per round, if a member has
+  /// responded.
   virtual bool queries_cluster() const { return false; }
   virtual Task<void> query_cluster(std::span<const Answer<State>> /*answers*/, Facts& /*into*/,
                                    SteadyTime /*deadline*/) {
@@ -81,7 +83,7 @@ class MemberProbe : public Probe {
   }
   /// Once per round, for facts that are kept in Bookmarks. Takes no time from the members.
   virtual Task<void> add_history(Facts& /*facts*/) { co_return; }
-  /// The last word on the facts of a look, among which are those who did not answer.
+  /// The last step of a poll. `facts` already lists the members that failed.
   virtual void finish(Facts& /*facts*/, bool /*is_confirmation*/) {}
 
   std::deque<Client>& clients() { return clients_; }
@@ -92,7 +94,7 @@ class MemberProbe : public Probe {
     return clock_.steady() + (deadline - clock_.steady()) / 2;
   }
   const Clock& clock() const { return clock_; }
-  /// All members, whether they answer or not.
+  /// The number of configured members.
   std::size_t size() const { return clients_.size(); }
 
  private:
@@ -100,10 +102,10 @@ class MemberProbe : public Probe {
   static constexpr bool kTimes = requires(Client& client) { client.forget_timing(); };
   struct Tried {
     Client* client;
-    RequestTimes asked;
+    RequestTimes times;
     Result<Answer<State>> answer;
   };
-  Task<Tried> look(Client& client, bool is_confirmation, SteadyTime deadline) {
+  Task<Tried> try_member(Client& client, bool is_confirmation, SteadyTime deadline) {
     if constexpr (kTimes) client.forget_timing();
     const auto sent = clock_.steady();
     auto answer = co_await query_member(client, is_confirmation, deadline);

@@ -1,11 +1,11 @@
 #pragma once
 #include "daemon/model/facts.hpp"
 
-/// What holds for every raft group, whichever system runs it.
+/// Facts that all systems with Raft share.
 namespace qw::probes {
 
-/// A follower stands for election after one or two of `election_timeout`, a deposed leader notices within as
-/// much, and a split vote takes as long again.
+/// A follower starts an election, and a deposed leader steps down, within two election timeouts. A split vote
+/// doubles that.
 inline Traits raft_traits(Nanoseconds election_timeout) {
   return {.fencing = Fencing::fenced,
           .failure_detection = election_timeout,
@@ -13,7 +13,7 @@ inline Traits raft_traits(Nanoseconds election_timeout) {
           .failover_time = 4 * election_timeout};
 }
 
-/// Where the member of `claim` stands in the log `lineage`; empty: it does not know yet.
+/// The position of the claim's member in the log `lineage`, which is empty if it is not known yet.
 inline ReplicaPosition raft_position(const LeadershipClaim& claim, std::string lineage,
                                      std::uint64_t commit) {
   return {.member = claim.member,
@@ -27,8 +27,8 @@ inline ReplicaPosition raft_position(const LeadershipClaim& claim, std::string l
           .scope = claim.scope};
 }
 
-/// The member to ask for what the whole group knows: the newest leader, else one that follows a leader and
-/// passes the question on. Null: nobody knows a leader.
+/// The member for cluster-wide queries: the newest leader, or else a follower, which forwards them. Null if
+/// no member knows a leader.
 inline const LeadershipClaim* find_keeper(const Facts& facts) {
   const auto rank = [](const LeadershipClaim& claim) {
     return std::pair(claim.tenure.epoch, claim.claim == Claim::leader);

@@ -11,7 +11,7 @@
 namespace qw::probes {
 namespace {
 
-/// Whose facts a name's become; empty: nobody's.
+/// Maps a member to the name that its facts get. An empty name drops them.
 using NewNames = std::map<std::string, std::string, std::less<>>;
 
 template <class Fact>
@@ -68,16 +68,16 @@ std::string_view SameServer::representative(std::string_view member) const {
 }
 
 void SameServer::join(Facts& facts) const {
-  std::set<std::string_view> silent;
-  for (const auto& one : facts.unanswered) silent.insert(one.member);
+  std::set<std::string_view> unreachable;
+  for (const auto& one : facts.unanswered) unreachable.insert(one.member);
   NewNames names;
   std::set<std::string> answered_for;
   for (const auto& member : members_) {
     const std::string first(representative(member.name));
     if (first == member.name) continue;
-    if (silent.contains(member.name)) continue;
-    const bool speaks_for_it = silent.contains(first) && answered_for.insert(first).second;
-    names.emplace(member.name, speaks_for_it ? first : "");
+    if (unreachable.contains(member.name)) continue;
+    const bool stands_in = unreachable.contains(first) && answered_for.insert(first).second;
+    names.emplace(member.name, stands_in ? first : "");
     if (discovered_) continue;
     facts.warnings.push_back(hint(
         fmt::format("{} is the same server: list each server once, by its own address rather than a proxy's",

@@ -18,16 +18,16 @@ LeadershipClaim claim_of(std::string member, std::optional<std::string> follows 
   return claim;
 }
 
-Unanswered silence_of(std::string member) {
+Unanswered failure_of(std::string member) {
   return {.member = std::move(member), .asked = {}, .error = Error(ErrorKind::refused, "connection refused")};
 }
 
 class OneServerWithTwoAddresses : public testing::Test {
  protected:
   void SetUp() override {
-    servers.hear("10.0.0.1:1", "run-a");
-    servers.hear("[::1]:1", "run-a");
-    servers.hear("10.0.0.2:1", "run-b");
+    servers.observe("10.0.0.1:1", "run-a");
+    servers.observe("[::1]:1", "run-a");
+    servers.observe("10.0.0.2:1", "run-b");
   }
   SameServer servers{{"10.0.0.1:1", "[::1]:1", "10.0.0.2:1"}};
 };
@@ -44,17 +44,17 @@ TEST_F(OneServerWithTwoAddresses, IsOneMember) {
   EXPECT_TRUE(facts.warnings[0].text.starts_with("[::1]:1 is the same server"));
 }
 
-TEST_F(OneServerWithTwoAddresses, KeepsItsNameWhileOneOfThemIsMute) {
+TEST_F(OneServerWithTwoAddresses, KeepsItsNameWhileOneOfThemIsUnreachable) {
   Facts facts;
   facts.claims = {claim_of("[::1]:1")};
-  facts.unanswered = {silence_of("10.0.0.1:1")};
+  facts.unanswered = {failure_of("10.0.0.1:1")};
   servers.join(facts);
   EXPECT_THAT(facts.claims, ElementsAre(Field(&LeadershipClaim::member, "10.0.0.1:1")));
   EXPECT_THAT(facts.unanswered, IsEmpty());
 }
 
-TEST_F(OneServerWithTwoAddresses, IsTwoAgainOnceTheNameLeadsElsewhere) {
-  servers.hear("[::1]:1", "run-c");
+TEST_F(OneServerWithTwoAddresses, IsTwoMembersOnceTheIdentitiesDiffer) {
+  servers.observe("[::1]:1", "run-c");
   Facts facts;
   facts.claims = {claim_of("10.0.0.1:1"), claim_of("[::1]:1", "10.0.0.1:1")};
   servers.join(facts);
@@ -62,14 +62,27 @@ TEST_F(OneServerWithTwoAddresses, IsTwoAgainOnceTheNameLeadsElsewhere) {
   EXPECT_THAT(facts.warnings, IsEmpty());
 }
 
-TEST(SameServer, KnowsNothingOfServersThatDoNotSayWhoTheyAre) {
+TEST(SameServer, DoesNotJoinServersWithoutAnIdentity) {
   SameServer servers({"a", "b"});
-  servers.hear("a", "");
-  servers.hear("b", "");
+  servers.observe("a", "");
+  servers.observe("b", "");
   Facts facts;
   facts.claims = {claim_of("a"), claim_of("b")};
   servers.join(facts);
   EXPECT_EQ(facts.claims.size(), 2U);
+}
+
+TEST(SameServer, KeepsOnlyTheIdentitiesOfRemainingMembers) {
+  const auto memory = ProbeMemory::for_new_target();
+  const auto create = [&memory](const std::vector<std::string>& members) {
+    return std::make_unique<SameServer>(members, false, memory);
+  };
+  auto servers = create({"a", "b", "c"});
+  for (const auto* const member : {"a", "b", "c"}) servers->observe(member, "run-a");
+  servers = create({"a", "b"});
+  servers = create({"a", "b", "c"});
+  EXPECT_EQ(servers->representative("b"), "a");
+  EXPECT_EQ(servers->representative("c"), "c");
 }
 
 }  // namespace

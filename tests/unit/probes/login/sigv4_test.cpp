@@ -9,8 +9,8 @@
 #include <iterator>
 #include <string>
 
-#include "daemon/base/letters.hpp"
 #include "daemon/base/masking.hpp"
+#include "daemon/base/percent.hpp"
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/base64.hpp"
@@ -26,16 +26,6 @@ using ::testing::StartsWith;
 std::string text_of_file(const std::filesystem::path& path) {
   std::ifstream in(path);
   return {std::istreambuf_iterator<char>(in), {}};
-}
-
-std::string percent_decoded(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool escaped = text[i] == '%';
-    out += escaped ? static_cast<char>(parse_hex_uint64(lower_case(text.substr(i + 1, 2))).value()) : text[i];
-    i += escaped ? 2 : 0;
-  }
-  return out;
 }
 
 // The suite is Amazon's (aws-c-auth, Apache-2.0). These are all of its cases with `GET /` and no header but
@@ -68,7 +58,7 @@ TEST(Sigv4, MatchesTheAwsTestSuite) {
     const auto target = split(split(lines.at(0), ' ').at(1), '?');
     for (const auto parameter : target.size() > 1 ? split(target[1], '&') : std::vector<std::string_view>()) {
       const auto pair = split(parameter, '=');
-      request.query.emplace_back(percent_decoded(pair.at(0)), percent_decoded(pair.at(1)));
+      request.query.emplace_back(percent_decode(pair.at(0)).value(), percent_decode(pair.at(1)).value());
     }
     const auto canonical = text_of_file(directory / "query-canonical-request.txt");
     EXPECT_EQ(presign(request, credentials, parse_timestamp(context.text("timestamp")).value()).reveal(),
