@@ -28,12 +28,24 @@
 namespace qw::probes {
 namespace {
 
+/// What is kept about the target across a change of members.
+struct RedisTargetState {
+  RedisTargetState(const ProbeContext& context, const RedisOptions& options);
+
+  /// Holds RedisGroup's state, which must also outlast the changes that a Redis Cluster reports.
+  ProbeMemory group_memory = ProbeMemory::for_new_target();
+  RedisCluster cluster;
+  Locks locks;
+  std::vector<RedisStream> streams;
+  std::list<RedisList> lists;
+  std::list<RedisEvents> events;
+};
+
 class RedisProbe final : public Probe {
  public:
   RedisProbe(const ProbeContext& context, const RedisOptions& options,
              const std::shared_ptr<net::TlsContext>& tls);
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override;
-  void inherit(Probe& before) override;
 
  private:
   struct Server {
@@ -42,8 +54,8 @@ class RedisProbe final : public Probe {
     std::string master = {};  ///< of a Sentinel: the name to ask for; empty until it is known
     std::optional<Warning> warning = std::nullopt;
   };
-  Task<std::vector<RedisSaid>> ask_servers(Question question, SteadyTime deadline);
-  Facts read(std::vector<RedisSaid> said);
+  Task<std::vector<RedisResponse>> ask_servers(Question question, SteadyTime deadline);
+  Facts read(std::vector<RedisResponse> said);
   Task<void> ask_keys(Facts& facts, SteadyTime deadline);
   void add_node(const net::HostPort& address);
   std::vector<std::string> follow_cluster();
@@ -52,11 +64,11 @@ class RedisProbe final : public Probe {
   bool reads_messages() const {
     return !options_.streams.empty() || !options_.lists.empty() || !options_.events.empty();
   }
-  Task<RedisSaid> ask_node(Server& node, SteadyTime deadline);
-  Task<RedisSaid> ask_sentinel(Server& sentinel, SteadyTime deadline);
-  Task<RedisSaid> ask_for_master(Server& sentinel, SteadyTime deadline);
-  Task<void> ask_quorum(Server& sentinel, RedisSentinelSaid& said, SteadyTime deadline);
-  RedisSaid no_answer(const Server& server, SteadyTime since, const Error& error) const;
+  Task<RedisResponse> ask_node(Server& node, SteadyTime deadline);
+  Task<RedisResponse> ask_sentinel(Server& sentinel, SteadyTime deadline);
+  Task<RedisResponse> ask_for_master(Server& sentinel, SteadyTime deadline);
+  Task<void> ask_quorum(Server& sentinel, RedisSentinelState& said, SteadyTime deadline);
+  RedisResponse no_answer(const Server& server, SteadyTime since, const Error& error) const;
 
   net::Net& net_;
   const Clock& clock_;
@@ -66,13 +78,11 @@ class RedisProbe final : public Probe {
   std::string sentinel_master_;          ///< as configured; empty: it is not
   std::list<Server> nodes_;
   std::list<Server> sentinels_;
+  std::shared_ptr<RedisTargetState> kept_;
   RedisGroup group_;
-  RedisCluster cluster_;
+  RedisCluster& cluster_ = kept_->cluster;
+  bool has_polled_ = false;
   std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
-  Locks locks_;
-  std::vector<RedisStream> streams_;
-  std::list<RedisList> lists_;
-  std::list<RedisEvents> events_;
 };
 
 RedisGroup::Options group_of(const RedisOptions& options) {
@@ -87,11 +97,22 @@ RedisGroup::Options group_of(const RedisOptions& options) {
   return group;
 }
 
-RedisCluster cluster_of(const RedisOptions& options) {
-  using enum RedisCluster::Shards;
+std::set<std::string> data_node_names(const RedisOptions& options) {
   std::set<std::string> members;
   for (const auto& address : options.nodes) members.insert(address.print());
-  return {std::move(members), options.shards == "all" ? all : options.shards == "given" ? given : automatic};
+  return members;
+}
+
+RedisCluster::Shards shards_of(const RedisOptions& options) {
+  using enum RedisCluster::Shards;
+  return options.shards == "all" ? all : options.shards == "given" ? given : automatic;
+}
+
+RedisTargetState::RedisTargetState(const ProbeContext& context, const RedisOptions& options)
+    : cluster(shards_of(options)), locks(context, options.locks) {
+  for (const auto& key : options.streams) streams.emplace_back(key, options.queues);
+  for (const auto& key : options.lists) lists.emplace_back(context, key, options.queues);
+  for (const auto& one : options.events) events.emplace_back(context, one);
 }
 
 RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
@@ -104,13 +125,10 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
                               elasticache_signer(options.aws_iam.region, options.username, options.cache_name,
                                                  options.serverless))),
       sentinel_master_(options.sentinel_master.value_or("")),
-      group_(group_of(options)),
-      cluster_(cluster_of(options)),
-      locks_(context, options.locks) {
+      kept_(context.memory.keep<RedisTargetState>("", context, options)),
+      group_(group_of(options), kept_->group_memory) {
   for (const auto& address : options.nodes) add_node(address);
-  for (const auto& key : options.streams) streams_.emplace_back(key, options.queues);
-  for (const auto& key : options.lists) lists_.emplace_back(context, key, options.queues);
-  for (const auto& one : options.events) events_.emplace_back(context, one);
+  follow_cluster();  // holds the state of discovered nodes before the previous probe releases it
   for (const auto& address : options.sentinel_nodes) {
     sentinels_.push_back({address.print(),
                           RedisConnection(context.net, context.clock, address, tls,
@@ -120,9 +138,13 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
 }
 
 Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
+  if (!std::exchange(has_polled_, true)) {
+    cluster_.set_members(data_node_names(options_));
+    kept_->group_memory.prune();
+  }
   const bool second_look = !question.only.empty();
   // A node that hangs must leave time for the keys.
-  const bool with_keys = !second_look && (locks_.any() || reads_messages());
+  const bool with_keys = !second_look && (kept_->locks.any() || reads_messages());
   const auto soon = with_keys ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
   auto said = co_await ask_servers(std::move(question), soon);
   bool complete = true;
@@ -149,29 +171,29 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
 
 Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
   RedisLocks store([&](std::string_view key) { return master_of(key, facts); }, options_.locks.database);
-  if (locks_.any()) co_await locks_.ask(store, clock_, facts, deadline);
-  for (auto& stream : streams_) {
+  if (kept_->locks.any()) co_await kept_->locks.query(store, clock_, facts, deadline);
+  for (auto& stream : kept_->streams) {
     const auto master = master_of_queue("stream", stream.key(), facts);
-    if (master.connection != nullptr) co_await stream.ask(master.name, *master.connection, facts, deadline);
+    if (master.connection != nullptr) co_await stream.query(master.name, *master.connection, facts, deadline);
   }
-  for (auto& list : lists_) {
+  for (auto& list : kept_->lists) {
     const auto master = master_of_queue("list", list.key(), facts);
-    if (master.connection != nullptr) co_await list.ask(master.name, *master.connection, facts, deadline);
+    if (master.connection != nullptr) co_await list.query(master.name, *master.connection, facts, deadline);
   }
-  auto left = std::ssize(events_);
-  for (auto& stream : events_) {
+  auto left = std::ssize(kept_->events);
+  for (auto& stream : kept_->events) {
     const auto now = clock_.steady();
     co_await stream.read(master_of(stream.key().key, facts).connection, facts,
                          now + (deadline - now) / left--);
   }
 }
 
-Task<std::vector<RedisSaid>> RedisProbe::ask_servers(Question question, SteadyTime deadline) {
+Task<std::vector<RedisResponse>> RedisProbe::ask_servers(Question question, SteadyTime deadline) {
   // One member may answer for another name of the same server.
   const auto wanted = [&](const Server& server) {
     return question.includes(server.name) || question.includes(group_.server_of(server.name));
   };
-  std::vector<Task<RedisSaid>> asked;
+  std::vector<Task<RedisResponse>> asked;
   for (Server& node : nodes_) {
     if (wanted(node)) asked.push_back(ask_node(node, deadline));
   }
@@ -181,8 +203,8 @@ Task<std::vector<RedisSaid>> RedisProbe::ask_servers(Question question, SteadyTi
   co_return co_await async::all(std::move(asked));
 }
 
-Facts RedisProbe::read(std::vector<RedisSaid> said) {
-  std::erase_if(said, [this](const RedisSaid& one) {
+Facts RedisProbe::read(std::vector<RedisResponse> said) {
+  std::erase_if(said, [this](const RedisResponse& one) {
     return !group_.has(std::visit([](const auto& any) { return any.member; }, one));
   });
   for (const Server& node : nodes_) group_.reached(node.name, node.connection.peer());
@@ -204,22 +226,25 @@ void RedisProbe::add_node(const net::HostPort& address) {
 /// Makes the nodes that the cluster has now the ones that are asked, and returns those that are new.
 std::vector<std::string> RedisProbe::follow_cluster() {
   if (cluster_.found() == found_) return {};
+  // Until the first poll, the cluster may list a node that has since become a configured member.
+  auto found = cluster_.found();
+  for (const auto& address : options_.nodes) found.erase(address);
   for (const auto& address : found_) {
-    if (!cluster_.found().contains(address))
+    if (!found.contains(address))
       nodes_.remove_if([name = address.print()](const Server& node) { return node.name == name; });
   }
   auto members = group_of(options_);
   std::erase_if(members.members, [this](const auto& member) { return cluster_.is_entrance(member); });
   std::vector<std::string> added;
-  for (const auto& address : cluster_.found()) {
+  for (const auto& address : found) {
     members.members.push_back(address.print());
     if (found_.contains(address)) continue;
     add_node(address);
     added.push_back(address.print());
   }
-  found_ = cluster_.found();
-  auto before = std::exchange(group_, RedisGroup(std::move(members)));
-  group_.inherit(before);
+  found_ = std::move(found);
+  group_ = RedisGroup(std::move(members), kept_->group_memory);
+  kept_->group_memory.prune();
   return added;
 }
 
@@ -245,19 +270,7 @@ RedisLocks::Master RedisProbe::master_of_queue(std::string_view type, const Redi
   return master;
 }
 
-void RedisProbe::inherit(Probe& before) {
-  auto* const other = dynamic_cast<RedisProbe*>(&before);
-  if (!other) return;
-  cluster_.inherit(other->cluster_);
-  follow_cluster();
-  group_.inherit(other->group_);
-  locks_ = other->locks_;
-  streams_.swap(other->streams_);
-  lists_.swap(other->lists_);
-  events_.swap(other->events_);
-}
-
-Task<RedisSaid> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
+Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   const SteadyTime since = clock_.steady();
   if (const auto ip = cluster_.announced_ips().find(node.name); ip != cluster_.announced_ips().end())
     node.connection.fall_back_to(ip->second, options_.tls);
@@ -268,14 +281,14 @@ Task<RedisSaid> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   auto said = read_node(node.name, *exchange);
   // Whoever was refused logs in again next time: the password may have been set or changed since.
   if (std::holds_alternative<Unanswered>(said)) node.connection.close();
-  if (auto* const known = std::get_if<RedisNodeSaid>(&said))
-    co_await cluster_.ask(node.connection, *known, deadline);
+  if (auto* const known = std::get_if<RedisNodeState>(&said))
+    co_await cluster_.query(node.connection, *known, deadline);
   co_return said;
 }
 
-Task<RedisSaid> RedisProbe::ask_sentinel(Server& sentinel, SteadyTime deadline) {
+Task<RedisResponse> RedisProbe::ask_sentinel(Server& sentinel, SteadyTime deadline) {
   auto said = co_await ask_for_master(sentinel, deadline);
-  const auto* const known = std::get_if<RedisSentinelSaid>(&said);
+  const auto* const known = std::get_if<RedisSentinelState>(&said);
   if (!known || known->master || sentinel.master.empty()) co_return said;
   // The master may be watched under another name by now.
   const auto renamed = group_.find_renamed(*known);
@@ -284,7 +297,7 @@ Task<RedisSaid> RedisProbe::ask_sentinel(Server& sentinel, SteadyTime deadline) 
   co_return said;
 }
 
-Task<RedisSaid> RedisProbe::ask_for_master(Server& sentinel, SteadyTime deadline) {
+Task<RedisResponse> RedisProbe::ask_for_master(Server& sentinel, SteadyTime deadline) {
   const SteadyTime since = clock_.steady();
   const RedisPipeline pipeline = sentinel_pipeline(sentinel.master);
   const auto exchange = co_await sentinel.connection.exchange(pipeline, deadline);
@@ -292,13 +305,13 @@ Task<RedisSaid> RedisProbe::ask_for_master(Server& sentinel, SteadyTime deadline
   sentinel.warning = find_missing_rights(sentinel.name, sentinel.connection.username(), pipeline, *exchange);
   auto said = read_sentinel(sentinel.name, sentinel.master, *exchange);
   if (std::holds_alternative<Unanswered>(said)) sentinel.connection.close();
-  auto* const known = std::get_if<RedisSentinelSaid>(&said);
+  auto* const known = std::get_if<RedisSentinelState>(&said);
   if (known && known->master && sentinel.master.empty()) co_await ask_quorum(sentinel, *known, deadline);
   co_return said;
 }
 
 /// CKQUORUM wants a name, which a Sentinel that was asked for all its masters has only now given.
-Task<void> RedisProbe::ask_quorum(Server& sentinel, RedisSentinelSaid& said, SteadyTime deadline) {
+Task<void> RedisProbe::ask_quorum(Server& sentinel, RedisSentinelState& said, SteadyTime deadline) {
   const RedisPipeline pipeline = quorum_pipeline(said.master->name);
   const auto exchange = co_await sentinel.connection.exchange(pipeline, deadline);
   if (!exchange) co_return;
@@ -307,7 +320,7 @@ Task<void> RedisProbe::ask_quorum(Server& sentinel, RedisSentinelSaid& said, Ste
   if (missing) sentinel.warning = std::move(missing);
 }
 
-RedisSaid RedisProbe::no_answer(const Server& server, SteadyTime since, const Error& error) const {
+RedisResponse RedisProbe::no_answer(const Server& server, SteadyTime since, const Error& error) const {
   return Unanswered{server.name, {since, clock_.steady()}, error};
 }
 

@@ -16,19 +16,17 @@ using wire::RespValue;
 
 namespace {
 
-// Places in node_pipeline(). TIME stands before the long replies: where those take several packets, its own
-// interval stays short. One pipeline for all costs the clock and the round trip 4 us (32 us instead of 28 us
-// on loopback, 7.0.15), a second one a whole round trip more.
+// Indexes into node_pipeline(). TIME precedes the long replies, so that its interval stays short if they take
+// several packets. A single pipeline adds 4 us to the round trip (loopback, Redis 7.0.15); a second one would
+// add a whole round trip.
 enum NodeReply : std::size_t { kPing, kTime, kRole, kInfoReplication, kInfoServer, kInfoPersistence };
-// Places in sentinel_pipeline(). A Sentinel knows no TIME (checked with 7.0.15); its INFO has the clock.
+// Indexes into sentinel_pipeline(). A Sentinel lacks TIME (as of 7.0.15), so its clock comes from INFO.
 enum SentinelReply : std::size_t { kSentinelPing, kMasters, kInfoSentinel, kSentinelServer, kCkQuorum };
 
-std::string words_of(std::string_view command, const RespValue& reply) {
-  return fmt::format("{}: {}", command, sanitize(reply.text));
-}
-
-RedisSaid unanswered(const std::string& member, RequestTimes asked, ErrorKind kind, std::string message) {
-  return Unanswered{member, asked, Error(kind, std::move(message))};
+Error rejection_of(std::string_view command, const RespValue& reply) {
+  const auto code = wire::error_code(reply);
+  return Error(ErrorKind::rejected, fmt::format("{}: {}", command, sanitize(reply.text)), code)
+      .at(code == "NOAUTH" ? ErrorStep::login : ErrorStep::request);
 }
 
 RedisClock clock_at(std::string source, const RedisExchange& exchange, std::size_t reply, WallTime remote) {
@@ -58,10 +56,10 @@ RedisPipeline node_pipeline() {
 
 namespace {
 
-/// INFO in its three parts; an error says why there is none.
+/// Combines the three INFO sections.
 Result<wire::RedisInfo> info_in(const RedisExchange& exchange) {
   const RespValue& replication = exchange.value(kInfoReplication);
-  if (replication.is(RespValue::Kind::error)) return fail(ErrorKind::rejected, words_of("INFO", replication));
+  if (replication.is(RespValue::Kind::error)) return std::unexpected(rejection_of("INFO", replication));
   if (!replication.is_text()) return fail(ErrorKind::protocol, "INFO: expected a string");
   wire::RedisInfo info;
   for (const NodeReply part : {kInfoReplication, kInfoServer, kInfoPersistence}) {
@@ -75,32 +73,34 @@ Result<wire::RedisInfo> info_in(const RedisExchange& exchange) {
 
 }  // namespace
 
-RedisSaid read_node(const std::string& member, const RedisExchange& exchange) {
-  const RequestTimes asked = exchange.asked(kInfoPersistence);
-  // Some servers that speak the protocol lack ROLE, and some users may not ask for INFO: one of the two is
-  // enough to know who leads.
+RedisResponse read_node(const std::string& member, const RedisExchange& exchange) {
+  const RequestTimes times = exchange.asked(kInfoPersistence);
+  // Some compatible servers lack ROLE, and some users may not run INFO. Either is enough to identify the
+  // leader.
   auto info = info_in(exchange);
   auto role = wire::read_redis_role(exchange.value(kRole));
   const bool refused = exchange.value(kInfoReplication).is(RespValue::Kind::error);
-  // Mostly only ROLE tells it.
-  const auto is_sentinel = [](const auto& told) { return told && told->role == RedisRole::sentinel; };
+  // Usually only ROLE reveals a Sentinel.
+  const auto is_sentinel = [](const auto& parsed) { return parsed && parsed->role == RedisRole::sentinel; };
   if (is_sentinel(info) || is_sentinel(role))
-    return unanswered(member, asked, ErrorKind::config, "this server is a Sentinel: move it to 'sentinels'");
-  if (!info && !(refused && role)) return Unanswered{member, asked, info.error()};
+    return Unanswered{
+        member, times,
+        Error(ErrorKind::config, "this server is a Sentinel: move it to 'sentinels'").at(ErrorStep::request)};
+  if (!info && !(refused && role)) return Unanswered{member, times, info.error().at(ErrorStep::request)};
 
-  RedisNodeSaid said;
-  said.member = member;
-  said.pinged = exchange.asked(kPing);
-  said.informed = asked;
-  said.info_refused = refused;
-  said.info = info ? std::move(*info) : std::move(*role);
-  said.loading = said.info.loading || wire::error_code(exchange.value(kPing)) == "LOADING";
-  said.tenure = said.info.replid;
-  said.role = said.info.role;
-  if (info && role && role->role != said.role) said.role.reset();
+  RedisNodeState state;
+  state.member = member;
+  state.pinged = exchange.asked(kPing);
+  state.informed = times;
+  state.info_refused = refused;
+  state.info = info ? std::move(*info) : std::move(*role);
+  state.loading = state.info.loading || wire::error_code(exchange.value(kPing)) == "LOADING";
+  state.tenure = state.info.replid;
+  state.role = state.info.role;
+  if (info && role && role->role != state.role) state.role.reset();
   const auto time = wire::read_redis_time(exchange.value(kTime));
-  if (time) said.clock = clock_at("redis_time", exchange, kTime, *time);
-  return said;
+  if (time) state.clock = clock_at("redis_time", exchange, kTime, *time);
+  return state;
 }
 
 RedisPipeline sentinel_pipeline(std::string_view master) {
@@ -118,18 +118,17 @@ RedisPipeline sentinel_pipeline(std::string_view master) {
 
 namespace {
 
-/// The master that is meant; nothing when the Sentinel does not know it.
-Result<std::optional<wire::SentinelMaster>> master_in(const RespValue& reply, std::string_view wanted) {
-  if (!wanted.empty()) {
-    // "-ERR No such master with that name": it has answered, and does not know.
+/// The requested master, or nullopt if the Sentinel does not monitor it.
+Result<std::optional<wire::SentinelMaster>> master_in(const RespValue& reply, std::string_view requested) {
+  if (!requested.empty()) {
+    // "-ERR No such master with that name" is a valid response.
     if (reply.is(RespValue::Kind::error) && reply.text.contains("No such master")) return std::nullopt;
-    if (reply.is(RespValue::Kind::error))
-      return fail(ErrorKind::rejected, words_of("SENTINEL MASTER", reply));
+    if (reply.is(RespValue::Kind::error)) return std::unexpected(rejection_of("SENTINEL MASTER", reply));
     auto master = wire::read_sentinel_master(reply);
     if (!master) return std::unexpected(master.error());
     return std::move(*master);
   }
-  if (reply.is(RespValue::Kind::error)) return fail(ErrorKind::rejected, words_of("SENTINEL MASTERS", reply));
+  if (reply.is(RespValue::Kind::error)) return std::unexpected(rejection_of("SENTINEL MASTERS", reply));
   auto masters = wire::read_sentinel_masters(reply);
   if (!masters) return std::unexpected(masters.error());
   if (masters->empty()) return std::nullopt;
@@ -143,27 +142,27 @@ Result<std::optional<wire::SentinelMaster>> master_in(const RespValue& reply, st
 
 }  // namespace
 
-RedisSaid read_sentinel(const std::string& member, std::string_view wanted, const RedisExchange& exchange) {
-  const RequestTimes asked = exchange.asked(exchange.answers.size() - 1);
-  auto master = master_in(exchange.value(kMasters), wanted);
-  if (!master) return Unanswered{member, asked, master.error()};
+RedisResponse read_sentinel(const std::string& member, std::string_view requested,
+                            const RedisExchange& exchange) {
+  const RequestTimes times = exchange.asked(exchange.answers.size() - 1);
+  auto master = master_in(exchange.value(kMasters), requested);
+  if (!master) return Unanswered{member, times, master.error().at(ErrorStep::request)};
   const RespValue& info = exchange.value(kInfoSentinel);
-  if (info.is(RespValue::Kind::error))
-    return unanswered(member, asked, ErrorKind::rejected, words_of("INFO", info));
+  if (info.is(RespValue::Kind::error)) return Unanswered{member, times, rejection_of("INFO", info)};
 
-  RedisSentinelSaid said;
-  said.member = member;
-  said.pinged = exchange.asked(kSentinelPing);
-  said.informed = asked;
-  said.master = std::move(*master);
-  said.info = wire::read_sentinel_info(info.text);
+  RedisSentinelState state;
+  state.member = member;
+  state.pinged = exchange.asked(kSentinelPing);
+  state.informed = times;
+  state.master = std::move(*master);
+  state.info = wire::read_sentinel_info(info.text);
   wire::RedisInfo server;
   wire::read_redis_info(exchange.value(kSentinelServer).text, server);
-  said.run_id = server.run_id;
-  said.uptime_seconds = server.uptime_seconds;
-  said.clock = clock_in_info(exchange, kSentinelServer, server);
-  if (!wanted.empty()) said.quorum = wire::read_sentinel_quorum(exchange.value(kCkQuorum));
-  return said;
+  state.run_id = server.run_id;
+  state.uptime_seconds = server.uptime_seconds;
+  state.clock = clock_in_info(exchange, kSentinelServer, server);
+  if (!requested.empty()) state.quorum = wire::read_sentinel_quorum(exchange.value(kCkQuorum));
+  return state;
 }
 
 RedisPipeline quorum_pipeline(std::string_view master) {

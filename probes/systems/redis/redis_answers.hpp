@@ -8,64 +8,64 @@
 #include "probes/systems/redis/redis_connection.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 
-/// What is asked of one data node or Sentinel, and what its replies say, without I/O.
+/// The commands for a data node or a Sentinel, and the interpretation of their replies, without I/O.
 namespace qw::probes {
 
-/// A look at a clock: what it said, and between which of our own times.
+/// A reading of a server's clock, and the local times around it.
 struct RedisClock {
   std::string source;
-  RequestTimes asked;
+  RequestTimes times;
   WallTime sent;
   WallTime received;
   WallTime remote;
 };
 
-/// What a data node said.
-struct RedisNodeSaid {
+/// The state that a data node reported.
+struct RedisNodeState {
   std::string member;
   RequestTimes pinged;                  ///< until the first reply: the round trip
   RequestTimes informed;                ///< until ROLE and INFO were in
-  bool loading = false;                 ///< it still reads its data file and serves nobody
-  std::optional<wire::RedisRole> role;  ///< nothing where ROLE and INFO differ: it changed in between
+  bool loading = false;                 ///< it is loading its data file and serves no clients
+  std::optional<wire::RedisRole> role;  ///< unset if the role changed between ROLE and INFO
   wire::RedisInfo info;
-  bool info_refused = false;  ///< `info` has what ROLE says
+  bool info_refused = false;  ///< `info` comes from ROLE
   std::optional<RedisClock> clock;
-  // What earlier looks add to a leader's words (RedisHistory).
-  std::string tenure;                       ///< the replid with which it came into office
+  // Set by RedisHistory from earlier polls.
+  std::string tenure;                       ///< the replid at the start of its tenure
   std::optional<std::uint64_t> data_until;  ///< beyond this there is only traffic of the system itself
 
   bool leads() const { return role == wire::RedisRole::master && !loading; }
   bool follows() const { return role == wire::RedisRole::replica && !loading; }
 };
 
-/// What a Sentinel said.
-struct RedisSentinelSaid {
+/// The state that a Sentinel reported.
+struct RedisSentinelState {
   std::string member;
   RequestTimes pinged;
   RequestTimes informed;
   std::string run_id;
   std::optional<std::uint64_t> uptime_seconds;
-  std::optional<wire::SentinelMaster> master;  ///< nothing: it does not watch the master
+  std::optional<wire::SentinelMaster> master;  ///< unset if it does not monitor the master
   wire::SentinelInfo info;
   std::optional<wire::SentinelQuorum> quorum;
   std::optional<RedisClock> clock;
 };
 
-/// What one server came to: what it said, or why it said nothing.
-using RedisSaid = std::variant<RedisNodeSaid, RedisSentinelSaid, Unanswered>;
+/// The state of one server, or the reason why it is unknown.
+using RedisResponse = std::variant<RedisNodeState, RedisSentinelState, Unanswered>;
 
 RedisPipeline node_pipeline();
 /// The answer to node_pipeline().
-RedisSaid read_node(const std::string& member, const RedisExchange& exchange);
+RedisResponse read_node(const std::string& member, const RedisExchange& exchange);
 
-/// `master` empty: it is not known yet, so all masters are asked for and CKQUORUM is left for later.
+/// If `master` is empty, the pipeline lists all masters and omits CKQUORUM.
 RedisPipeline sentinel_pipeline(std::string_view master);
 /// The answer to sentinel_pipeline(master). Without `master` the Sentinel must monitor at most one.
-RedisSaid read_sentinel(const std::string& member, std::string_view master, const RedisExchange& exchange);
+RedisResponse read_sentinel(const std::string& member, std::string_view master,
+                            const RedisExchange& exchange);
 RedisPipeline quorum_pipeline(std::string_view master);
 
-/// Commands that were refused for want of a right, and the ACL that allows them. `user` empty: the default
-/// one.
+/// A warning with the ACL rule that allows the refused commands. An empty `user` is the default user.
 std::optional<Warning> find_missing_rights(const std::string& member, std::string_view user,
                                            const RedisPipeline& pipeline, const RedisExchange& exchange);
 

@@ -30,17 +30,17 @@ const MetricFamily kRedisShardReplicas{"quorumwatch_redis_shard_replicas", Metri
 
 namespace {
 
-// Each node lists all nodes, so that the lists of a cluster grow with the square of its size. They are asked
-// for when something has changed, and else so often.
+// Each node lists all nodes, so the total size grows with the square of the cluster's size. A list is fetched
+// after a change, and otherwise at this interval.
 constexpr Nanoseconds kListAgain = std::chrono::seconds(30);
-// While nothing changes, so many nodes are enough for that, and the others are asked rarely.
+// While nothing changes, only this many nodes are queried at that interval, and the others rarely.
 constexpr unsigned kMostListsAgain = 16;
 constexpr Nanoseconds kListAgainAtLatest = std::chrono::minutes(10);
 // Each refusal is a line in the ACL LOG.
 constexpr Nanoseconds kTryRefusedAgain = std::chrono::minutes(1);
 
-Task<Result<std::string>> ask_cluster_for(std::string_view what, RedisConnection& connection,
-                                          SteadyTime deadline) {
+Task<Result<std::string>> query_cluster_command(std::string_view what, RedisConnection& connection,
+                                                SteadyTime deadline) {
   RedisPipeline pipeline;
   pipeline.add({"CLUSTER", what});
   const auto exchange = co_await connection.exchange(pipeline, deadline);
@@ -48,88 +48,90 @@ Task<Result<std::string>> ask_cluster_for(std::string_view what, RedisConnection
   const auto& reply = exchange->value(0);
   if (reply.is_text()) co_return reply.text;
   if (wire::error_code(reply) == "NOPERM")
-    co_return fail(ErrorKind::rejected, "the user lacks +cluster|info +cluster|nodes");
-  co_return fail(ErrorKind::protocol, sanitize(reply.text));
+    co_return fail(ErrorKind::rejected, "the user lacks +cluster|info +cluster|nodes", "NOPERM");
+  co_return fail(ErrorKind::protocol, sanitize(reply.text), wire::error_code(reply));
 }
 
 }  // namespace
 
-Task<void> RedisCluster::ask(RedisConnection& connection, RedisNodeSaid& said, SteadyTime deadline) {
-  if (const auto known = words_.find(said.member); known != words_.end()) known->second.current = false;
-  if (!said.info.clustered || said.loading) co_return;
-  if (!whole_ && said.informed.sent < next_try_) co_return;
-  const auto told = co_await ask_node(connection, said, deadline);
-  if (told) words_.at(said.member).current = true;
-  if (!told && told.error().kind() == ErrorKind::rejected) {
-    refusal_ = told.error().message();
-    next_try_ = said.informed.received + kTryRefusedAgain;
+Task<void> RedisCluster::query(RedisConnection& connection, RedisNodeState& state, SteadyTime deadline) {
+  if (const auto known = reports_.find(state.member); known != reports_.end()) known->second.current = false;
+  if (!state.info.clustered || state.loading) co_return;
+  if (!whole_ && state.informed.sent < next_try_) co_return;
+  const auto outcome = co_await query_node(connection, state, deadline);
+  if (outcome) reports_.at(state.member).current = true;
+  if (!outcome && outcome.error().kind() == ErrorKind::rejected) {
+    refusal_ = outcome.error();
+    next_try_ = state.informed.received + kTryRefusedAgain;
   }
-  // A role and an epoch of different times would be an election that never was.
-  if (whole_ && (!told || words_.at(said.member).self.replica == said.leads())) said.role.reset();
+  // A role and an epoch from different moments would suggest an election that never happened.
+  if (whole_ && (!outcome || reports_.at(state.member).self.replica == state.leads())) state.role.reset();
 }
 
-Task<Result<void>> RedisCluster::ask_node(RedisConnection& connection, const RedisNodeSaid& said,
-                                          SteadyTime deadline) {
-  const auto summary = co_await ask_cluster_for("INFO", connection, deadline);
+Task<Result<void>> RedisCluster::query_node(RedisConnection& connection, const RedisNodeState& state,
+                                            SteadyTime deadline) {
+  const auto summary = co_await query_cluster_command("INFO", connection, deadline);
   if (!summary) co_return std::unexpected(summary.error());
   const auto info = wire::parse_cluster_info(*summary);
   if (!info) co_return std::unexpected(info.error());
-  const auto now = said.informed.received;
-  const auto history = said.info.run_id + said.info.replid;
-  if (const auto known = words_.find(said.member); known != words_.end()) {
-    const auto& word = known->second;
-    const bool same = word.info == *info && word.history == history && word.self.replica != said.leads();
-    if (same && now - word.listed < kListAgain) co_return Result<void>();
+  const auto now = state.informed.received;
+  const auto history = state.info.run_id + state.info.replid;
+  if (const auto known = reports_.find(state.member); known != reports_.end()) {
+    const auto& report = known->second;
+    const bool same =
+        report.info == *info && report.history == history && report.self.replica != state.leads();
+    if (same && now - report.listed < kListAgain) co_return Result<void>();
     if (now - listing_since_ >= kListAgain) {
       listing_since_ = now;
       lists_again_ = 0;
     }
-    if (same && ++lists_again_ > kMostListsAgain && now - word.listed < kListAgainAtLatest)
+    if (same && ++lists_again_ > kMostListsAgain && now - report.listed < kListAgainAtLatest)
       co_return Result<void>();
   }
-  const auto list = co_await ask_cluster_for("NODES", connection, deadline);
+  const auto list = co_await query_cluster_command("NODES", connection, deadline);
   if (!list) co_return std::unexpected(list.error());
   auto nodes = wire::parse_cluster_nodes(*list);
   if (!nodes) co_return std::unexpected(nodes.error());
-  Word word{.self = *std::ranges::find_if(*nodes, &wire::RedisClusterNode::myself),
-            .info = *info,
-            .history = history,
-            .listed = now};
-  hear_list(said.member, std::move(word), std::move(*nodes));
+  Report report{.self = *std::ranges::find_if(*nodes, &wire::RedisClusterNode::myself),
+                .info = *info,
+                .history = history,
+                .listed = now};
+  observe_list(state.member, std::move(report), std::move(*nodes));
   co_return Result<void>();
 }
 
 /// A node that is cut off, or new, knows less than the others: its list counts only when there is no better.
-void RedisCluster::hear_list(const std::string& member, Word word,
-                             std::vector<wire::RedisClusterNode> nodes) {
-  const auto rank = [](const Word& one) { return std::tuple(one.info.current_epoch, one.info.slots_ok); };
-  auto& known = words_[member];
-  if (given_.contains(member) && known.self.id != word.self.id) {
+void RedisCluster::observe_list(const std::string& member, Report report,
+                                std::vector<wire::RedisClusterNode> nodes) {
+  const auto rank = [](const Report& one) { return std::tuple(one.info.current_epoch, one.info.slots_ok); };
+  auto& known = reports_[member];
+  if (given_.contains(member) && known.self.id != report.self.id) {
     const auto before = std::ranges::find(nodes, known.self.id, &wire::RedisClusterNode::id);
     if (before != nodes.end() && !before->failed && !before->host.empty()) entrances_.insert(member);
   }
-  if (rank(word) >= rank(informant_) || word.listed - informant_.listed > 2 * kListAgain) {
-    informant_ = word;
+  if (rank(report) >= rank(informant_) || report.listed - informant_.listed > 2 * kListAgain) {
+    informant_ = report;
     directory_.clear();
     for (auto& node : nodes) directory_.emplace(node.id, node);
   }
-  known = std::move(word);
+  known = std::move(report);
 }
 
-void RedisCluster::learn(std::span<const RedisSaid> said, SteadyTime now) {
-  if (now >= next_try_) refusal_.clear();
+void RedisCluster::learn(std::span<const RedisResponse> responses, SteadyTime now) {
+  if (now >= next_try_) refusal_.reset();
   if (directory_.empty()) return;
-  std::set<std::string> silent;
-  for (const auto& one : said) {
-    if (const auto* const none = std::get_if<Unanswered>(&one)) silent.insert(none->member);
+  std::set<std::string> unreachable;
+  for (const auto& one : responses) {
+    if (const auto* const none = std::get_if<Unanswered>(&one)) unreachable.insert(none->member);
   }
-  // A node's own word goes before what others say of it. The last word of one that is silent keeps a dead
-  // master with its shard, while its successor has the slots.
+  // A node's own report overrides what others report about it. The last report of an unreachable master keeps
+  // it in its shard while its successor has the slots.
   auto nodes = directory_;
-  for (const auto& [member, word] : words_) {
-    const auto node = nodes.find(word.self.id);
-    if (node == nodes.end() || (silent.contains(member) && node->second.epoch > word.self.epoch)) continue;
-    auto own = word.self;
+  for (const auto& [member, report] : reports_) {
+    const auto node = nodes.find(report.self.id);
+    if (node == nodes.end() || (unreachable.contains(member) && node->second.epoch > report.self.epoch))
+      continue;
+    auto own = report.self;
     std::tie(own.host, own.ip, own.port) = std::tie(node->second.host, node->second.ip, node->second.port);
     node->second = std::move(own);
   }
@@ -140,8 +142,8 @@ void RedisCluster::learn(std::span<const RedisSaid> said, SteadyTime now) {
   // Without slots there are no shards, so the members are not one shard and none of them is a leader.
   whole_ = stays_whole_ || !slots_.any_assigned();
   if (!whole_ || shards_ == Shards::given) found_.clear();
-  std::erase_if(words_, [this](const auto& word) {
-    return !ids_.contains(word.first) && !given_.contains(word.first);
+  std::erase_if(reports_, [this](const auto& report) {
+    return !ids_.contains(report.first) && !given_.contains(report.first);
   });
 }
 
@@ -150,13 +152,13 @@ void RedisCluster::find_members(const RedisSlots::Nodes& nodes) {
   found_.clear();
   announced_ips_.clear();
   std::set<std::string> named;
-  for (const auto& [member, word] : words_) {
+  for (const auto& [member, report] : reports_) {
     if (!given_.contains(member) || is_entrance(member)) continue;
-    ids_[member] = word.self.id;
-    named.insert(word.self.id);
+    ids_[member] = report.self.id;
+    named.insert(report.self.id);
   }
   for (const auto& [id, node] : nodes) {
-    // What died before we came and has no slots stays in the list until somebody says CLUSTER FORGET.
+    // A failed node without slots stays in the list until CLUSTER FORGET is run.
     if (named.contains(id) || node.host.empty() || (node.failed && slots_.shard_of(id).empty())) continue;
     const net::HostPort address{node.host, node.port};
     if (given_.contains(address.print())) {
@@ -183,7 +185,7 @@ void RedisCluster::count_replicas(const RedisSlots::Nodes& nodes) {
   }
 }
 
-/// A single member is a way into the cluster, unless it is all that its shard has.
+/// A single member is only an entry point to the cluster, unless it is the only node of its shard.
 bool RedisCluster::is_one_shard() const {
   std::set<std::string> shards;
   for (const auto& member : given_) shards.insert(shard_of(member));
@@ -204,9 +206,9 @@ std::string RedisCluster::shard_with(std::string_view key) const {
 }
 
 void RedisCluster::amend(Facts& facts, bool is_confirmation) const {
-  if (!refusal_.empty() && (whole_ || shards_ == Shards::all))
+  if (refusal_ && (whole_ || shards_ == Shards::all))
     facts.warnings.push_back(
-        gap(GapPart::scopes, GapReason::permission, "shards cannot be monitored: " + refusal_));
+        gap(GapPart::scopes, GapReason::permission, "shards cannot be monitored: " + refusal_->message()));
   if (!is_confirmation && add_unserved_slots(facts)) add_redundancy(facts);
   if (whole_) assign_shards(facts);
 }
@@ -214,10 +216,10 @@ void RedisCluster::amend(Facts& facts, bool is_confirmation) const {
 bool RedisCluster::add_unserved_slots(Facts& facts) const {
   std::vector<std::uint64_t> served;
   for (const auto& claim : facts.claims) {
-    const auto known = words_.find(claim.member);
-    if (known == words_.end() || claim.claim == Claim::unknown) continue;
-    const auto& word = known->second;
-    if (word.current && directory_.contains(word.self.id)) served.push_back(word.info.slots_ok);
+    const auto known = reports_.find(claim.member);
+    if (known == reports_.end() || claim.claim == Claim::unknown) continue;
+    const auto& report = known->second;
+    if (report.current && directory_.contains(report.self.id)) served.push_back(report.info.slots_ok);
   }
   if (served.empty()) return false;
   std::ranges::sort(served);
@@ -257,10 +259,10 @@ void RedisCluster::assign_shards(Facts& facts) const {
   }
   for (auto& claim : facts.claims) {
     claim.scope = shard_of(claim.member);
-    const auto known = words_.find(claim.member);
-    if (known == words_.end() || claim.claim == Claim::unknown) continue;
-    const auto& word = known->second;
-    if (!directory_.contains(word.self.id)) {
+    const auto known = reports_.find(claim.member);
+    if (known == reports_.end() || claim.claim == Claim::unknown) continue;
+    const auto& report = known->second;
+    if (!directory_.contains(report.self.id)) {
       facts.warnings.push_back(
           hint("this node is not part of the cluster that the other members form: add it to the cluster, or "
                "remove it from 'members'",
@@ -269,10 +271,10 @@ void RedisCluster::assign_shards(Facts& facts) const {
     }
     if (claim.claim != Claim::leader) continue;
     // A master that is cut off keeps its role, but refuses every write after cluster-node-timeout.
-    if (!word.info.serves && slots_.is_deposed(word.self.id)) {
+    if (!report.info.serves && slots_.is_deposed(report.self.id)) {
       claim.claim = Claim::not_leader;
     } else {
-      claim.tenure.epoch = word.self.epoch;
+      claim.tenure.epoch = report.self.epoch;
     }
   }
   for (auto& position : facts.positions) position.scope = shard_of(position.reported_by);
@@ -282,11 +284,10 @@ void RedisCluster::assign_shards(Facts& facts) const {
   std::erase_if(facts.positions, in_no_shard);
 }
 
-void RedisCluster::inherit(const RedisCluster& before) {
-  auto given = std::move(given_);
-  *this = before;
+void RedisCluster::set_members(std::set<std::string> given) {
   given_ = std::move(given);
   next_try_ = {};
+  std::erase_if(entrances_, [this](const auto& member) { return !given_.contains(member); });
   std::erase_if(found_, [this](const auto& node) { return given_.contains(node.print()); });
 }
 

@@ -18,40 +18,42 @@ class RedisCluster {
  public:
   /// `automatic`: all, unless the members given are those of one shard.
   enum class Shards : std::uint8_t { automatic, all, given };
-  RedisCluster(std::set<std::string> given, Shards shards) : given_(std::move(given)), shards_(shards) {}
+  explicit RedisCluster(Shards shards) : shards_(shards) {}
 
-  /// Asks a node that has just said `said` about its cluster, if it is in one. A role that it no longer has
-  /// by then is taken out of `said`.
-  Task<void> ask(RedisConnection& connection, RedisNodeSaid& said, SteadyTime deadline);
-  /// Puts together what the nodes of a look have said.
-  void learn(std::span<const RedisSaid> said, SteadyTime now);
+  /// Sets the configured members. Call it before the first poll, and after they have changed.
+  void set_members(std::set<std::string> given);
+
+  /// Queries a node about its cluster, if it is in one. Clears the role in `state` if it has changed
+  /// meanwhile.
+  Task<void> query(RedisConnection& connection, RedisNodeState& state, SteadyTime deadline);
+  /// Combines the reports of one poll.
+  void learn(std::span<const RedisResponse> responses, SteadyTime now);
 
   /// Whether its shards are scopes. It stays so, unless the only reason is that no slots are assigned.
   bool is_whole() const { return whole_; }
-  /// The nodes to ask beside the members given.
+  /// The nodes to probe in addition to the configured members.
   const std::set<net::HostPort>& found() const { return found_; }
   /// The IP address of each node in found() that announces a host name, by member.
   const std::map<std::string, std::string>& announced_ips() const { return announced_ips_; }
-  /// A member that leads to another node from time to time, as a Service does. It only shows the way.
+  /// Whether the member's address leads to varying nodes, as a Service does. It is used only for discovery.
   bool is_entrance(const std::string& member) const { return whole_ && entrances_.contains(member); }
   /// The scope that has the slot of `key`; empty: none has.
   std::string shard_with(std::string_view key) const;
-  /// Gives the facts of a look their scopes and epochs, and adds the cluster's own.
+  /// Gives the facts of a poll their scopes and epochs, and adds the cluster's own facts.
   void amend(Facts& facts, bool is_confirmation) const;
 
-  void inherit(const RedisCluster& before);
-
  private:
-  /// What a member said last.
-  struct Word {
+  /// A member's last report.
+  struct Report {
     wire::RedisClusterNode self;
     wire::RedisClusterInfo info;
     std::string history;  ///< changes when it restarts or follows another master
     SteadyTime listed;    ///< when it last listed all nodes
     bool current = true;  ///< `info` was confirmed the last time that the member responded
   };
-  Task<Result<void>> ask_node(RedisConnection& connection, const RedisNodeSaid& said, SteadyTime deadline);
-  void hear_list(const std::string& member, Word word, std::vector<wire::RedisClusterNode> nodes);
+  Task<Result<void>> query_node(RedisConnection& connection, const RedisNodeState& state,
+                                SteadyTime deadline);
+  void observe_list(const std::string& member, Report report, std::vector<wire::RedisClusterNode> nodes);
   void find_members(const RedisSlots::Nodes& nodes);
   void count_replicas(const RedisSlots::Nodes& nodes);
   void assign_shards(Facts& facts) const;
@@ -65,16 +67,16 @@ class RedisCluster {
   Shards shards_;
   bool whole_ = false;
   bool stays_whole_ = false;
-  std::map<std::string, Word> words_;  ///< by member
-  RedisSlots::Nodes directory_;        ///< all nodes, as `informant_` listed them
-  Word informant_;
+  std::map<std::string, Report> reports_;  ///< by member
+  RedisSlots::Nodes directory_;            ///< all nodes, as `informant_` listed them
+  Report informant_;
   RedisSlots slots_;
-  std::map<std::string, std::string> ids_;    ///< by member, of the silent ones too
+  std::map<std::string, std::string> ids_;    ///< by member, including unreachable ones
   std::map<std::string, unsigned> replicas_;  ///< live replicas, by shard with a live master
   std::set<net::HostPort> found_;
   std::map<std::string, std::string> announced_ips_;
   std::set<std::string> entrances_;
-  std::string refusal_;  ///< why the nodes do not tell, with its cure
+  std::optional<Error> refusal_;  ///< why the nodes reject CLUSTER commands
   SteadyTime listing_since_;
   unsigned lists_again_ = 0;  ///< nodes whose unchanged list was due since then
   SteadyTime next_try_;

@@ -29,6 +29,12 @@ std::string lower(std::string_view word) {
   return out;
 }
 
+/// The code comes from the masked text, so that it cannot reveal the password either.
+Error masked_rejection(std::string_view prefix, const wire::RespValue& reply, const Secret& password) {
+  const std::string text = without_secret(reply.text, password);
+  return {ErrorKind::rejected, std::string(prefix) + text, text.substr(0, text.find(' '))};
+}
+
 }  // namespace
 
 bool is_host_name(const std::string& host) {
@@ -142,9 +148,9 @@ Secret RedisConnection::request(const RedisPipeline& pipeline, bool log_in) cons
 Task<Result<RedisExchange>> RedisConnection::talk(Secret request, std::size_t replies, SteadyTime deadline) {
   RedisExchange exchange(clock_.steady(), clock_.wall());
   const auto written = co_await stream_->write(request.reveal(), deadline);
-  if (!written) co_return std::unexpected(written.error());
+  if (!written) co_return fail_at(ErrorStep::request, written.error());
   const auto read = co_await read_answers(replies, exchange, deadline);
-  if (!read) co_return std::unexpected(in_words_of_server(read.error(), exchange));
+  if (!read) co_return fail_at(ErrorStep::request, in_words_of_server(read.error(), exchange));
   co_return exchange;
 }
 
@@ -183,7 +189,7 @@ Result<void> RedisConnection::check_login(RedisExchange& exchange) const {
   const wire::RespValue answer = std::move(exchange.answers.front().value);
   exchange.answers.erase(exchange.answers.begin());
   if (!answer.is(wire::RespValue::Kind::error)) return {};
-  return fail(ErrorKind::rejected, fmt::format("AUTH: {}", without_secret(answer.text, login_.password)));
+  return fail_at(ErrorStep::login, masked_rejection("AUTH: ", answer, login_.password));
 }
 
 /// A server that closes right after an error ("max number of clients reached", protected mode) has said why.
@@ -191,7 +197,9 @@ Error RedisConnection::in_words_of_server(const Error& error, const RedisExchang
   if (error.kind() != ErrorKind::refused || so_far.answers.empty()) return error;
   const wire::RespValue& last = so_far.answers.back().value;
   if (!last.is(wire::RespValue::Kind::error)) return error;
-  return {ErrorKind::rejected, without_secret(last.text, login_.password)};
+  const Error rejection = masked_rejection("", last, login_.password);
+  return rejection.code() == "WRONGPASS" || rejection.code() == "NOAUTH" ? rejection.at(ErrorStep::login)
+                                                                         : rejection;
 }
 
 }  // namespace qw::probes

@@ -21,17 +21,19 @@ Task<Result<RedisExchange>> RedisDatabase::exchange(const RedisPipeline& pipelin
   selecting.add({"SELECT", std::to_string(number_)});
   selecting.append(pipeline);
   selecting.add({"SELECT", "0"});
-  auto told = co_await connection_->exchange(selecting, deadline);
-  if (!told) co_return told;
+  auto replies = co_await connection_->exchange(selecting, deadline);
+  if (!replies) co_return replies;
   // After a failed SELECT, the other replies are about database 0.
-  if (wire::error_code(told->value(0)) == "NOPERM")
+  const auto code = wire::error_code(replies->value(0));
+  if (code == "NOPERM")
     co_return fail(ErrorKind::rejected,
-                   fmt::format("the user lacks +select, which database {} needs", number_));
-  if (told->value(0).is(wire::RespValue::Kind::error))
-    co_return fail(ErrorKind::protocol, fmt::format("SELECT {}: {}", number_, sanitize(told->value(0).text)));
-  told->answers.pop_back();
-  told->answers.erase(told->answers.begin());
-  co_return told;
+                   fmt::format("the user lacks +select, which database {} needs", number_), code);
+  if (replies->value(0).is(wire::RespValue::Kind::error))
+    co_return fail(ErrorKind::protocol,
+                   fmt::format("SELECT {}: {}", number_, sanitize(replies->value(0).text)), code);
+  replies->answers.pop_back();
+  replies->answers.erase(replies->answers.begin());
+  co_return replies;
 }
 
 }  // namespace qw::probes

@@ -7,7 +7,7 @@ namespace qw::probes {
 /// Reads the entries of a stream in pages that hold up neither the server nor the loop.
 class RedisEntries {
  public:
-  /// Those beyond `after`, as far as `last`.
+  /// Reads the entries after `after`, up to `last`.
   RedisEntries(RedisDatabase master, std::string key, wire::EntryId after, wire::EntryId last)
       : master_(master), key_(std::move(key)), after_(after), last_(last) {}
 

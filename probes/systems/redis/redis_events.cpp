@@ -29,18 +29,19 @@ Task<void> RedisEvents::read(RedisConnection* master, Facts& into, SteadyTime de
   co_await check_.end(std::move(outcome), into);
 }
 
-Task<Result<wire::StreamInfo>> RedisEvents::ask_info(RedisDatabase master, SteadyTime deadline) {
+Task<Result<wire::StreamInfo>> RedisEvents::query_info(RedisDatabase master, SteadyTime deadline) {
   RedisPipeline pipeline;
   pipeline.add({"XINFO", "STREAM", key_.key});
-  const auto told = co_await master.exchange(pipeline, deadline);
-  if (!told) co_return std::unexpected(told.error());
-  // A stream is made by its first entry.
-  if (told->value(0).text.contains("no such key")) check_.places().emplace("after", "0-0");
-  co_return wire::read_stream_info(told->value(0));
+  const auto replies = co_await master.exchange(pipeline, deadline);
+  if (!replies) co_return std::unexpected(replies.error());
+  auto info = wire::read_stream_info(replies->value(0));
+  // The key does not exist yet. Its first entry creates the stream, and must be read.
+  if (!info && info.error().kind() == ErrorKind::config) check_.places().emplace("after", "0-0");
+  co_return info;
 }
 
 Task<Result<bool>> RedisEvents::read_on(RedisDatabase master, SteadyTime deadline) {
-  const auto stream = co_await ask_info(master, deadline);
+  const auto stream = co_await query_info(master, deadline);
   if (!stream) co_return std::unexpected(stream.error());
 
   auto& place = check_.places()["after"];
@@ -58,7 +59,7 @@ Task<Result<bool>> RedisEvents::read_on(RedisDatabase master, SteadyTime deadlin
   // Workers may delete entries before or during the read. Skipping afterwards discards the gaps that this
   // left.
   auto later = stream;
-  if (outcome) later = co_await ask_info(master, deadline);
+  if (outcome) later = co_await query_info(master, deadline);
   if (lacks_entries_after(after, later.value_or(*stream)))
     check_.skip("entries are trimmed or deleted before the check reads them");
   co_return outcome;

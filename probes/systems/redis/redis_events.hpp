@@ -10,12 +10,12 @@ class RedisEvents {
   RedisEvents(const ProbeContext& context, const EventOptions& options);
 
   const RedisKey& key() const { return key_; }
-  /// `master` null: no single one answers for the key.
+  /// `master` is null unless the key has exactly one reachable master.
   Task<void> read(RedisConnection* master, Facts& into, SteadyTime deadline);
 
  private:
   Task<Result<bool>> read_on(RedisDatabase master, SteadyTime deadline);
-  Task<Result<wire::StreamInfo>> ask_info(RedisDatabase master, SteadyTime deadline);
+  Task<Result<wire::StreamInfo>> query_info(RedisDatabase master, SteadyTime deadline);
   Task<Result<bool>> read_entries(RedisEntries entries, SteadyTime deadline);
 
   const Clock& clock_;

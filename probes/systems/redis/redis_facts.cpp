@@ -53,21 +53,21 @@ constexpr Nanoseconds kSentinelPings = std::chrono::seconds(1);
 /// Turns what was said into facts, one kind of fact a function.
 class FactWriter {
  public:
-  FactWriter(std::span<const RedisSaid> said, const RedisNames& names, bool several_shards, Facts& into)
+  FactWriter(std::span<const RedisResponse> said, const RedisNames& names, bool several_shards, Facts& into)
       : names_(names), following_(said, names), several_shards_(several_shards), into_(into) {}
 
   void operator()(const Unanswered& none) { into_.unanswered.push_back(none); }
-  void operator()(const RedisNodeSaid& node);
-  void operator()(const RedisSentinelSaid& sentinel);
+  void operator()(const RedisNodeState& node);
+  void operator()(const RedisSentinelState& sentinel);
 
  private:
-  void add_claim(const RedisNodeSaid& node);
-  void add_own_position(const RedisNodeSaid& node);
-  void add_link(const RedisNodeSaid& replica);
-  void add_positions_of_replicas(const RedisNodeSaid& master);
-  void add_claim(const RedisSentinelSaid& sentinel);
-  void add_membership(const RedisSentinelSaid& sentinel);
-  void add_readings(const RedisSentinelSaid& sentinel);
+  void add_claim(const RedisNodeState& node);
+  void add_own_position(const RedisNodeState& node);
+  void add_link(const RedisNodeState& replica);
+  void add_positions_of_replicas(const RedisNodeState& master);
+  void add_claim(const RedisSentinelState& sentinel);
+  void add_membership(const RedisSentinelState& sentinel);
+  void add_readings(const RedisSentinelState& sentinel);
   void add_times(const std::string& member, RequestTimes pinged, const std::optional<RedisClock>& clock);
 
   const RedisNames& names_;
@@ -76,14 +76,14 @@ class FactWriter {
   Facts& into_;
 };
 
-void FactWriter::operator()(const RedisNodeSaid& node) {
+void FactWriter::operator()(const RedisNodeState& node) {
   add_claim(node);
   if (node.role && !node.loading) add_own_position(node);
   if (node.leads()) add_positions_of_replicas(node);
   add_times(node.member, node.pinged, node.clock);
 }
 
-void FactWriter::add_claim(const RedisNodeSaid& node) {
+void FactWriter::add_claim(const RedisNodeState& node) {
   LeadershipClaim claim;
   claim.member = node.member;
   claim.asked = node.informed;
@@ -113,7 +113,7 @@ void FactWriter::add_claim(const RedisNodeSaid& node) {
   into_.claims.push_back(std::move(claim));
 }
 
-void FactWriter::add_own_position(const RedisNodeSaid& node) {
+void FactWriter::add_own_position(const RedisNodeState& node) {
   const wire::RedisInfo& info = node.info;
   // A replica in a full resynchronization has no position of its own any more; master_repl_offset is where
   // its data still is.
@@ -138,7 +138,7 @@ void FactWriter::add_own_position(const RedisNodeSaid& node) {
 }
 
 /// Of a replica that does not tell where it stands.
-void FactWriter::add_link(const RedisNodeSaid& replica) {
+void FactWriter::add_link(const RedisNodeState& replica) {
   if (replica.leads() || !replica.info.link_up) return;
   ReplicaPosition own;
   own.member = replica.member;
@@ -151,7 +151,7 @@ void FactWriter::add_link(const RedisNodeSaid& replica) {
 
 /// What the master was last acknowledged. A replica that still loads has acknowledged nothing that would be a
 /// position.
-void FactWriter::add_positions_of_replicas(const RedisNodeSaid& master) {
+void FactWriter::add_positions_of_replicas(const RedisNodeState& master) {
   for (const wire::RedisReplica& replica : master.info.replicas) {
     if (replica.state != "online" || replica.offset.value_or(0) == 0 || replica.port == 0) continue;
     ReplicaPosition seen;
@@ -167,14 +167,14 @@ void FactWriter::add_positions_of_replicas(const RedisNodeSaid& master) {
   }
 }
 
-void FactWriter::operator()(const RedisSentinelSaid& sentinel) {
+void FactWriter::operator()(const RedisSentinelState& sentinel) {
   add_claim(sentinel);
   add_membership(sentinel);
   add_readings(sentinel);
   add_times(sentinel.member, sentinel.pinged, sentinel.clock);
 }
 
-void FactWriter::add_claim(const RedisSentinelSaid& sentinel) {
+void FactWriter::add_claim(const RedisSentinelState& sentinel) {
   LeadershipClaim claim;
   claim.member = sentinel.member;
   claim.asked = sentinel.informed;
@@ -194,7 +194,7 @@ void FactWriter::add_claim(const RedisSentinelSaid& sentinel) {
   into_.claims.push_back(std::move(claim));
 }
 
-void FactWriter::add_membership(const RedisSentinelSaid& sentinel) {
+void FactWriter::add_membership(const RedisSentinelState& sentinel) {
   const auto& master = sentinel.master;
   if (!master || !master->other_sentinels) return;
   Membership membership;
@@ -207,7 +207,7 @@ void FactWriter::add_membership(const RedisSentinelSaid& sentinel) {
   into_.memberships.push_back(std::move(membership));
 }
 
-void FactWriter::add_readings(const RedisSentinelSaid& sentinel) {
+void FactWriter::add_readings(const RedisSentinelState& sentinel) {
   const auto add = [&](const MetricFamily& family, double value, std::string_view kind = {}) {
     Reading reading{.family = &family, .labels = {{"member", sentinel.member}}, .value = value};
     if (!kind.empty()) reading.labels.emplace_back("kind", kind);
@@ -223,6 +223,7 @@ void FactWriter::add_readings(const RedisSentinelSaid& sentinel) {
 
 void FactWriter::add_times(const std::string& member, RequestTimes pinged,
                            const std::optional<RedisClock>& clock) {
+  into_.responded.push_back({member});
   RoundTrip trip;
   trip.member = member;
   trip.method = "redis";
@@ -232,7 +233,7 @@ void FactWriter::add_times(const std::string& member, RequestTimes pinged,
   if (!clock) return;
   into_.clocks.push_back({.member = member,
                           .source = clock->source,
-                          .asked = clock->asked,
+                          .asked = clock->times,
                           .local_sent = clock->sent,
                           .local_received = clock->received,
                           .remote = clock->remote,
@@ -241,9 +242,10 @@ void FactWriter::add_times(const std::string& member, RequestTimes pinged,
 
 }  // namespace
 
-void add_facts(std::span<const RedisSaid> said, const RedisNames& names, bool several_shards, Facts& into) {
+void add_facts(std::span<const RedisResponse> said, const RedisNames& names, bool several_shards,
+               Facts& into) {
   FactWriter writer(said, names, several_shards, into);
-  for (const RedisSaid& one : said) std::visit(writer, one);
+  for (const RedisResponse& one : said) std::visit(writer, one);
 }
 
 }  // namespace qw::probes

@@ -9,17 +9,17 @@
 namespace qw::probes {
 namespace {
 
-bool is_linked(const RedisNodeSaid& node) {
+bool is_linked(const RedisNodeState& node) {
   return node.follows() && node.info.link_up == true;
 }
 
 }  // namespace
 
-std::optional<std::string> RedisFollowing::leader_of(const RedisNodeSaid& replica) const {
-  const RedisNodeSaid* at = &replica;
+std::optional<std::string> RedisFollowing::leader_of(const RedisNodeState& replica) const {
+  const RedisNodeState* at = &replica;
   std::string name;
-  // Replicas that follow each other in a ring have no leader: whoever is reached last is named.
-  for (std::size_t steps = 0; steps <= said_.size(); ++steps) {
+  // Replicas that follow each other in a ring have no leader, so the last one reached is returned.
+  for (std::size_t steps = 0; steps <= responses_.size(); ++steps) {
     const auto* master = is_linked(*at) ? master_with(at->info.replid) : nullptr;
     if (master) return names_.server_of(master->member);
     name = master_of(*at);
@@ -31,15 +31,15 @@ std::optional<std::string> RedisFollowing::leader_of(const RedisNodeSaid& replic
   return std::nullopt;
 }
 
-bool RedisFollowing::is_direct(const RedisNodeSaid& replica, std::string_view leader) const {
+bool RedisFollowing::is_direct(const RedisNodeState& replica, std::string_view leader) const {
   const std::string name = master_of(replica);
   return name == leader || !names_.is_member(name);
 }
 
-void RedisFollowing::teach(RedisNames& names) const {
+void RedisFollowing::record_aliases(RedisNames& names) const {
   std::map<std::string, std::set<std::string>> followers;  // of each leader, those that are linked to it
-  for (const RedisSaid& one : said_) {
-    const auto* replica = std::get_if<RedisNodeSaid>(&one);
+  for (const RedisResponse& one : responses_) {
+    const auto* replica = std::get_if<RedisNodeState>(&one);
     const auto* master = replica && is_linked(*replica) ? master_with(replica->info.replid) : nullptr;
     if (!master) continue;
     const std::string leader = names_.server_of(master->member);
@@ -47,10 +47,13 @@ void RedisFollowing::teach(RedisNames& names) const {
     followers[leader].insert(names_.server_of(replica->member));
     names.learn_leader(replica->info.master_host, replica->info.master_port, leader);
   }
-  const auto is_silent = [](const RedisSaid& one) { return std::holds_alternative<Unanswered>(one); };
-  const bool complete = said_.size() == names.count() && std::ranges::none_of(said_, is_silent);
-  for (const RedisSaid& one : said_) {
-    const auto* master = std::get_if<RedisNodeSaid>(&one);
+  const auto is_unreachable = [](const RedisResponse& one) {
+    return std::holds_alternative<Unanswered>(one);
+  };
+  const bool complete =
+      responses_.size() == names.count() && std::ranges::none_of(responses_, is_unreachable);
+  for (const RedisResponse& one : responses_) {
+    const auto* master = std::get_if<RedisNodeState>(&one);
     if (!master || !master->leads()) continue;
     std::vector<std::string> listed;
     for (const wire::RedisReplica& row : master->info.replicas) {
@@ -60,19 +63,19 @@ void RedisFollowing::teach(RedisNames& names) const {
   }
 }
 
-const RedisNodeSaid* RedisFollowing::find(std::string_view member) const {
-  for (const RedisSaid& one : said_) {
-    const auto* node = std::get_if<RedisNodeSaid>(&one);
+const RedisNodeState* RedisFollowing::find(std::string_view member) const {
+  for (const RedisResponse& one : responses_) {
+    const auto* node = std::get_if<RedisNodeState>(&one);
     if (node && node->member == member) return node;
   }
   return nullptr;
 }
 
-/// The only master that is in this history; masters that are one server are one.
-const RedisNodeSaid* RedisFollowing::master_with(const std::string& replid) const {
-  const RedisNodeSaid* found = nullptr;
-  for (const RedisSaid& one : said_) {
-    const auto* node = std::get_if<RedisNodeSaid>(&one);
+/// The only master with this replication ID. Several addresses of one server count once.
+const RedisNodeState* RedisFollowing::master_with(const std::string& replid) const {
+  const RedisNodeState* found = nullptr;
+  for (const RedisResponse& one : responses_) {
+    const auto* node = std::get_if<RedisNodeState>(&one);
     if (!node || !node->leads() || replid.empty() || node->info.replid != replid) continue;
     if (found && names_.server_of(found->member) != names_.server_of(node->member)) return nullptr;
     if (!found) found = node;
@@ -80,7 +83,7 @@ const RedisNodeSaid* RedisFollowing::master_with(const std::string& replid) cons
   return found;
 }
 
-std::string RedisFollowing::master_of(const RedisNodeSaid& replica) const {
+std::string RedisFollowing::master_of(const RedisNodeState& replica) const {
   return names_.leader_at(replica.info.master_host, replica.info.master_port);
 }
 

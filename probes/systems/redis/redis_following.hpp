@@ -9,28 +9,28 @@
 
 namespace qw::probes {
 
-/// Who follows whom, by what all data nodes said in one look. A replica names its master by an address that
-/// may be known to nobody else, and its master may be a replica itself; the history that both have tells
-/// more.
+/// Derives each replica's leader from the responses of one poll. A replica may name its master by an unknown
+/// address, and that master may itself be a replica, so the shared replication ID is more reliable.
 class RedisFollowing {
  public:
-  /// `said` and `names` must outlive it.
-  RedisFollowing(std::span<const RedisSaid> said, const RedisNames& names) : said_(said), names_(names) {}
+  /// `responses` and `names` must outlive this object.
+  RedisFollowing(std::span<const RedisResponse> responses, const RedisNames& names)
+      : responses_(responses), names_(names) {}
 
-  /// Whom `replica` holds to be the leader, through all replicas between them. Nothing: it knows it by a name
-  /// that is no member's and has no link, so that nobody can tell.
-  std::optional<std::string> leader_of(const RedisNodeSaid& replica) const;
-  /// Whether no other member stands between the two.
-  bool is_direct(const RedisNodeSaid& replica, std::string_view leader) const;
-  /// Tells `names` whom the nodes mean by addresses that are no member's.
-  void teach(RedisNames& names) const;
+  /// The leader of `replica`, through any intermediate replicas. Returns nullopt if the link is down and the
+  /// master's host name belongs to no member.
+  std::optional<std::string> leader_of(const RedisNodeState& replica) const;
+  /// Whether `replica` replicates from `leader` without another member in between.
+  bool is_direct(const RedisNodeState& replica, std::string_view leader) const;
+  /// Records in `names` which members the nodes mean by addresses that are not configured.
+  void record_aliases(RedisNames& names) const;
 
  private:
-  const RedisNodeSaid* find(std::string_view member) const;
-  const RedisNodeSaid* master_with(const std::string& replid) const;
-  std::string master_of(const RedisNodeSaid& replica) const;
+  const RedisNodeState* find(std::string_view member) const;
+  const RedisNodeState* master_with(const std::string& replid) const;
+  std::string master_of(const RedisNodeState& replica) const;
 
-  std::span<const RedisSaid> said_;
+  std::span<const RedisResponse> responses_;
   const RedisNames& names_;
 };
 

@@ -2,13 +2,13 @@
 
 namespace qw::probes {
 
-void RedisHistory::amend(std::span<RedisSaid> said) {
-  for (const RedisSaid& one : said) {
-    if (const auto* node = std::get_if<RedisNodeSaid>(&one); node && node->role && !node->loading)
+void RedisHistory::amend(std::span<RedisResponse> said) {
+  for (const RedisResponse& one : said) {
+    if (const auto* node = std::get_if<RedisNodeState>(&one); node && node->role && !node->loading)
       learn(*node);
   }
-  for (RedisSaid& one : said) {
-    auto* const node = std::get_if<RedisNodeSaid>(&one);
+  for (RedisResponse& one : said) {
+    auto* const node = std::get_if<RedisNodeState>(&one);
     if (!node || node->loading || node->role != wire::RedisRole::master) continue;
     const Node& known = nodes_.at(node->member);
     node->tenure = known.tenure;
@@ -18,7 +18,7 @@ void RedisHistory::amend(std::span<RedisSaid> said) {
   }
 }
 
-void RedisHistory::learn(const RedisNodeSaid& said) {
+void RedisHistory::learn(const RedisNodeState& said) {
   const wire::RedisInfo& info = said.info;
   Node& node = nodes_[said.member];
   const bool leads = said.role == wire::RedisRole::master;

@@ -23,7 +23,7 @@ namespace qw::probes {
 class RedisHistory {
  public:
   /// Sets `tenure` and `data_until` of every leader in `said`.
-  void amend(std::span<RedisSaid> said);
+  void amend(std::span<RedisResponse> said);
 
  private:
   struct Node {
@@ -33,7 +33,7 @@ class RedisHistory {
     std::optional<std::uint64_t> changes, last_save;
     std::uint64_t unchanged_from = 0;  ///< the offset at the first look since which `changes` has stood still
   };
-  void learn(const RedisNodeSaid& node);
+  void learn(const RedisNodeState& node);
   std::optional<std::uint64_t> fork_from(const std::string& replid) const;
 
   std::map<std::string, Node> nodes_;  ///< by member

@@ -17,15 +17,15 @@ namespace {
 
 enum ListReply : std::uint8_t { kListLength, kListLeft, kListRight, kListTime };
 
-Result<void> check_list_replies(const RedisExchange& told) {
+Result<void> check_list_replies(const RedisExchange& replies) {
   for (const auto reply : {kListLength, kListLeft, kListRight}) {
-    const auto& value = told.value(reply);
+    const auto& value = replies.value(reply);
     const auto code = wire::error_code(value);
-    if (code == "NOPERM") return fail(ErrorKind::rejected, "the user lacks +llen +lindex on this key");
-    if (code == "WRONGTYPE") return fail(ErrorKind::protocol, "the key is not a list");
-    if (value.is(wire::RespValue::Kind::error)) return fail(ErrorKind::protocol, sanitize(value.text));
+    if (code == "NOPERM") return fail(ErrorKind::rejected, "the user lacks +llen +lindex on this key", code);
+    if (code == "WRONGTYPE") return fail(ErrorKind::protocol, "the key is not a list", code);
+    if (value.is(wire::RespValue::Kind::error)) return fail(ErrorKind::protocol, sanitize(value.text), code);
   }
-  const auto& length = told.value(kListLength);
+  const auto& length = replies.value(kListLength);
   if (!length.is(wire::RespValue::Kind::integer) || length.integer < 0)
     return fail(ErrorKind::protocol, "LLEN: unexpected reply format");
   return {};
@@ -36,7 +36,7 @@ Result<void> check_list_replies(const RedisExchange& told) {
 RedisList::RedisList(const ProbeContext& context, RedisKey key, QueueOptions options)
     : key_(std::move(key)), options_(std::move(options)), bookmarks_(context, "list " + key_.name()) {}
 
-Task<void> RedisList::ask(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline) {
+Task<void> RedisList::query(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline) {
   into.traits.consumers = options_.detail;
   const bool just_loaded = co_await bookmarks_.load();
   if (just_loaded) restore();
@@ -46,8 +46,8 @@ Task<void> RedisList::ask(std::string member, RedisConnection& master, Facts& in
   pipeline.add({"LINDEX", key_.key, "-1"});
   pipeline.add({"TIME"});
   const RedisDatabase database(master, key_.database);
-  const auto told = co_await database.exchange(pipeline, deadline);
-  auto backlog = told ? read(*told) : std::unexpected(told.error());
+  const auto replies = co_await database.exchange(pipeline, deadline);
+  auto backlog = replies ? read(*replies) : std::unexpected(replies.error());
   if (!backlog) {
     into.warnings.push_back(
         gap(GapPart::queues, gap_reason(backlog.error()),
@@ -64,20 +64,20 @@ Task<void> RedisList::ask(std::string member, RedisConnection& master, Facts& in
   bookmarks_.save(into);
 }
 
-Result<Backlog> RedisList::read(const RedisExchange& told) {
-  if (const auto checked = check_list_replies(told); !checked) return std::unexpected(checked.error());
+Result<Backlog> RedisList::read(const RedisExchange& replies) {
+  if (const auto checked = check_list_replies(replies); !checked) return std::unexpected(checked.error());
   Backlog backlog{.topic = key_.name(),
-                  .asked = told.asked(kListRight),
-                  .waiting = static_cast<std::uint64_t>(told.value(kListLength).integer),
+                  .asked = replies.asked(kListRight),
+                  .waiting = static_cast<std::uint64_t>(replies.value(kListLength).integer),
                   .oldest = Nanoseconds{}};
-  const auto before = std::exchange(last_, {.length = backlog.waiting, .at = told.sent_wall});
+  const auto before = std::exchange(last_, {.length = backlog.waiting, .at = replies.sent_wall});
   if (last_.length == 0) return backlog;
 
   const auto since = [this](WallTime time) { return std::max(Nanoseconds{}, last_.at - time); };
   bool both_changed = true;
   std::optional<Nanoseconds> by_timestamp;
   for (std::size_t i = 0; i < last_.ends.size(); ++i) {
-    const auto element = wire::read_list_element(told.value(kListLeft + i).text);
+    const auto element = wire::read_list_element(replies.value(kListLeft + i).text);
     last_.ends.at(i) = element.hash;
     const bool changed = before.length == 0 || before.ends.at(i) != element.hash;
     if (changed) ends_since_.at(i) = last_.at;
@@ -85,7 +85,7 @@ Result<Backlog> RedisList::read(const RedisExchange& told) {
     // The oldest element is at least as old as either end.
     backlog.oldest = std::max(*backlog.oldest, since(ends_since_.at(i)));
     if (element.enqueued_ms)
-      by_timestamp = std::max(by_timestamp, wire::age_at(*element.enqueued_ms, told.value(kListTime)));
+      by_timestamp = std::max(by_timestamp, wire::age_at(*element.enqueued_ms, replies.value(kListTime)));
   }
   backlog.oldest_exact = by_timestamp.has_value();
   backlog.oldest = std::max(backlog.oldest, by_timestamp);

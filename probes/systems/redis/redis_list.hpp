@@ -15,7 +15,7 @@ class RedisList {
 
   const RedisKey& key() const { return key_; }
   /// A failure is reported as a warning.
-  Task<void> ask(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline);
+  Task<void> query(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline);
 
  private:
   /// The list at one probe. Wall time, because it outlasts a restart.
@@ -24,7 +24,7 @@ class RedisList {
     std::array<std::uint64_t, 2> ends{};  ///< hashes
     WallTime at;
   };
-  Result<Backlog> read(const RedisExchange& told);
+  Result<Backlog> read(const RedisExchange& replies);
   void restore();
   void store(Nanoseconds unmoved);
 

@@ -12,20 +12,21 @@
 namespace qw::probes {
 namespace {
 
-/// An error in any reply is the error of all.
-Task<Result<RedisExchange>> ask_master(RedisLocks::Master master, std::uint64_t number,
-                                       RedisPipeline pipeline, SteadyTime deadline) {
+/// Fails if any reply is an error.
+Task<Result<RedisExchange>> query_master(RedisLocks::Master master, std::uint64_t number,
+                                         RedisPipeline pipeline, SteadyTime deadline) {
   if (!master.connection)
     co_return fail(ErrorKind::unreachable, "the key has no reachable master, or more than one");
   const RedisDatabase database(*master.connection, number);
   auto exchange = co_await database.exchange(pipeline, deadline);
   if (!exchange) co_return exchange;
   for (const auto& answer : exchange->answers) {
-    if (wire::error_code(answer.value) == "NOPERM")
+    const auto code = wire::error_code(answer.value);
+    if (code == "NOPERM")
       co_return fail(ErrorKind::rejected,
-                     fmt::format("the user lacks {} on this key", fmt::join(pipeline.rights(), " ")));
+                     fmt::format("the user lacks {} on this key", fmt::join(pipeline.rights(), " ")), code);
     if (answer.value.is(wire::RespValue::Kind::error))
-      co_return fail(ErrorKind::protocol, sanitize(answer.value.text));
+      co_return fail(ErrorKind::protocol, sanitize(answer.value.text), code);
   }
   co_return exchange;
 }
@@ -36,20 +37,20 @@ Task<Result<Grant>> RedisLocks::read(std::string name, SteadyTime deadline) {
   const auto master = master_of_(name);
   RedisPipeline kind;
   kind.add({"TYPE", name});
-  const auto type = co_await ask_master(master, database_, std::move(kind), deadline);
+  const auto type = co_await query_master(master, database_, std::move(kind), deadline);
   if (!type) co_return std::unexpected(type.error());
   Grant grant{.scope = {}, .member = master.name, .asked = type->asked(0)};
   if (type->value(0).text == "none") co_return grant;
   RedisPipeline pipeline;
   pipeline.add({type->value(0).text == "hash" ? "HKEYS" : "GET", name});
   pipeline.add({"PTTL", name});
-  const auto told = co_await ask_master(master, database_, std::move(pipeline), deadline);
-  if (!told) co_return std::unexpected(told.error());
-  grant.asked = told->asked(1);
-  const auto& holder = told->value(0).items.empty() ? told->value(0) : told->value(0).items.back();
+  const auto replies = co_await query_master(master, database_, std::move(pipeline), deadline);
+  if (!replies) co_return std::unexpected(replies.error());
+  grant.asked = replies->asked(1);
+  const auto& holder = replies->value(0).items.empty() ? replies->value(0) : replies->value(0).items.back();
   if (!holder.is_text()) co_return grant;
   grant.holder = grant.tenure = holder.text.empty() ? "unnamed" : shown_name(holder.text, kLongestHolder);
-  if (const auto left = told->value(1).integer; left >= 0)
+  if (const auto left = replies->value(1).integer; left >= 0)
     grant.left = wire::bounded_time<std::chrono::milliseconds>(static_cast<std::uint64_t>(left));
   co_return grant;
 }
@@ -58,9 +59,9 @@ Task<Result<void>> RedisLocks::take_and_release(std::string name, SteadyTime dea
   RedisPipeline pipeline;
   pipeline.add({"SET", name, "quorumwatch", "NX", "PX", "10000"});
   pipeline.add({"DEL", name});
-  const auto told = co_await ask_master(master_of_(name), 0, std::move(pipeline), deadline);
-  if (!told) co_return std::unexpected(told.error());
-  if (told->value(1).integer != 1)
+  const auto replies = co_await query_master(master_of_(name), 0, std::move(pipeline), deadline);
+  if (!replies) co_return std::unexpected(replies.error());
+  if (replies->value(1).integer != 1)
     co_return fail(ErrorKind::protocol, "the lock disappeared before it was released");
   co_return Result<void>();
 }

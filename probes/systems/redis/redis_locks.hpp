@@ -4,13 +4,12 @@
 
 namespace qw::probes {
 
-/// Locks of Redis: keys that run out, whose value names the holder (SET NX PX), or whose field does
-/// (Redisson).
+/// Redis locks: expiring keys whose value (SET NX PX) or hash field (Redisson) names the holder.
 class RedisLocks final : public LockStore {
  public:
   struct Master {
     std::string name;
-    RedisConnection* connection = nullptr;  ///< null: nobody, or more than one, leads for the key
+    RedisConnection* connection = nullptr;  ///< null unless the key has exactly one master
   };
   RedisLocks(std::function<Master(std::string_view key)> master_of, std::uint64_t database)
       : master_of_(std::move(master_of)), database_(database) {}

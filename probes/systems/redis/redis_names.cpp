@@ -16,7 +16,8 @@ std::string_view port_of(std::string_view address) {
 
 }  // namespace
 
-RedisNames::RedisNames(const std::vector<std::string>& members, bool found) : servers_(members, found) {
+RedisNames::RedisNames(const std::vector<std::string>& members, bool found, const ProbeMemory& memory)
+    : servers_(members, found, memory) {
   for (const std::string& member : members) known_.push_back({member, {}, {}});
 }
 

@@ -16,7 +16,8 @@ namespace qw::probes {
 class RedisNames {
  public:
   /// `found`: nobody wrote them down.
-  explicit RedisNames(const std::vector<std::string>& members, bool found = false);
+  explicit RedisNames(const std::vector<std::string>& members, bool found = false,
+                      const ProbeMemory& memory = {});
 
   /// The member was reached at this address and said that this is its run id; empty: not known.
   void learn(std::string_view member, std::string_view peer, std::string_view run_id);
@@ -39,9 +40,6 @@ class RedisNames {
     return std::string(servers_.representative(member));
   }
   const SameServer& servers() const { return servers_; }
-
-  /// What another one knows of the servers that both have.
-  void inherit(const RedisNames& before) { servers_.inherit(before.servers_); }
 
  private:
   struct Known {

@@ -1,35 +1,34 @@
 #pragma once
 #include <cstdint>
-#include <functional>
-#include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
-#include <string_view>
+#include <vector>
 
 #include "probes/systems/redis/redis_answers.hpp"
 #include "probes/systems/redis/redis_names.hpp"
 
 namespace qw::probes {
 
-/// What the Sentinels of a target come to together. What one says alone is not always so:
+/// Combines the reports of a target's Sentinels, because a single report can mislead:
 ///
-/// One that has lost its configuration goes on to answer everybody's PING, so the others count on its vote
-/// (CKQUORUM), which it cannot give.
+/// A Sentinel that has lost its configuration still answers PING, so CKQUORUM on the others counts a vote
+/// that it cannot give.
 ///
-/// One that starts with a fresh configuration tells config epoch 0, and counts itself alone, until it hears
-/// the others' greetings.
+/// A Sentinel with a fresh configuration reports config epoch 0 and no other Sentinels, until it receives
+/// their hello messages.
 class RedisSentinels {
  public:
-  /// Mends what the Sentinels in `said` say.
-  void amend(std::span<RedisSaid> said, const RedisNames& names);
+  RedisSentinels(const std::vector<std::string>& members, const ProbeMemory& memory);
 
-  /// The shortest time after which one of them takes the master for dead; nothing: none has told.
+  /// Corrects the Sentinels' reports in `responses`.
+  void amend(std::span<RedisResponse> responses, const RedisNames& names);
+
+  /// The lowest down-after-milliseconds that a Sentinel has reported.
   std::optional<Nanoseconds> down_after() const;
-  /// Some watch several masters, whose fail-overs all take their epochs from one counter.
-  bool share_epochs() const { return share_epochs_; }
-  /// What another one knows of the members for which `stays` holds.
-  void inherit(const RedisSentinels& before, const std::function<bool(const std::string&)>& stays);
+  /// Whether a Sentinel monitors several masters, whose failovers share one epoch counter.
+  bool share_epochs() const { return epochs_->shared; }
 
  private:
   struct Sentinel {
@@ -37,11 +36,14 @@ class RedisSentinels {
     std::optional<std::uint64_t> epoch;
     std::optional<Nanoseconds> down_after;
   };
-  void learn(const RedisSentinelSaid& said);
-  bool knows_epoch(const RedisSentinelSaid& said) const;
+  struct Epochs {
+    bool shared = false;
+  };
+  void learn(const RedisSentinelState& state);
+  bool knows_epoch(const RedisSentinelState& state) const;
 
-  std::map<std::string, Sentinel> sentinels_;  ///< by member, as each last said
-  bool share_epochs_ = false;
+  ProbeMemory::ByMember<Sentinel> sentinels_;  ///< the last report of each; empty for data nodes
+  std::shared_ptr<Epochs> epochs_;
 };
 
 }  // namespace qw::probes

@@ -19,22 +19,26 @@ void note(std::vector<std::string>& histories, const std::string& replid) {
 
 }  // namespace
 
-void RedisShards::learn(std::span<const RedisSaid> said) {
+RedisShards::RedisShards(const std::vector<std::string>& members, const ProbeMemory& memory)
+    : nodes_(memory.keep_each<Node>(members)) {}
+
+void RedisShards::learn(std::span<const RedisResponse> responses) {
   hidden_masters_ = 0;
-  for (const RedisSaid& one : said) {
-    const auto* node = std::get_if<RedisNodeSaid>(&one);
+  for (const RedisResponse& one : responses) {
+    const auto* node = std::get_if<RedisNodeState>(&one);
     if (!node) continue;
     if (node->info_refused) {
       hidden_masters_ += node->leads() ? 1 : 0;
       continue;
     }
+    auto& known = nodes_.at(node->member)->histories;
     if (!node->info.clustered) {
-      nodes_.erase(node->member);
+      known.reset();
       continue;
     }
     const bool linked = node->follows() && node->info.link_up == true;
     if (!node->leads() && !linked) continue;
-    auto& histories = nodes_[node->member];
+    auto& histories = known ? *known : known.emplace();
     // A replica that took over a whole new history may have moved to another shard.
     if (linked && !contains(histories, node->info.replid) && !contains(histories, node->info.replid2))
       histories.clear();
@@ -44,11 +48,13 @@ void RedisShards::learn(std::span<const RedisSaid> said) {
 }
 
 bool RedisShards::several() const {
-  if (nodes_.empty()) return hidden_masters_ > 1;
+  if (!any()) return hidden_masters_ > 1;
   if (hidden_masters_ > 0) return true;
   std::vector<const Histories*> left;
-  for (const auto& [member, histories] : nodes_) left.push_back(&histories);
-  // The first node's shard: whoever shares a history with one of its nodes.
+  for (const auto& [member, node] : nodes_) {
+    if (node->histories) left.push_back(&*node->histories);
+  }
+  // The first node's shard: all nodes that share a replication ID with one of its nodes.
   std::vector<const Histories*> shard{left.back()};
   left.pop_back();
   for (std::size_t i = 0; i < shard.size(); ++i) {
@@ -64,10 +70,8 @@ bool RedisShards::several() const {
   return !left.empty();
 }
 
-void RedisShards::inherit(const RedisShards& before, const std::function<bool(const std::string&)>& stays) {
-  for (const auto& [member, histories] : before.nodes_) {
-    if (stays(member)) nodes_.emplace(member, histories);
-  }
+bool RedisShards::any() const {
+  return std::ranges::any_of(nodes_, [](const auto& node) { return node.second->histories.has_value(); });
 }
 
 }  // namespace qw::probes

@@ -1,6 +1,5 @@
 #pragma once
-#include <functional>
-#include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -9,23 +8,25 @@
 
 namespace qw::probes {
 
-/// Whether the nodes of a target are more than one shard of a Redis Cluster. Each shard has a master of its
-/// own, and nothing in INFO names the shard. But all nodes of one share their history, also after a
-/// fail-over, and those of two never do.
+/// Detects whether the nodes of a target belong to several shards of a Redis Cluster. INFO does not name the
+/// shard, but only nodes of the same shard share a replication history, even after a failover.
 class RedisShards {
  public:
-  /// Of one look; who was silent stays as it was.
-  void learn(std::span<const RedisSaid> said);
-  bool any() const { return !nodes_.empty(); }
-  /// Also where several masters do not tell their history.
+  RedisShards(const std::vector<std::string>& members, const ProbeMemory& memory);
+
+  /// Takes the responses of one poll. Unreachable members keep their state.
+  void learn(std::span<const RedisResponse> responses);
+  bool any() const;
+  /// Also true if several masters do not report their history.
   bool several() const;
-  /// What another one knows of the members for which `stays` holds.
-  void inherit(const RedisShards& before, const std::function<bool(const std::string&)>& stays);
 
  private:
-  using Histories = std::vector<std::string>;  ///< replids, the last one last
-  std::map<std::string, Histories> nodes_;     ///< by member
-  unsigned hidden_masters_ = 0;                ///< of the last look, whose INFO is refused
+  using Histories = std::vector<std::string>;  ///< replication IDs, oldest first
+  struct Node {
+    std::optional<Histories> histories;  ///< unset unless the member is known to be in a Redis Cluster
+  };
+  ProbeMemory::ByMember<Node> nodes_;
+  unsigned hidden_masters_ = 0;  ///< masters that refused INFO in the last poll
 };
 
 }  // namespace qw::probes

@@ -8,7 +8,7 @@
 namespace qw::probes {
 namespace {
 
-// While slots move, a new name with each look would be new series with each look.
+// While slots move, a new name in each poll would create new series in each poll.
 constexpr Nanoseconds kRenameAfter = std::chrono::minutes(1);
 constexpr unsigned kRangesInName = 3;
 
@@ -61,7 +61,7 @@ RedisSlots::Names RedisSlots::names_by_slots() const {
   return out;
 }
 
-/// A shard keeps the name that its master knew it by, until all slots have rested.
+/// A shard keeps its previous name until no slot has moved for kRenameAfter.
 void RedisSlots::name_shards(Names names, SteadyTime now) {
   if (names != by_slots_) moved_ = now;
   by_slots_ = names;

@@ -8,7 +8,7 @@
 
 namespace qw::probes {
 
-/// The shards of a Redis Cluster: which master has which slots, and which nodes stand with it.
+/// The shards of a Redis Cluster: the slots and the replicas of each master.
 class RedisSlots {
  public:
   using Nodes = std::map<std::string, wire::RedisClusterNode>;  ///< by id

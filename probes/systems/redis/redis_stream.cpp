@@ -21,26 +21,26 @@ bool is_before_all(wire::EntryId id, const wire::StreamInfo& stream) {
 
 }  // namespace
 
-Task<void> RedisStream::ask(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline) {
+Task<void> RedisStream::query(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline) {
   into.traits.consumers = options_.detail;
-  const auto asked =
-      co_await ask_groups(std::move(member), RedisDatabase(master, key_.database), into, deadline);
-  if (!asked)
+  const auto outcome =
+      co_await query_groups(std::move(member), RedisDatabase(master, key_.database), into, deadline);
+  if (!outcome)
     into.warnings.push_back(
-        gap(GapPart::queues, gap_reason(asked.error()),
-            fmt::format("the stream {} is not fully monitored: {}", key_.name(), asked.error().message())));
+        gap(GapPart::queues, gap_reason(outcome.error()),
+            fmt::format("the stream {} is not fully monitored: {}", key_.name(), outcome.error().message())));
 }
 
-Task<Result<void>> RedisStream::ask_groups(std::string member, RedisDatabase master, Facts& into,
-                                           SteadyTime deadline) {
+Task<Result<void>> RedisStream::query_groups(std::string member, RedisDatabase master, Facts& into,
+                                             SteadyTime deadline) {
   RedisPipeline pipeline;
   pipeline.add({"XINFO", "GROUPS", key_.key});
   pipeline.add({"XINFO", "STREAM", key_.key});
   pipeline.add({"TIME"});
-  const auto told = co_await master.exchange(pipeline, deadline);
-  if (!told) co_return std::unexpected(told.error());
-  auto groups = wire::read_stream_groups(told->value(0));
-  const auto stream = wire::read_stream_info(told->value(1));
+  const auto replies = co_await master.exchange(pipeline, deadline);
+  if (!replies) co_return std::unexpected(replies.error());
+  auto groups = wire::read_stream_groups(replies->value(0));
+  const auto stream = wire::read_stream_info(replies->value(1));
   if (!groups || !stream) co_return std::unexpected(groups ? stream.error() : groups.error());
   note_end(stream->last);
   Result<void> outcome;
@@ -55,7 +55,7 @@ Task<Result<void>> RedisStream::ask_groups(std::string member, RedisDatabase mas
              {.topic = key_.name(),
               .group = shown_name(group.name, 256),
               .member = member,
-              .asked = told->asked(2),
+              .asked = replies->asked(2),
               .unacknowledged = group.pending,
               .lineage = member,
               .added = stream->added}};
@@ -70,9 +70,9 @@ Task<Result<void>> RedisStream::ask_groups(std::string member, RedisDatabase mas
       backlog.basis = UseBasis::listed;
     }
     const auto counted = co_await count_waiting(now, master, deadline);
-    const auto pending = co_await ask_pending(now, master, deadline);
+    const auto pending = co_await query_pending(now, master, deadline);
     if (!counted || !pending) outcome = counted ? pending : counted;
-    backlog.oldest = now.oldest ? wire::age_at(now.oldest->first, told->value(2)) : Nanoseconds{};
+    backlog.oldest = now.oldest ? wire::age_at(now.oldest->first, replies->value(2)) : Nanoseconds{};
     backlog.evicts = is_before_all(group.delivered, *stream);
     count_lost(now);
     into.backlogs.push_back(backlog);
@@ -113,7 +113,7 @@ Task<Result<void>> RedisStream::count_waiting(Seen& now, RedisDatabase master, S
   co_return outcome;
 }
 
-/// What waited at the look before, with what has come and was read since.
+/// The previous poll's backlog, adjusted for the entries that were added and read since.
 std::optional<std::uint64_t> RedisStream::expect_waiting(const Seen& now) const {
   const auto found = before_.find(now.group.name);
   if (found == before_.end()) return std::nullopt;
@@ -150,28 +150,28 @@ void RedisStream::count_lost(Seen& now) const {
   if (now.overtaken || (before != nullptr && before->overtaken)) now.backlog.done.reset();
 }
 
-Task<Result<void>> RedisStream::ask_pending(Seen& now, RedisDatabase master, SteadyTime deadline) const {
+Task<Result<void>> RedisStream::query_pending(Seen& now, RedisDatabase master, SteadyTime deadline) const {
   RedisPipeline pipeline;
   pipeline.add({"XINFO", "CONSUMERS", key_.key, now.group.name});
   pipeline.add({"XPENDING", key_.key, now.group.name, "-", "+", "100"});
   // The IDs of trimmed entries stay pending, although the entries can no longer be processed.
   pipeline.add({"XPENDING", key_.key, now.group.name,
                 wire::print_entry_id(now.stream.first.value_or(now.stream.last)), "+", "1"});
-  const auto told = co_await master.exchange(pipeline, deadline);
-  if (!told) co_return std::unexpected(told.error());
+  const auto replies = co_await master.exchange(pipeline, deadline);
+  if (!replies) co_return std::unexpected(replies.error());
   auto& backlog = now.backlog;
-  if (const auto consumers = wire::count_stream_consumers(told->value(0), options_.detail.window)) {
+  if (const auto consumers = wire::count_stream_consumers(replies->value(0), options_.detail.window)) {
     backlog.consumers = consumers->active;
     backlog.consumer_is_waiting = backlog.waiting == 0 && consumers->free > 0;
   }
   // Before Redis 7.2 a read that finds nothing leaves no trace.
   if (backlog.consumers == 0U && backlog.waiting + now.group.pending == 0) backlog.consumers.reset();
-  const auto pending = wire::read_pending_entries(told->value(1));
+  const auto pending = wire::read_pending_entries(replies->value(1));
   if (!pending) {
     backlog.oldest_exact = backlog.oldest_exact && now.group.pending == 0;
     co_return std::unexpected(pending.error());
   }
-  const auto kept = wire::read_pending_entries(told->value(2));
+  const auto kept = wire::read_pending_entries(replies->value(2));
   if (now.stream.first && kept && !kept->empty()) now.oldest = kept->front().id;
   if (backlog.waiting + now.group.pending > 0)
     backlog.floor =

@@ -15,10 +15,10 @@ class RedisStream {
 
   const RedisKey& key() const { return key_; }
   /// What cannot be read is a warning.
-  Task<void> ask(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline);
+  Task<void> query(std::string member, RedisConnection& master, Facts& into, SteadyTime deadline);
 
  private:
-  /// One group at one look.
+  /// One group at one poll.
   struct Seen {
     wire::StreamInfo stream;
     wire::StreamGroup group;
@@ -26,9 +26,9 @@ class RedisStream {
     std::optional<wire::EntryId> oldest = std::nullopt;
     bool overtaken = false;  ///< unread entries were trimmed since the last probe
   };
-  Task<Result<void>> ask_groups(std::string member, RedisDatabase master, Facts& into, SteadyTime deadline);
+  Task<Result<void>> query_groups(std::string member, RedisDatabase master, Facts& into, SteadyTime deadline);
   Task<Result<void>> count_waiting(Seen& now, RedisDatabase master, SteadyTime deadline);
-  Task<Result<void>> ask_pending(Seen& now, RedisDatabase master, SteadyTime deadline) const;
+  Task<Result<void>> query_pending(Seen& now, RedisDatabase master, SteadyTime deadline) const;
   std::optional<std::uint64_t> expect_waiting(const Seen& now) const;
   void count_lost(Seen& now) const;
   void note_end(wire::EntryId last);
@@ -36,7 +36,7 @@ class RedisStream {
   RedisKey key_;
   QueueOptions options_;
   std::map<std::string, Seen> before_;  ///< by group
-  std::set<wire::EntryId> ends_;        ///< of earlier looks: entries that are known without XRANGE
+  std::set<wire::EntryId> ends_;        ///< the last IDs of earlier polls, which are known without XRANGE
 };
 
 }  // namespace qw::probes

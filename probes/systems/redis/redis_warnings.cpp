@@ -10,27 +10,27 @@
 namespace qw::probes {
 namespace {
 
-/// How any Sentinel watches the master; null: none does.
-const wire::SentinelMaster* find_master(std::span<const RedisSaid> said) {
-  for (const RedisSaid& one : said) {
-    const auto* sentinel = std::get_if<RedisSentinelSaid>(&one);
+/// The master as any Sentinel reports it. Null if none monitors it.
+const wire::SentinelMaster* find_master(std::span<const RedisResponse> responses) {
+  for (const RedisResponse& one : responses) {
+    const auto* sentinel = std::get_if<RedisSentinelState>(&one);
     if (sentinel && sentinel->master) return &*sentinel->master;
   }
   return nullptr;
 }
 
-std::string no_watch(const wire::SentinelMaster* by_others) {
-  const std::string cure = by_others ? fmt::format("{} {} {} {}", by_others->name, by_others->ip,
-                                                   by_others->port, by_others->quorum.value_or(2))
-                                     : "NAME ADDRESS PORT QUORUM";
+std::string describe_missing_master(const wire::SentinelMaster* by_others) {
+  const std::string arguments = by_others ? fmt::format("{} {} {} {}", by_others->name, by_others->ip,
+                                                        by_others->port, by_others->quorum.value_or(2))
+                                          : "NAME ADDRESS PORT QUORUM";
   return "this Sentinel does not monitor the master and cannot vote in a failover: run SENTINEL MONITOR " +
-         sanitize(cure);
+         sanitize(arguments);
 }
 
 }  // namespace
 
-void add_warnings(std::span<const RedisSaid> said, const RedisNames& names, std::string_view sentinel_master,
-                  bool several_shards, Facts& into) {
+void add_warnings(std::span<const RedisResponse> responses, const RedisNames& names,
+                  std::string_view sentinel_master, bool several_shards, Facts& into) {
   const auto add = [&](std::string_view member, std::string text) {
     auto warning = hint(std::move(text), names.server_of(member));
     const bool known = std::ranges::find(into.warnings, warning) != into.warnings.end();
@@ -42,12 +42,12 @@ void add_warnings(std::span<const RedisSaid> said, const RedisNames& names, std:
                                 "like the shards of a Redis Cluster: grant +cluster|info +cluster|nodes, or "
                                 "configure one target per shard (a master and its replicas)"));
   }
-  const auto* master = find_master(said);
-  for (const RedisSaid& one : said) {
-    const auto* sentinel = std::get_if<RedisSentinelSaid>(&one);
+  const auto* master = find_master(responses);
+  for (const RedisResponse& one : responses) {
+    const auto* sentinel = std::get_if<RedisSentinelState>(&one);
     if (!sentinel) continue;
     if (!sentinel->master) {
-      add(sentinel->member, no_watch(master));
+      add(sentinel->member, describe_missing_master(master));
     } else if (!sentinel_master.empty() && sentinel->master->name != sentinel_master) {
       add(sentinel->member,
           fmt::format("this Sentinel monitors the master as '{}': set 'sentinel_master' to that name",

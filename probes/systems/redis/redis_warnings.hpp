@@ -8,8 +8,8 @@
 
 namespace qw::probes {
 
-/// Adds what a person should know of one look. `sentinel_master` as configured; empty: it is not.
-void add_warnings(std::span<const RedisSaid> said, const RedisNames& names, std::string_view sentinel_master,
-                  bool several_shards, Facts& into);
+/// Adds the warnings of one poll. `sentinel_master` is empty if it is not configured.
+void add_warnings(std::span<const RedisResponse> responses, const RedisNames& names,
+                  std::string_view sentinel_master, bool several_shards, Facts& into);
 
 }  // namespace qw::probes

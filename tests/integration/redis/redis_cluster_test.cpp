@@ -27,7 +27,7 @@ class ClusterOfSix : public ::testing::Test {
       if (cli(node, "role").starts_with("slave\n" + master_.address + "\n")) replica_ = node;
     }
   }
-  static bool is_well(const Round& round) {
+  static bool is_healthy(const Round& round) {
     return value(round, "quorumwatch_leader_claim") == 3 &&
            value(round, "quorumwatch_replication_link_up") == 3 &&
            value(round, "quorumwatch_slots_unserved") == 0;
@@ -45,7 +45,7 @@ class ClusterOfSix : public ::testing::Test {
 
 TEST_F(ClusterOfSix, OnlyTheShardOfAKilledMasterHasAnAbsenceAndAnElection) {
   WatchedTarget cluster(kRedis, "members: " + master_.endpoint(), kPace);
-  EXPECT_TRUE(is_well(cluster.round())) << "one member leads to all in the first round";
+  EXPECT_TRUE(is_healthy(cluster.round())) << "one member leads to all in the first round";
   expect_quiet(cluster);
   ASSERT_TRUE(lab_->kill(master_.name));
   double absent = 0;
@@ -81,15 +81,15 @@ TEST_F(ClusterOfSix, OnlyTheShardOfAKilledMasterHasAnAbsenceAndAnElection) {
   EXPECT_EQ(expect_alert(given, "QuorumwatchSlotsUnserved").facts->claims.size(), 1U);
 }
 
-TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
+TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsDoNotPage) {
   WatchedTarget cluster(kRedis, members_of(*lab_, "redis"), kPace);
   WatchedTarget shard(kRedis, fmt::format("members: [{}, {}]", master_.endpoint(), replica_.endpoint()),
                       kPace);
-  cluster.until(&is_well);
+  cluster.until(&is_healthy);
   EXPECT_THAT(shard.round().facts->warnings, IsEmpty());
   cli(replica_, "cluster failover");
   cluster.until(after_elections(1));
-  EXPECT_EQ(value(cluster.until(&is_well), "quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
+  EXPECT_EQ(value(cluster.until(&is_healthy), "quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
   const auto alone = shard.round();
   EXPECT_EQ(value(alone, "quorumwatch_leader_elections_total", "scope", ""), 1)
       << "a target of one shard has no scope";
@@ -101,7 +101,7 @@ TEST_F(ClusterOfSix, AHandOverACutAndMovedSlotsPageNobody) {
   cluster.until(after_elections(2));
   EXPECT_TRUE(cli(replica_, "role").starts_with("master")) << "it refuses writes, and so does not lead";
   ASSERT_TRUE(lab_->heal());
-  cluster.until(&is_well);
+  cluster.until(&is_healthy);
 
   const auto taker = cli(lab_->node("redis-2"), "cluster myid").substr(0, 40);
   cli(lab_->node("redis-2"), "cluster setslot 0 importing " + cli(master_, "cluster myid"));
@@ -123,7 +123,7 @@ TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
     named.until(
         [&](const Round&) { return split(cli(node, "cluster nodes | grep onion"), '\n').size() > 6; });
   WatchedTarget by_name(kRedis, "members: " + replica_.endpoint(), kPace);
-  EXPECT_EQ(value(by_name.until(&is_well), "quorumwatch_leader_claim", "member", "redis-1.onion:6379"), 1);
+  EXPECT_EQ(value(by_name.until(&is_healthy), "quorumwatch_leader_claim", "member", "redis-1.onion:6379"), 1);
 
   cli(master_, "-c set a job-1 px 600000");
   cli(master_, "-c hset b job-2:17 1");

@@ -495,15 +495,17 @@ TEST(Redis, NeedsNoMoreRightsThanItDocumentsAndNeverShowsItsPassword) {
   const Round refused = wrong.round();
   EXPECT_FALSE(refused.success);
   ASSERT_EQ(refused.facts->unanswered.size(), 2u);
-  EXPECT_EQ(
-      refused.facts->unanswered[0].error,
-      Error(ErrorKind::rejected, "AUTH: WRONGPASS invalid username-password pair or user is disabled."));
+  EXPECT_EQ(refused.facts->unanswered[0].error,
+            Error(ErrorKind::rejected, "AUTH: WRONGPASS invalid username-password pair or user is disabled.",
+                  "WRONGPASS")
+                .at(ErrorStep::login));
   EXPECT_EQ(reasons_in(refused).find("Geheim"), std::string::npos);
   expect_alert(wrong, "QuorumwatchTargetDown");
 
   Watched without(fmt::format("members: {}", list(lab.endpoints("redis"))));
-  EXPECT_EQ(without.round().facts->unanswered.at(0).error,
-            Error(ErrorKind::rejected, "INFO: NOAUTH Authentication required."));
+  EXPECT_EQ(
+      without.round().facts->unanswered.at(0).error,
+      Error(ErrorKind::rejected, "INFO: NOAUTH Authentication required.", "NOAUTH").at(ErrorStep::login));
 
   Watched by_password(fmt::format("members: {}, password_file: {}", list(lab.endpoints("redis")), master));
   EXPECT_EQ(reasons_in(by_password.round()), "");

@@ -7,8 +7,8 @@
 
 #include "daemon/base/error.hpp"
 
-/// What the nodes of a Redis Cluster say about it. CLUSTER NODES is the only reply that has the epochs and
-/// says which node is speaking, and it is the same in every version.
+/// Replies about a Redis Cluster. CLUSTER NODES is the only one that has the epochs, identifies the
+/// responding node, and is the same in every version.
 namespace qw::wire {
 
 inline constexpr std::uint16_t kRedisSlots = 16'384;
@@ -19,7 +19,7 @@ std::uint16_t slot_of(std::string_view key);
 /// CLUSTER INFO, without what changes all the time.
 struct RedisClusterInfo {
   bool serves = false;         ///< false: the node refuses commands with CLUSTERDOWN
-  std::uint64_t slots_ok = 0;  ///< whose master it hears from
+  std::uint64_t slots_ok = 0;  ///< slots whose master the node can reach
   std::uint64_t known_nodes = 0, masters = 0, current_epoch = 0, my_epoch = 0;
   bool operator==(const RedisClusterInfo&) const = default;
 };
@@ -35,13 +35,13 @@ struct RedisClusterNode {
   std::string ip;
   std::uint16_t port = 0;
   bool myself = false;
-  bool failed = false;  ///< a majority of the masters has given it up
+  bool failed = false;  ///< a majority of the masters considers it down
   bool replica = false;
   std::string master;  ///< the id of a replica's
   std::uint64_t epoch = 0;
   std::vector<SlotRange> slots;
 };
-/// Exactly one of them is `myself`. Nodes that are still being greeted are left out.
+/// Exactly one node is `myself`. Nodes in the handshake state are left out.
 Result<std::vector<RedisClusterNode>> parse_cluster_nodes(std::string_view text);
 
 }  // namespace qw::wire

@@ -4,6 +4,7 @@
 #include <limits>
 #include "daemon/base/shown_name.hpp"
 #include "daemon/base/text.hpp"
+#include "probes/systems/redis/wire/redis_reply.hpp"
 #include "probes/wire/foreign_time.hpp"
 
 namespace qw::wire {
@@ -29,11 +30,13 @@ std::optional<EntryId> leading_id(const RespValue& entry) {
 
 std::unexpected<Error> no_reply_to(std::string_view command, const RespValue& reply) {
   auto kind = ErrorKind::protocol;
-  if (reply.is(RespValue::Kind::error) && reply.text.starts_with("NOPERM")) kind = ErrorKind::rejected;
+  if (error_code(reply) == "NOPERM") kind = ErrorKind::rejected;
   if (reply.is(RespValue::Kind::error) && reply.text.contains("no such key")) kind = ErrorKind::config;
   return fail(
-      kind, fmt::format("{}: {}", command,
-                        reply.is(RespValue::Kind::error) ? sanitize(reply.text) : "unexpected reply format"));
+      kind,
+      fmt::format("{}: {}", command,
+                  reply.is(RespValue::Kind::error) ? sanitize(reply.text) : "unexpected reply format"),
+      error_code(reply));
 }
 
 }  // namespace

@@ -42,7 +42,7 @@ struct StreamConsumers {
   std::uint64_t active = 0;
   std::uint64_t free = 0;  ///< active, and without pending entries
 };
-/// Of XINFO CONSUMERS: those that were heard from within this time.
+/// Counts the consumers in XINFO CONSUMERS that were active within this time.
 std::optional<StreamConsumers> count_stream_consumers(const RespValue& reply, Nanoseconds within);
 
 struct PendingEntry {

@@ -1,4 +1,4 @@
-// What the nodes and Sentinels of a target say, and which facts that comes to. No network.
+// The facts that result from the responses of nodes and Sentinels, without a network.
 #include "probes/systems/redis/redis_group.hpp"
 
 #include <fmt/format.h>
@@ -13,26 +13,26 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A data node; `info` is what INFO says of it.
-RedisSaid node(std::string member, std::string_view info) {
-  RedisNodeSaid said;
-  said.member = std::move(member);
-  wire::read_redis_info(info, said.info);
-  said.role = said.info.role;
-  said.loading = said.info.loading;
-  said.tenure = said.info.replid;
-  return said;
+/// A data node with this INFO reply.
+RedisResponse node(std::string member, std::string_view info) {
+  RedisNodeState response;
+  response.member = std::move(member);
+  wire::read_redis_info(info, response.info);
+  response.role = response.info.role;
+  response.loading = response.info.loading;
+  response.tenure = response.info.replid;
+  return response;
 }
 
 /// Its run id and its history are named after `replid`.
-RedisSaid master(std::string member, std::string_view replid, std::string_view more = "") {
+RedisResponse master(std::string member, std::string_view replid, std::string_view more = "") {
   return node(std::move(member), fmt::format("role:master\nrun_id:run-{0}\nmaster_replid:{0}\n"
                                              "master_repl_offset:500\n{1}",
                                              replid, more));
 }
 
-RedisSaid replica(std::string member, std::string_view of_host, std::uint16_t port, std::string_view replid,
-                  std::string_view more = "master_link_status:up\n") {
+RedisResponse replica(std::string member, std::string_view of_host, std::uint16_t port,
+                      std::string_view replid, std::string_view more = "master_link_status:up\n") {
   std::string info = fmt::format(
       "role:slave\nrun_id:run-{}\nmaster_host:{}\nmaster_port:{}\nmaster_replid:{}\n"
       "slave_repl_offset:480\nmaster_last_io_seconds_ago:1\n{}",
@@ -45,38 +45,38 @@ struct Watching {
   std::string host = "10.0.0.1";
   std::uint64_t epoch = 4;
   std::uint64_t others = 2;
-  unsigned heard = 3;
+  unsigned usable = 3;
   std::uint64_t uptime = 3600;
 };
 
-RedisSaid sentinel(std::string member, const Watching& watching = {}) {
-  RedisSentinelSaid said;
-  said.run_id = "run-" + member;
-  said.member = std::move(member);
-  said.uptime_seconds = watching.uptime;
-  said.master.emplace();
-  said.master->name = watching.master;
-  said.master->ip = watching.host;
-  said.master->port = 6379;
-  said.master->config_epoch = watching.epoch;
-  said.master->other_sentinels = watching.others;
-  said.master->quorum = 2;
-  said.master->silent = 300ms;
-  said.info.masters.push_back({watching.master, watching.host, 6379});
-  said.quorum = wire::SentinelQuorum{.reachable = watching.heard >= 2, .heard = watching.heard};
-  return said;
+RedisResponse sentinel(std::string member, const Watching& watching = {}) {
+  RedisSentinelState response;
+  response.run_id = "run-" + member;
+  response.member = std::move(member);
+  response.uptime_seconds = watching.uptime;
+  response.master.emplace();
+  response.master->name = watching.master;
+  response.master->ip = watching.host;
+  response.master->port = 6379;
+  response.master->config_epoch = watching.epoch;
+  response.master->other_sentinels = watching.others;
+  response.master->quorum = 2;
+  response.master->silent = 300ms;
+  response.info.masters.push_back({watching.master, watching.host, 6379});
+  response.quorum = wire::SentinelQuorum{.reachable = watching.usable >= 2, .heard = watching.usable};
+  return response;
 }
 
-RedisSaid forgetful(std::string member) {
-  RedisSaid said = sentinel(std::move(member));
-  auto& its = std::get<RedisSentinelSaid>(said);
+RedisResponse forgetful(std::string member) {
+  RedisResponse response = sentinel(std::move(member));
+  auto& its = std::get<RedisSentinelState>(response);
   its.master.reset();
   its.info.masters.clear();
   its.quorum.reset();
-  return said;
+  return response;
 }
 
-RedisSaid silent(std::string member) {
+RedisResponse unreachable(std::string member) {
   return Unanswered{std::move(member), {}, Error(ErrorKind::timeout, "no answer")};
 }
 
@@ -101,7 +101,7 @@ std::string warnings(const Facts& facts) {
   return all;
 }
 
-TEST(RedisGroup, HasNothingToWarnOfWhenAllIsWell) {
+TEST(RedisGroup, AHealthyGroupHasNoWarnings) {
   auto redis = group();
   const Facts facts =
       redis.read({master(kA, "a", "slave0:ip=10.0.0.2,port=6379,state=online,offset=470,lag=0\n"),
@@ -118,11 +118,11 @@ TEST(RedisGroup, HasNothingToWarnOfWhenAllIsWell) {
 TEST(RedisGroup, CountsAServerWithTwoAddressesOnce) {
   const std::string v6 = "[fd00::1]:6379", sentinel_v6 = "[fd00::1]:26379";
   auto second = sentinel(kS1);
-  std::get<RedisSentinelSaid>(second).member = sentinel_v6;
-  const std::vector<RedisSaid> said{master(kA, "a"), master(v6, "a"), replica(kB, "fd00::1", 6379, "a"),
-                                    sentinel(kS1), second};
+  std::get<RedisSentinelState>(second).member = sentinel_v6;
+  const std::vector<RedisResponse> responses{master(kA, "a"), master(v6, "a"),
+                                             replica(kB, "fd00::1", 6379, "a"), sentinel(kS1), second};
   auto redis = group({kA, v6, kB, kS1, sentinel_v6});
-  const Facts facts = redis.read(said);
+  const Facts facts = redis.read(responses);
   EXPECT_EQ(leaders(facts), 1u);
   EXPECT_EQ(facts.claims.size(), 3u);
   EXPECT_EQ(facts.memberships.size(), 1u);
@@ -134,7 +134,7 @@ TEST(RedisGroup, CountsAServerWithTwoAddressesOnce) {
                     .has_sentinels = true,
                     .finds_members = true,
                     .clock_profile = ""});
-  EXPECT_EQ(warnings(found.read(said)), "") << "DNS lists all addresses of a host";
+  EXPECT_EQ(warnings(found.read(responses)), "") << "DNS lists all addresses of a host";
 }
 
 TEST(RedisGroup, HasNoLeaderOfTheShardsOfACluster) {
@@ -150,7 +150,7 @@ TEST(RedisGroup, HasNoLeaderOfTheShardsOfACluster) {
   EXPECT_EQ(facts.positions.size(), 3u) << "lag and links are right for each shard";
   EXPECT_EQ(facts.warnings.size(), 1u);
   EXPECT_TRUE(warnings(facts).contains("one target per shard")) << warnings(facts);
-  EXPECT_EQ(leaders(redis.read({master(kA, "a", cluster), silent(kB), silent(kC)})), 0u)
+  EXPECT_EQ(leaders(redis.read({master(kA, "a", cluster), unreachable(kB), unreachable(kC)})), 0u)
       << "who is silent is a shard all the same";
 }
 
@@ -159,7 +159,7 @@ TEST(RedisGroup, HasOneLeaderOfOneShardThroughItsFailOver) {
   const std::string cluster = "cluster_enabled:1\n", linked = "master_link_status:up\n" + cluster;
   EXPECT_EQ(leaders(redis.read({master(kA, "a", cluster), replica(kB, "10.0.0.1", 6379, "a", linked)})), 1u);
   const auto promoted = master(kB, "b", "master_replid2:a\nsecond_repl_offset:490\n" + cluster);
-  EXPECT_EQ(leaders(redis.read({silent(kA), promoted})), 1u);
+  EXPECT_EQ(leaders(redis.read({unreachable(kA), promoted})), 1u);
   const Facts both = redis.read({master(kA, "fresh", cluster), promoted});
   EXPECT_EQ(leaders(both), 2u) << "restarted, it leads until the others tell it otherwise: not another shard";
   EXPECT_EQ(warnings(both), "");
@@ -177,26 +177,27 @@ TEST(RedisGroup, KnowsAReplicaByAnnouncedAddresses) {
   const auto b = replica(kB, "10.0.0.1", 6379, "a"), c = replica(kC, "10.0.0.1", 6379, "a");
   const Facts all = redis.read({listed("redis-1.internal", "redis-2.internal"), b, c});
   EXPECT_EQ(all.positions.size(), 3u) << "each is there once, by its own word";
-  EXPECT_EQ(redis.read({listed("redis-1.internal", "redis-2.internal"), b, silent(kC)}).positions.size(), 2u)
+  EXPECT_EQ(redis.read({listed("redis-1.internal", "redis-2.internal"), b, unreachable(kC)}).positions.size(),
+            2u)
       << "and stays so when one is silent";
   const Facts one = redis.read({listed("10.0.0.2", "172.27.0.9"), b, c});
   EXPECT_TRUE(position_of(one, kC, kA)) << "whoever is left must be the one that is left";
-  const Facts stranger = redis.read({listed("10.0.0.2", "10.9.9.9"), b, silent(kC)});
-  EXPECT_TRUE(position_of(stranger, "10.9.9.9:6379", kA)) << "more than the members that follow";
+  const Facts non_member = redis.read({listed("10.0.0.2", "10.9.9.9"), b, unreachable(kC)});
+  EXPECT_TRUE(position_of(non_member, "10.9.9.9:6379", kA)) << "more than the members that follow";
 }
 
-TEST(RedisGroup, KnowsAStrangerFromAMemberThatWasNotListedYet) {
+TEST(RedisGroup, DistinguishesANonMemberFromAMemberThatWasNotListedYet) {
   const auto b = replica(kB, "10.0.0.1", 6379, "a");
-  const std::string stranger = "slave0:ip=10.9.9.9,port=6379,state=online,offset=470,lag=0\n";
+  const std::string non_member = "slave0:ip=10.9.9.9,port=6379,state=online,offset=470,lag=0\n";
   auto redis = group({kA, kB});
-  redis.read({master(kA, "a", stranger), b});
+  redis.read({master(kA, "a", non_member), b});
   const Facts later = redis.read(
-      {master(kA, "a", stranger + "slave1:ip=10.0.0.2,port=6379,state=online,offset=470,lag=0\n"), b});
+      {master(kA, "a", non_member + "slave1:ip=10.0.0.2,port=6379,state=online,offset=470,lag=0\n"), b});
   EXPECT_TRUE(position_of(later, "10.9.9.9:6379", kA));
   EXPECT_TRUE(position_of(later, kB, kA));
 }
 
-TEST(RedisGroup, TellsReplicasOnOneHostByTheirPorts) {
+TEST(RedisGroup, DistinguishesReplicasOnOneHostByTheirPorts) {
   auto redis = group({"127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"});
   const Facts facts =
       redis.read({master("127.0.0.1:1", "a",
@@ -256,16 +257,18 @@ TEST(RedisGroup, TakesNoVoteFromASentinelThatForgotTheMaster) {
                                ": this Sentinel does not monitor the master and cannot vote in a failover: "
                                "run SENTINEL MONITOR main "
                                "10.0.0.1 6379 2\n");
-  const Facts dead = redis.read({master(kA, "a"), sentinel(kS1, {.heard = 2}), silent(kS2), forgetful(kS3)});
+  const Facts dead =
+      redis.read({master(kA, "a"), sentinel(kS1, {.usable = 2}), unreachable(kS2), forgetful(kS3)});
   EXPECT_EQ(reachable(dead, kS1), 0) << "CKQUORUM counts on a vote that nobody gives";
   const Facts all = redis.read({master(kA, "a"), forgetful(kS1), forgetful(kS2), forgetful(kS3)});
   EXPECT_EQ(reachable(all, kS1), 0);
   EXPECT_EQ(all.warnings.size(), 3u);
 }
 
-TEST(RedisGroup, CountsTheSentinelsThatCannotHearEachOther) {
+TEST(RedisGroup, CountsSentinelsThatCannotReachEachOther) {
   auto redis = group();
-  const Facts facts = redis.read({master(kA, "a"), sentinel(kS1, {.heard = 1}), sentinel(kS2, {.heard = 1})});
+  const Facts facts =
+      redis.read({master(kA, "a"), sentinel(kS1, {.usable = 1}), sentinel(kS2, {.usable = 1})});
   EXPECT_EQ(facts.memberships.at(0).voters, 3u);
   EXPECT_EQ(facts.memberships.at(0).heard_from, 1u);
   EXPECT_EQ(reading_of(facts, "quorumwatch_sentinel_quorum_reachable", kS1), 0);
@@ -285,21 +288,21 @@ TEST(RedisGroup, FindsTheMasterUnderItsNewName) {
   auto redis = group({kA, kS1}, "main");
   redis.read({master(kA, "a"), sentinel(kS1)});
   auto renamed = sentinel(kS1, {.master = "orders"});
-  EXPECT_EQ(redis.find_renamed(std::get<RedisSentinelSaid>(renamed)), "orders");
+  EXPECT_EQ(redis.find_renamed(std::get<RedisSentinelState>(renamed)), "orders");
   EXPECT_EQ(warnings(redis.read({master(kA, "a"), renamed})),
             kS1 + ": this Sentinel monitors the master as 'orders': set 'sentinel_master' to that name\n");
   auto other = sentinel(kS1, {.master = "orders", .host = "10.7.7.7"});
-  EXPECT_FALSE(redis.find_renamed(std::get<RedisSentinelSaid>(other)));
+  EXPECT_FALSE(redis.find_renamed(std::get<RedisSentinelState>(other)));
 }
 
 TEST(RedisGroup, DoesNotTakeTheEpochOfAFreshSentinelForOne) {
   auto redis = group();
-  const auto epoch_of = [&redis](const std::string& member, std::vector<RedisSaid> said) {
-    return claim_of(redis.read(std::move(said)), member)->tenure.epoch;
+  const auto epoch_of = [&redis](const std::string& member, std::vector<RedisResponse> responses) {
+    return claim_of(redis.read(std::move(responses)), member)->tenure.epoch;
   };
   EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 3}), sentinel(kS2, {.epoch = 3})}), 3u);
   EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 0}), sentinel(kS2, {.epoch = 3})}), std::nullopt);
-  EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 0}), silent(kS2)}), std::nullopt);
+  EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 0}), unreachable(kS2)}), std::nullopt);
   EXPECT_EQ(epoch_of(kS1, {sentinel(kS1, {.epoch = 0}), sentinel(kS2, {.epoch = 0})}), 0u)
       << "all are new: their epoch has gone back";
 
@@ -320,16 +323,16 @@ TEST(RedisGroup, CountsTheSentinelsThatHaveNotMetYet) {
   for (const auto& membership : facts.memberships) EXPECT_EQ(membership.voters, 3u) << membership.member;
 }
 
-TEST(RedisGroup, SaysThatEpochsAreSharedWhereASentinelWatchesSeveralMasters) {
+TEST(RedisGroup, EpochsAreSharedIfASentinelMonitorsSeveralMasters) {
   auto redis = group();
   auto busy = sentinel(kS1);
-  std::get<RedisSentinelSaid>(busy).info.masters.push_back({"carts", "10.7.7.7", 6379});
+  std::get<RedisSentinelState>(busy).info.masters.push_back({"carts", "10.7.7.7", 6379});
   EXPECT_TRUE(redis.read({master(kA, "a"), busy}).traits.shared_epochs);
   EXPECT_TRUE(redis.read({master(kA, "a"), sentinel(kS1)}).traits.shared_epochs)
       << "what was drawn by the others may show later";
 }
 
-TEST(RedisGroup, TellsALinkWithoutAnOffset) {
+TEST(RedisGroup, ReportsALinkWithoutAnOffset) {
   auto redis = group();
   const Facts facts = redis.read({node(kA, "role:master\nrun_id:x\nmaster_replid:a\n"),
                                   node(kB,
@@ -356,15 +359,40 @@ TEST(RedisGroup, HasNoLeaderOfActiveReplicas) {
   EXPECT_EQ(warnings(facts), "") << "they are run so on purpose";
 }
 
-TEST(RedisGroup, DoesNotJudgeMastersThatHideTheirHistory) {
+TEST(RedisGroup, ReportsNoLeaderAmongMastersThatHideTheirHistory) {
   const auto hidden = [](const std::string& member) {
-    auto said = node(member, "role:master\n");
-    std::get<RedisNodeSaid>(said).info_refused = true;
-    return said;
+    auto response = node(member, "role:master\n");
+    std::get<RedisNodeState>(response).info_refused = true;
+    return response;
   };
   auto redis = group();
-  EXPECT_EQ(leaders(redis.read({hidden(kA), silent(kB)})), 1u);
+  EXPECT_EQ(leaders(redis.read({hidden(kA), unreachable(kB)})), 1u);
   EXPECT_EQ(leaders(redis.read({hidden(kA), hidden(kB)})), 0u) << "they may be shards";
+}
+
+TEST(RedisGroup, KeepsTheStateOfTheMembersThatStay) {
+  const auto memory = ProbeMemory::for_new_target();
+  const auto options = [](std::vector<std::string> members) {
+    return RedisGroup::Options{.members = std::move(members),
+                               .sentinel_master = "",
+                               .has_sentinels = true,
+                               .finds_members = true,
+                               .clock_profile = ""};
+  };
+  const std::string cluster = "cluster_enabled:1\n";
+  RedisGroup redis(options({kA, kB, kS1, kS2}), memory);
+  redis.read({master(kA, "a", cluster), master(kB, "b", cluster), sentinel(kS2, {.epoch = 3})});
+
+  redis = RedisGroup(options({kA, kB, kC, kS1, kS2}), memory);
+  const Facts kept = redis.read({master(kA, "a", cluster), sentinel(kS1, {.epoch = 0})});
+  EXPECT_EQ(leaders(kept), 0u) << "the second shard is remembered";
+  EXPECT_EQ(claim_of(kept, kS1)->tenure.epoch, std::nullopt) << "the other Sentinel's epoch is remembered";
+
+  redis = RedisGroup(options({kA, kS1}), memory);
+  redis = RedisGroup(options({kA, kB, kS1, kS2}), memory);
+  const Facts dropped = redis.read({master(kA, "a", cluster), sentinel(kS1, {.epoch = 0})});
+  EXPECT_EQ(leaders(dropped), 1u);
+  EXPECT_EQ(claim_of(dropped, kS1)->tenure.epoch, 0u);
 }
 
 }  // namespace

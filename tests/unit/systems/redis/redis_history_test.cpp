@@ -1,4 +1,4 @@
-// What earlier looks add to the words of a leader.
+// What RedisHistory derives about a leader from earlier polls.
 #include "probes/systems/redis/redis_history.hpp"
 
 #include <gtest/gtest.h>
@@ -8,10 +8,10 @@
 namespace qw::probes {
 namespace {
 
-/// One look at one leader.
-RedisSaid leader(std::string member, std::string replid, std::uint64_t offset, std::uint64_t changes,
-                 std::string run_id = "run") {
-  RedisNodeSaid node;
+/// The response of a leader in one poll.
+RedisResponse leader(std::string member, std::string replid, std::uint64_t offset, std::uint64_t changes,
+                     std::string run_id = "run") {
+  RedisNodeState node;
   node.member = std::move(member);
   node.role = wire::RedisRole::master;
   node.info.role = node.role;
@@ -22,20 +22,21 @@ RedisSaid leader(std::string member, std::string replid, std::uint64_t offset, s
   return node;
 }
 
-RedisSaid promoted(std::string member, std::string replid, std::string from, std::uint64_t second_offset) {
-  RedisSaid said = leader(std::move(member), std::move(replid), second_offset, 0);
-  auto& node = std::get<RedisNodeSaid>(said);
+RedisResponse promoted(std::string member, std::string replid, std::string from,
+                       std::uint64_t second_offset) {
+  RedisResponse response = leader(std::move(member), std::move(replid), second_offset, 0);
+  auto& node = std::get<RedisNodeState>(response);
   node.info.replid2 = std::move(from);
   node.info.second_offset = second_offset;
-  return said;
+  return response;
 }
 
-RedisNodeSaid amended(RedisHistory& history, std::vector<RedisSaid> said) {
-  history.amend(said);
-  return std::get<RedisNodeSaid>(said.front());
+RedisNodeState amended(RedisHistory& history, std::vector<RedisResponse> responses) {
+  history.amend(responses);
+  return std::get<RedisNodeState>(responses.front());
 }
 
-TEST(RedisHistory, TellsTheGreetingsOfSentinelsFromWrites) {
+TEST(RedisHistory, DistinguishesSentinelHellosFromWrites) {
   RedisHistory history;
   EXPECT_FALSE(amended(history, {leader("old", "a", 100, 7)}).data_until);
   EXPECT_EQ(amended(history, {leader("old", "a", 380, 7), promoted("new", "b", "a", 111)}).data_until, 110u);
@@ -64,9 +65,9 @@ TEST(RedisHistory, ExcusesNothingThatItHasNotSeen) {
 TEST(RedisHistory, ExcusesNothingWhenASaveHasSetTheCountBack) {
   RedisHistory history;
   const auto saved = [](std::uint64_t offset, std::uint64_t at) {
-    RedisSaid said = leader("old", "a", offset, 0);
-    std::get<RedisNodeSaid>(said).info.last_save = at;
-    return said;
+    RedisResponse response = leader("old", "a", offset, 0);
+    std::get<RedisNodeState>(response).info.last_save = at;
+    return response;
   };
   amended(history, {saved(100, 1000)});
   EXPECT_FALSE(amended(history, {saved(380, 4600), promoted("new", "b", "a", 111)}).data_until)

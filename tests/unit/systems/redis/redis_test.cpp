@@ -247,6 +247,19 @@ TEST_F(RedisProbe, OpensANewConnectionWhenTheKeptOneWasClosed) {
   EXPECT_EQ(server.connections, 4u);
 }
 
+TEST_F(RedisProbe, ListsRespondingMembersAndAttributesAClosedPortToConnect) {
+  auto& server = serve(node(master_info()));
+  // A socket that is bound but does not listen refuses connections.
+  tcp::socket closed(io_, tcp::endpoint(asio::ip::address_v4::loopback(), 0));
+  const auto address = fmt::format("127.0.0.1:{}", closed.local_endpoint().port());
+  const Facts facts = ask(*make({{"members", {server.address(), address}}}));
+  ASSERT_EQ(facts.responded.size(), 1u);
+  EXPECT_EQ(facts.responded[0].member, server.address());
+  ASSERT_EQ(facts.unanswered.size(), 1u);
+  EXPECT_EQ(facts.unanswered[0].error.step(), ErrorStep::connect);
+  EXPECT_EQ(facts.unanswered[0].error.code(), "ECONNREFUSED");
+}
+
 TEST_F(RedisProbe, IsRefusedByAServerThatClosesEveryConnection) {
   auto script = node(master_info());
   script.close_after = 2;
@@ -255,6 +268,8 @@ TEST_F(RedisProbe, IsRefusedByAServerThatClosesEveryConnection) {
   const Facts facts = ask(*probe);
   ASSERT_EQ(facts.unanswered.size(), 1u);
   EXPECT_EQ(facts.unanswered[0].error.kind(), ErrorKind::refused);
+  EXPECT_EQ(facts.unanswered[0].error.step(), ErrorStep::request);
+  EXPECT_TRUE(facts.responded.empty());
   EXPECT_TRUE(facts.claims.empty() && facts.positions.empty() && facts.clocks.empty() &&
               facts.round_trips.empty());
   EXPECT_EQ(server.connections, 1u) << "a fresh connection is not tried twice";
@@ -401,7 +416,9 @@ TEST_F(RedisProbe, GivesTheWordsOfARefusal) {
     auto& server = serve(script);
     const Facts facts = ask(*make({{"members", {server.address()}}}));
     ASSERT_EQ(facts.unanswered.size(), 1u) << c.reply;
-    EXPECT_EQ(facts.unanswered[0].error, Error(c.kind, std::string(c.message)));
+    const std::string code = c.reply[0] == '-' ? c.reply.substr(1, c.reply.find(' ') - 1) : "";
+    EXPECT_EQ(facts.unanswered[0].error, Error(c.kind, std::string(c.message), code)
+                                             .at(code == "NOAUTH" ? ErrorStep::login : ErrorStep::request));
     EXPECT_TRUE(facts.claims.empty() && facts.positions.empty());
   }
 }
@@ -456,7 +473,9 @@ TEST_F(RedisProbe, NeverRepeatsTheSecretWhateverTheServerSays) {
     for (int i = 0; i < 2; ++i) {
       const Facts facts = ask(*probe);
       ASSERT_EQ(facts.unanswered.size(), 1u);
-      EXPECT_EQ(facts.unanswered[0].error, Error(ErrorKind::rejected, std::string(c.message)));
+      const std::string code = c.reply.substr(1, c.reply.find(' ') - 1);
+      EXPECT_EQ(facts.unanswered[0].error,
+                Error(ErrorKind::rejected, std::string(c.message), code).at(ErrorStep::login));
     }
     EXPECT_EQ(server.connections, 2u) << "it logs in again in the next round";
   }
@@ -469,7 +488,8 @@ TEST_F(RedisProbe, SaysWhyAServerClosedAtOnce) {
   auto& server = serve(script);
   const Facts facts = ask(*make({{"members", {server.address()}}}));
   ASSERT_EQ(facts.unanswered.size(), 1u);
-  EXPECT_EQ(facts.unanswered[0].error, Error(ErrorKind::rejected, "ERR max number of clients reached"));
+  EXPECT_EQ(facts.unanswered[0].error,
+            Error(ErrorKind::rejected, "ERR max number of clients reached", "ERR").at(ErrorStep::request));
 }
 
 TEST_F(RedisProbe, EndsAtTheDeadlineWhateverTheServerDoes) {
@@ -570,7 +590,8 @@ TEST_F(RedisProbe, ListsTheMastersOfASentinelThatMonitorsSeveral) {
   ASSERT_TRUE(unanswered_by(facts, watcher.address()));
   EXPECT_EQ(unanswered_by(facts, watcher.address())->error,
             Error(ErrorKind::config,
-                  "this Sentinel monitors 2 masters (main, other): set 'sentinel_master' to one of them"));
+                  "this Sentinel monitors 2 masters (main, other): set 'sentinel_master' to one of them")
+                .at(ErrorStep::request));
 }
 
 TEST_F(RedisProbe, ReadsTroubleThatASentinelSees) {
