@@ -1,10 +1,9 @@
-// Measures who leads a Consul datacenter and in which raft term, how far each server's log is behind, and how
-// many more voters may fail; the gossip as each server sees it, and who holds the locks.
-// Asks every server itself, and the leader for the locks (permissions: kConsul.asks).
-// Cannot see what client agents see, nor the gossip between datacenters.
+// Measures the leader and Raft term of a Consul datacenter, each server's log lag, the failure tolerance,
+// each server's view of the gossip pool, and the lock holders. Queries every server directly, and the leader
+// for the locks (permissions: kConsul.asks). Cannot see the view of client agents, or the gossip between
+// datacenters.
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "daemon/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
@@ -24,7 +23,7 @@ namespace {
 using wire::ConsulState;
 
 constexpr std::uint16_t kPort = 8500;
-/// Of servers that do not tell theirs: that of raft_multiplier 5, the default.
+/// For servers that do not report it: the value for the default raft_multiplier of 5.
 constexpr Nanoseconds kHeartbeatTimeout = std::chrono::seconds(5);
 
 struct Options {
@@ -34,48 +33,54 @@ struct Options {
   std::string clock_profile = "consul";
 };
 
-struct Said {
+struct ConsulReplies {
   wire::ConsulSelf self;
-  /// Empty: it was not told.
+  /// Empty if it was not read.
   std::vector<wire::ConsulServer> servers = {};
   std::optional<std::vector<wire::GossipNode>> gossip = std::nullopt;
   std::optional<Error> servers_error = std::nullopt;
   bool gossip_too_large = false;  ///< for the size limit or the timeout
 };
 
-class Consul final : public MemberProbe<HttpMember, Said> {
+/// What is kept about the target across a change of members.
+struct ConsulHistory {
+  struct LastLeader {
+    std::string member;
+    std::uint64_t name_hash = 0;
+  };
+  std::map<std::string, LastLeader> leaders;  ///< by datacenter
+  std::optional<Nanoseconds> heartbeat_timeout;
+  ConsulGossip gossip;
+  ConsulLocks::Holders holders;
+};
+
+struct ConsulPeer {
+  std::string address;  ///< by which the other servers know the member; empty if unknown
+  bool votes = true;    ///< false for a read replica, and for a server that has just joined
+};
+
+class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
  public:
   Consul(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
       : MemberProbe(context.clock, std::move(members)),
         pool_(context.pool),
         clock_profile_(options.clock_profile),
         same_(options.access),
-        locks_(context, options.locks),
-        voters_(std::make_shared<ConsulVoters>(context)) {}
-
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Consul*>(&before);
-    if (!other) return;
-    names_ = other->names_;
-    leaders_ = other->leaders_;
-    watchers_ = other->watchers_;
-    heartbeat_timeout_ = other->heartbeat_timeout_;
-    gossip_ = other->gossip_;
-    locks_ = other->locks_;
-    holders_ = other->holders_;
-    voters_ = other->voters_;
-  }
+        history_(context.memory.keep<ConsulHistory>()),
+        peers_(context.memory.keep_each<ConsulPeer>(options.access.member_names())),
+        locks_(context.memory.keep<Locks>("", context, options.locks)),
+        voters_(context) {}
 
  private:
-  /// The claim first: nothing that is asked after it may spoil it.
-  Task<Result<Answer<Said>>> query_member(HttpMember& member, bool is_confirmation,
-                                          SteadyTime deadline) override {
-    const bool with_gossip = gossip_.is_due(clock().steady());
+  /// The claim is read first, and a failure of a later request does not discard it.
+  Task<Result<Answer<ConsulReplies>>> query_member(HttpMember& member, bool is_confirmation,
+                                                   SteadyTime deadline) override {
+    const bool with_gossip = history_->gossip.is_due(clock().steady());
     auto self = co_await member.get("/v1/agent/self", &wire::parse_consul_self, deadline);
     if (!self) co_return std::unexpected(self.error());
-    Answer<Said> answer{member.name(), self->asked, Said{.self = std::move(self->value)}};
+    Answer<ConsulReplies> answer{member.name(), self->times, ConsulReplies{.self = std::move(self->value)}};
     if (is_confirmation) co_return answer;
-    // Without `stale` a server that is cut off would ask its leader.
+    // Without `stale`, a partitioned server would forward the request to its leader.
     auto servers = co_await member.get("/v1/operator/raft/configuration?stale", &wire::parse_consul_servers,
                                        half_way(deadline));
     if (servers) answer.state.servers = std::move(servers->value);
@@ -92,19 +97,20 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     co_return answer;
   }
 
-  bool queries_cluster() const override { return locks_.any(); }
-  Task<void> query_cluster(std::span<const Answer<Said>> answers, Facts& into, SteadyTime deadline) override {
+  bool queries_cluster() const override { return locks_->any(); }
+  Task<void> query_cluster(std::span<const Answer<ConsulReplies>> answers, Facts& into,
+                           SteadyTime deadline) override {
     const auto* const keeper = find_keeper(into);
-    if (!keeper) locks_.skip(into);
+    if (!keeper) locks_->skip(into);
     if (!keeper || several_datacenters()) co_return;
-    ConsulLocks store(client_of(*std::ranges::find(answers, keeper->member, &Answer<Said>::member)), holders_,
-                      into.warnings);
-    co_await locks_.ask(store, clock(), into, deadline);
+    ConsulLocks store(client_of(*std::ranges::find(answers, keeper->member, &Answer<ConsulReplies>::member)),
+                      history_->holders, into.warnings);
+    co_await locks_->query(store, clock(), into, deadline);
   }
 
   Task<void> add_history(Facts& facts) override {
-    if (!facts.claims.empty()) gossip_.report_pace(clock().steady(), facts);
-    if (!facts.claims.empty() && !several_datacenters()) co_await voters_->report(facts);
+    if (!facts.claims.empty()) history_->gossip.report_pace(clock().steady(), facts);
+    if (!facts.claims.empty() && !several_datacenters()) co_await voters_.report(facts);
   }
 
   void finish(Facts& facts, bool /*is_confirmation*/) override {
@@ -113,7 +119,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     const std::string text =
         "the members belong to several datacenters, each with its own leader, so locks are not read: "
         "configure one target per datacenter";
-    facts.warnings.push_back(locks_.any() ? gap(GapPart::locks, GapReason::unsupported, text) : hint(text));
+    facts.warnings.push_back(locks_->any() ? gap(GapPart::locks, GapReason::unsupported, text) : hint(text));
   }
 
   bool several_datacenters() const {
@@ -121,7 +127,7 @@ class Consul final : public MemberProbe<HttpMember, Said> {
         datacenters_, [this](const auto& one) { return one.second != datacenters_.begin()->second; });
   }
 
-  async::WorkerPool* worker_for(std::span<const Answer<Said>> answers) const override {
+  async::WorkerPool* worker_for(std::span<const Answer<ConsulReplies>> answers) const override {
     constexpr std::size_t kManyNodes = 1000;
     const auto is_large = [](const auto& one) {
       return one.state.gossip && one.state.gossip->size() > kManyNodes;
@@ -129,40 +135,40 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     return std::ranges::any_of(answers, is_large) ? pool_ : nullptr;
   }
 
-  Facts read(std::span<const Answer<Said>> answers) override {
+  Facts read(std::span<const Answer<ConsulReplies>> answers) override {
     std::vector<ConsulGossip::View> views;
     for (const auto& answer : answers) {
       learn(answer);
       if (answer.state.gossip)
-        views.push_back({answer.member, answer.state.self.datacenter, &*answer.state.gossip, answer.asked});
+        views.push_back({answer.member, answer.state.self.datacenter, &*answer.state.gossip, answer.times});
     }
-    if (!views.empty()) gossip_.hear(views, clock().steady());
+    if (!views.empty()) history_->gossip.observe(views, clock().steady());
     if (!answers.empty() &&
         std::ranges::all_of(answers, [](const auto& one) { return one.state.gossip_too_large; }))
-      gossip_.note_too_large(clock().steady());
+      history_->gossip.note_too_large(clock().steady());
     Facts facts;
-    facts.traits = raft_traits(heartbeat_timeout_.value_or(kHeartbeatTimeout));
-    facts.traits.election_timeout = heartbeat_timeout_;
+    facts.traits = raft_traits(history_->heartbeat_timeout.value_or(kHeartbeatTimeout));
+    facts.traits.election_timeout = history_->heartbeat_timeout;
     facts.traits.clock_profile = clock_profile_;
     for (const auto& answer : answers) {
       add_claim(answer, facts);
       add_position(answer, facts);
       if (!answer.state.servers.empty()) add_membership(answer, facts);
-      gossip_.add_facts(answer.member, facts);
+      history_->gossip.add_facts(answer.member, facts);
     }
     for (const auto& answer : answers) {
       const auto& self = answer.state.self;
       if (self.state != ConsulState::leader) continue;
-      leaders_[self.datacenter] = {answer.member, self.name_hash};
+      history_->leaders[self.datacenter] = {answer.member, self.name_hash};
       const auto voters = std::ranges::count_if(answer.state.servers, &wire::ConsulServer::votes);
-      voters_->observe(self.bootstrap_expect, static_cast<std::uint64_t>(voters));
+      voters_.observe(self.bootstrap_expect, static_cast<std::uint64_t>(voters));
     }
     add_gaps(answers, facts);
     return facts;
   }
 
   /// The reply of any one server lists all servers and all nodes.
-  void add_gaps(std::span<const Answer<Said>> answers, Facts& facts) const {
+  void add_gaps(std::span<const Answer<ConsulReplies>> answers, Facts& facts) const {
     if (answers.empty()) return;
     if (std::ranges::all_of(answers, [](const auto& one) { return one.state.servers_error.has_value(); })) {
       const auto& error = *answers.front().state.servers_error;
@@ -182,26 +188,27 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     }
   }
 
-  /// Servers know each other by addresses that nobody has configured, and in Kubernetes by new ones after
-  /// each restart.
-  void learn(const Answer<Said>& answer) {
+  /// Servers refer to each other by addresses that are not in the configuration, and that change with each
+  /// restart in Kubernetes.
+  void learn(const Answer<ConsulReplies>& answer) {
     const auto& self = answer.state.self;
-    std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
-    names_[self.address] = answer.member;
+    for (const auto& [member, peer] : peers_) {
+      if (peer->address == self.address) peer->address.clear();
+    }
+    auto& own = *peers_.at(answer.member);
+    own.address = self.address;
     datacenters_[answer.member] = self.datacenter;
     same_.observe(answer.member, self.id);
-    if (self.heartbeat_timeout) heartbeat_timeout_ = self.heartbeat_timeout;
+    if (self.heartbeat_timeout) history_->heartbeat_timeout = self.heartbeat_timeout;
     for (const auto& server : answer.state.servers) {
-      if (server.id != self.id) continue;
-      if (server.votes) watchers_.erase(answer.member);
-      if (!server.votes) watchers_.insert(answer.member);
+      if (server.id == self.id) own.votes = server.votes;
     }
   }
 
   /// The last known leader, if this server reports that it is leaving or has left.
-  std::string departed_leader(const Answer<Said>& answer) const {
-    const auto leader = leaders_.find(answer.state.self.datacenter);
-    if (leader == leaders_.end()) return "";
+  std::string departed_leader(const Answer<ConsulReplies>& answer) const {
+    const auto leader = history_->leaders.find(answer.state.self.datacenter);
+    if (leader == history_->leaders.end()) return "";
     const auto& last = leader->second;
     const auto has_left = [&last](const wire::GossipNode& node) {
       return node.name_hash == last.name_hash &&
@@ -212,11 +219,11 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     return departed ? last.member : "";
   }
 
-  void add_claim(const Answer<Said>& answer, Facts& facts) const {
+  void add_claim(const Answer<ConsulReplies>& answer, Facts& facts) const {
     const auto& self = answer.state.self;
     LeadershipClaim claim;
     claim.member = answer.member;
-    claim.asked = answer.asked;
+    claim.asked = answer.times;
     claim.claim = self.state == ConsulState::leader ? Claim::leader : Claim::not_leader;
     if (several_datacenters()) claim.scope = self.datacenter;
     claim.tenure.lineage = self.datacenter;
@@ -226,53 +233,46 @@ class Consul final : public MemberProbe<HttpMember, Said> {
     }
     claim.departed = departed_leader(answer);
     claim.campaigning = self.state == ConsulState::candidate;
-    claim.votes = claim.may_lead = !watchers_.contains(answer.member);
-    // A follower that hears nothing for its time-out forgets whom it followed.
+    claim.votes = claim.may_lead = peers_.at(answer.member)->votes;
+    // A follower forgets its leader after the heartbeat timeout.
     if (self.state == ConsulState::follower && !self.leader.empty()) {
-      const auto known = names_.find(self.leader);
-      claim.follows = known == names_.end() ? self.leader : known->second;
+      const auto known = std::ranges::find_if(
+          peers_, [&self](const auto& peer) { return peer.second->address == self.leader; });
+      claim.follows = known == peers_.end() ? self.leader : known->first;
       claim.hears_leader = true;
     }
     facts.claims.push_back(std::move(claim));
   }
 
-  static void add_position(const Answer<Said>& answer, Facts& facts) {
+  static void add_position(const Answer<ConsulReplies>& answer, Facts& facts) {
     const auto& self = answer.state.self;
-    // It keeps on its disk what it has, and not how much of that is committed: that it hears from its leader.
+    // The commit index is not stored on disk, so it is 0 until a restarted server has contact with the
+    // leader.
     auto position = raft_position(facts.claims.back(), self.commit > 0 ? self.datacenter : "", self.commit);
     if (position.role != Role::leader) position.link = self.leader.empty() ? Link::down : Link::up;
     facts.positions.push_back(std::move(position));
   }
 
-  static void add_membership(const Answer<Said>& answer, Facts& facts) {
+  static void add_membership(const Answer<ConsulReplies>& answer, Facts& facts) {
     const auto& servers = answer.state.servers;
     const auto voters = static_cast<unsigned>(std::ranges::count_if(servers, &wire::ConsulServer::votes));
     facts.memberships.push_back({.member = answer.member,
-                                 .asked = answer.asked,
+                                 .asked = answer.times,
                                  .lineage = answer.state.self.datacenter,
                                  .voters = voters,
                                  .learners = static_cast<unsigned>(servers.size()) - voters,
                                  .scope = facts.claims.back().scope});
   }
 
-  struct LastLeader {
-    std::string member;
-    std::uint64_t name_hash = 0;
-  };
-
   async::WorkerPool* pool_;
   std::string clock_profile_;
-  std::map<std::string, LastLeader> leaders_;  ///< by datacenter
-  std::map<std::string, std::string> names_;  ///< of members, by the address that other servers have for them
-  std::set<std::string> watchers_;            ///< that do not vote: read replicas, and who has just joined
-  std::optional<Nanoseconds> heartbeat_timeout_;
   std::map<std::string, std::string> datacenters_;  ///< by member
   SameServer same_;
-  ConsulGossip gossip_;
   std::map<std::string, Error> gossip_errors_;  ///< of the last request, by member
-  Locks locks_;
-  ConsulLocks::Holders holders_;
-  std::shared_ptr<ConsulVoters> voters_;  ///< shared with the probe that replaces this one
+  std::shared_ptr<ConsulHistory> history_;
+  ProbeMemory::ByMember<ConsulPeer> peers_;
+  std::shared_ptr<Locks> locks_;
+  ConsulVoters voters_;
 };
 
 ProbeMaker read(config::Fields& fields) {

@@ -18,9 +18,9 @@ namespace {
 using wire::GossipState;
 using NodeHashes = std::vector<std::uint64_t>;
 
-// A node is 500 bytes of the reply: a server is asked for 50 kB a second at most.
+// A node takes 500 bytes of the reply, so this limits each server to 50 kB per second.
 constexpr Nanoseconds kCostOfNode = std::chrono::microseconds(500);
-/// A slow reply for so few is not slow because of them.
+/// Up to this many nodes, the size of the pool does not explain a slow reply.
 constexpr std::ptrdiff_t kFewGossipNodes = 100;
 /// A view is recorded in every probe round, and a partitioned pool can have 30,000 disputed nodes.
 constexpr std::size_t kMostDisputed = 1000;
@@ -57,7 +57,7 @@ NodeHashes disputed_in(const std::vector<ConsulGossip::View>& views, const std::
 ClusterView view_of_pool(const ConsulGossip::View& view, const NodeHashes& disputed) {
   const auto alive = alive_in(view);
   ClusterView out{.member = view.member,
-                  .asked = view.asked,
+                  .asked = view.times,
                   .source = "serf",
                   .lineage = view.datacenter,
                   .lists_peers = true,
@@ -71,13 +71,13 @@ ClusterView view_of_pool(const ConsulGossip::View& view, const NodeHashes& dispu
 
 }  // namespace
 
-void ConsulGossip::hear(const std::vector<View>& views, SteadyTime now) {
+void ConsulGossip::observe(const std::vector<View>& views, SteadyTime now) {
   known_.clear();
   std::map<std::string, NodeHashes> disputed;  // by datacenter
   Nanoseconds cost{};
   for (const auto& view : views) {
     if (const auto nodes = std::ssize(*view.nodes); nodes > kFewGossipNodes)
-      cost = std::max({cost, Nanoseconds(kCostOfNode * nodes), view.asked.received - view.asked.sent});
+      cost = std::max({cost, Nanoseconds(kCostOfNode * nodes), view.times.received - view.times.sent});
     auto& known = known_[view.member];
     if (view.nodes->empty()) continue;
     for (const auto& [state, word] : kGossipStates) {

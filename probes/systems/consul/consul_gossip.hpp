@@ -17,7 +17,7 @@ class ConsulGossip {
   struct View {
     std::string member, datacenter;
     const std::vector<wire::GossipNode>* nodes;
-    RequestTimes asked;
+    RequestTimes times;
   };
 
   bool is_due(SteadyTime now) const { return pace_.is_due(now); }
@@ -25,14 +25,14 @@ class ConsulGossip {
   void note_too_large(SteadyTime now);
   /// Once in each round.
   void report_pace(SteadyTime now, Facts& into);
-  /// The views of one look, in place of all earlier ones.
-  void hear(const std::vector<View>& views, SteadyTime now);
-  /// What was last heard from this server.
+  /// Replaces all earlier views with those of one poll.
+  void observe(const std::vector<View>& views, SteadyTime now);
+  /// Adds the last view of this server.
   void add_facts(const std::string& member, Facts& into) const;
 
  private:
   struct Known {
-    std::vector<Reading> readings;  ///< none: its list was empty
+    std::vector<Reading> readings;  ///< empty if the server listed no nodes
     ClusterView view;
   };
   std::map<std::string, Known> known_;

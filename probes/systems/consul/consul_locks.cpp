@@ -1,5 +1,6 @@
 #include "probes/systems/consul/consul_locks.hpp"
 
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "daemon/net/base64.hpp"
@@ -15,7 +16,7 @@ std::string path_of_key(std::string_view key) {
 }
 
 void name_holder(const ConsulLocks::Holder& holder, Grant& grant) {
-  // Whoever knows the whole id can end the session.
+  // The full ID is a secret, because it is enough to destroy the session.
   grant.tenure = std::to_string(stable_hash(holder.id));
   grant.holder = "session " + sanitize(holder.id, 8);
   if (!holder.session) return;
@@ -30,12 +31,12 @@ void name_holder(const ConsulLocks::Holder& holder, Grant& grant) {
 Task<Result<ConsulLocks::KeyReply>> ConsulLocks::read_key(std::string name, SteadyTime deadline) {
   const auto reply = co_await keeper_.exchange(net::HttpRequest("GET", path_of_key(name)), deadline);
   if (!reply) co_return std::unexpected(reply.error());
-  if (reply->status == 403) co_return fail(ErrorKind::rejected, "the token lacks key:read");
+  if (reply->status == 403) co_return fail(ErrorKind::rejected, "the token lacks key:read", codes::http(403));
   if (reply->status != 200 && reply->status != 404) co_return std::unexpected(keeper_.refusal_in(*reply));
   auto key = reply->status == 200 ? wire::parse_consul_key(reply->body) : wire::ConsulKey();
   if (!key) co_return std::unexpected(key.error());
   co_return KeyReply{
-      .key = std::move(*key), .exists = reply->status == 200, .asked = {reply->sent, reply->received}};
+      .key = std::move(*key), .exists = reply->status == 200, .times = {reply->sent, reply->received}};
 }
 
 /// The list of holders keeps ended sessions until another contender removes them. As in Consul's own client,
@@ -45,7 +46,7 @@ Task<Result<Grant>> ConsulLocks::read_semaphore(std::string name, KeyReply semap
   const auto holders = wire::parse_consul_semaphore(net::from_base64(semaphore.key.value).value_or(""));
   if (!holders) co_return std::unexpected(holders.error().within("semaphore"));
   const auto prefix = name.substr(0, name.rfind('/') + 1);
-  Grant grant{.scope = {}, .member = keeper_.name(), .asked = semaphore.asked};
+  Grant grant{.scope = {}, .member = keeper_.name(), .asked = semaphore.times};
   for (std::size_t i = 0; i < holders->size() && grant.holder.empty(); ++i) {
     if (i == kMostHolders)
       co_return fail(ErrorKind::too_large,
@@ -64,7 +65,7 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
   if (!reply) co_return std::unexpected(reply.error());
   const auto& key = reply->key;
   if (key.semaphore) co_return co_await read_semaphore(std::move(name), *reply, deadline);
-  Grant grant{.scope = {}, .member = keeper_.name(), .asked = reply->asked, .token_counts = true};
+  Grant grant{.scope = {}, .member = keeper_.name(), .asked = reply->times, .token_counts = true};
   if (reply->exists) {
     grant.token = key.lock_index;
     grant.lineage = std::to_string(key.create_index);
@@ -75,7 +76,7 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
   if (!holder.id.empty() && !holder.session) {
     const auto session = co_await read_session(holder.id, deadline);
     holder.session = session.value_or(std::nullopt);
-    // A session that is not listed and has held the key since the look before has not just ended.
+    // A session that has held the key since the previous poll has not just ended, so the token hides it.
     if (same && session && !holder.session)
       warnings_.push_back(gap(GapPart::locks, GapReason::permission,
                               "cannot read lock holders and lock delays: the token lacks session:read"));
@@ -87,7 +88,7 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
       grant.value_hash = std::to_string(stable_hash(*value));
   }
   if (before.session) {
-    // A session that lives on has given the key back.
+    // If the previous session still exists, it has released the key.
     const auto session = co_await read_session(before.id, deadline);
     grant.released = session && *session;
   }
@@ -96,10 +97,10 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
 
 Task<Result<std::optional<wire::ConsulSession>>> ConsulLocks::read_session(std::string id,
                                                                            SteadyTime deadline) {
-  auto told =
+  auto response =
       co_await keeper_.get("/v1/session/info/" + net::encode_path(id), &wire::parse_consul_session, deadline);
-  if (!told) co_return std::unexpected(told.error());
-  co_return std::move(told->value);
+  if (!response) co_return std::unexpected(response.error());
+  co_return std::move(response->value);
 }
 
 Task<Result<void>> ConsulLocks::take_and_release(std::string name, SteadyTime deadline) {
@@ -123,7 +124,8 @@ Task<Result<std::string>> ConsulLocks::put(std::string path, std::string body, S
   request.body = std::move(body);
   auto reply = co_await keeper_.exchange(std::move(request), deadline);
   if (!reply) co_return std::unexpected(reply.error());
-  if (reply->status == 403) co_return fail(ErrorKind::rejected, "the token lacks key:write or session:write");
+  if (reply->status == 403)
+    co_return fail(ErrorKind::rejected, "the token lacks key:write or session:write", codes::http(403));
   if (reply->status != 200) co_return std::unexpected(keeper_.refusal_in(*reply));
   co_return std::move(reply->body);
 }

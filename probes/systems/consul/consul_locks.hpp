@@ -8,7 +8,7 @@ namespace qw::probes {
 /// Locks of Consul: keys that a session has acquired, and semaphores.
 class ConsulLocks final : public LockStore {
  public:
-  /// The session that held a key in the last look. Its delay can be read only while it lives.
+  /// The session that held a key in the last poll. Its lock delay can be read only while it exists.
   struct Holder {
     std::string id;
     std::optional<wire::ConsulSession> session;
@@ -24,7 +24,7 @@ class ConsulLocks final : public LockStore {
   struct KeyReply {
     wire::ConsulKey key;
     bool exists = false;
-    RequestTimes asked;
+    RequestTimes times;
   };
   Task<Result<KeyReply>> read_key(std::string name, SteadyTime deadline);
   Task<Result<Grant>> read_semaphore(std::string name, KeyReply semaphore, SteadyTime deadline);

@@ -1,11 +1,12 @@
-// Measures who holds each named Lease, how often it changes hands and why, and how long it goes unrenewed.
-// Asks every API server for its version, and one of them for the Leases (RBAC: get on each).
-// Cannot see whether a former holder works on: that takes a target of the system `application`.
+// Measures the holder of each Lease, how often and why it changes, and the time since its renewal.
+// Queries every API server for its version, and one of them for the Leases (RBAC: get on each).
+// Cannot see whether a former holder keeps working, which needs a target of the system `application`.
 #include <fmt/format.h>
 
 #include <cstdlib>
 
 #include "daemon/base/ascii.hpp"
+#include "daemon/base/error_codes.hpp"
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
@@ -51,10 +52,12 @@ class Leases final : public LockStore {
     const auto reply = co_await keeper_.exchange(std::move(request), deadline);
     if (!reply) co_return std::unexpected(reply.error());
     if (reply->status == 403)
-      co_return fail(ErrorKind::rejected, "the account lacks a Role with 'get' on this Lease");
+      co_return fail(ErrorKind::rejected, "the account lacks a Role with 'get' on this Lease",
+                     codes::http(403));
     if (reply->status == 404)
       co_return fail(ErrorKind::config,
-                     "the Lease does not exist: check the name with `kubectl get leases -A`");
+                     "the Lease does not exist: check the name with `kubectl get leases -A`",
+                     codes::http(404));
     if (reply->status != 200) co_return std::unexpected(keeper_.refusal_in(*reply));
     const auto lease = wire::parse_kubernetes_lease(reply->body);
     if (!lease) co_return std::unexpected(lease.error());
@@ -65,38 +68,35 @@ class Leases final : public LockStore {
   HttpMember& keeper_;
 };
 
-/// What an API server says of itself is its version.
+/// The state of an API server is its version.
 class Kubernetes final : public MemberProbe<HttpMember, std::string> {
  public:
   Kubernetes(const ProbeContext& context, std::deque<HttpMember> members, LockOptions leases)
-      : MemberProbe(context.clock, std::move(members)), leases_(context, std::move(leases)) {}
-
-  void inherit(Probe& before) override {
-    if (const auto* const other = dynamic_cast<Kubernetes*>(&before)) leases_ = other->leases_;
-  }
+      : MemberProbe(context.clock, std::move(members)),
+        leases_(context.memory.keep<Locks>("", context, std::move(leases))) {}
 
  private:
   Task<Result<Answer<std::string>>> query_member(HttpMember& member, bool /*is_confirmation*/,
                                                  SteadyTime deadline) override {
     auto version = co_await member.get("/version", &wire::parse_kubernetes_version, deadline);
     if (!version) co_return std::unexpected(version.error());
-    co_return Answer<std::string>{member.name(), version->asked, std::move(version->value)};
+    co_return Answer<std::string>{member.name(), version->times, std::move(version->value)};
   }
   Facts read(std::span<const Answer<std::string>> /*answers*/) override { return {}; }
 
-  /// Most addresses of an API lead to several machines, so that their Date is of no one clock.
+  /// An API address often leads to several machines, so its Date header is not from one clock.
   void finish(Facts& facts, bool /*is_confirmation*/) override { facts.clocks.clear(); }
 
   bool queries_cluster() const override { return true; }
   Task<void> query_cluster(std::span<const Answer<std::string>> answers, Facts& into,
                            SteadyTime deadline) override {
     Leases store(client_of(answers[keeper_ % answers.size()]));
-    co_await leases_.ask(store, clock(), into, deadline);
-    // A server that has lost its etcd still tells its version.
+    co_await leases_->query(store, clock(), into, deadline);
+    // A server that has lost its etcd still reports its version, so try the next one.
     if (into.grants.empty()) ++keeper_;
   }
 
-  Locks leases_;
+  std::shared_ptr<Locks> leases_;
   std::size_t keeper_ = 0;
 };
 
@@ -117,7 +117,7 @@ void check_leases(config::Fields& fields, const std::vector<std::string>& leases
   check_lock_names(fields, "leases", leases);
 }
 
-/// The Pod's token goes to the Pod's own API alone, never to members that somebody wrote down.
+/// The Pod's token is sent only to the in-cluster API server, never to configured members.
 void use_own_api(config::Fields& fields, Access& access, config::SecretFile& token) {
   const char* const host = std::getenv("KUBERNETES_SERVICE_HOST");
   const char* const port = std::getenv("KUBERNETES_SERVICE_PORT");

@@ -1,11 +1,9 @@
-// Measures who leads a ZooKeeper ensemble and since which epoch, how far each follower is behind, and how
-// many more voters may fail. Asks every member `srvr`, which every ZooKeeper allows, and the leader `mntr`
-// where that is allowed, too. Cannot see the clocks, nor which member leads where the leader serves no
-// clients (leaderServes=no).
+// Measures the leader and epoch of a ZooKeeper ensemble, each follower's lag, and the failure tolerance.
+// Sends `srvr`, which is always allowed, to every member, and `mntr` to the leader if that is allowed.
+// Cannot see the clocks, or which member is the leader with leaderServes=no.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/text_client.hpp"
@@ -21,74 +19,78 @@ using wire::ZookeeperMode;
 
 constexpr std::uint16_t kPort = 2181;
 constexpr unsigned kEpochShift = 32;  ///< a zxid is the epoch and a number within it
-/// Followers see the connection to a dead leader close, and then gather votes for so long.
+/// Followers notice at once that the connection to a dead leader closes, and then collect votes for this
+/// long.
 constexpr Nanoseconds kElection = std::chrono::milliseconds(200);
 /// A leader that was cut off notices it after tickTime * syncLimit, by default 10 s.
 constexpr Nanoseconds kSettling = std::chrono::seconds(12);
-/// A word that is not allowed leaves a line in the server's log each time.
-constexpr Nanoseconds kAskRefusedAgain = std::chrono::minutes(10);
+/// The server logs each command that is not allowed.
+constexpr Nanoseconds kRetryMntrAfter = std::chrono::minutes(10);
 /// A Keeper observer's zxid is within this many transactions, plus 1%, of the ensemble's.
 constexpr std::uint64_t kObserverLag = 100;
 
-struct Said {
-  wire::ZookeeperState state;
+struct ZookeeperReplies {
+  wire::ZookeeperState srvr;
   wire::ZookeeperFollowers followers = {};
 
-  bool leads() const { return state.mode == ZookeeperMode::leader || alone(); }
-  bool alone() const { return state.mode == ZookeeperMode::standalone; }
+  bool leads() const { return srvr.mode == ZookeeperMode::leader || alone(); }
+  bool alone() const { return srvr.mode == ZookeeperMode::standalone; }
   std::optional<std::uint64_t> epoch() const {
-    if (state.keeper || state.mode != ZookeeperMode::leader) return std::nullopt;
-    return state.zxid >> kEpochShift;
+    if (srvr.keeper || srvr.mode != ZookeeperMode::leader) return std::nullopt;
+    return srvr.zxid >> kEpochShift;
   }
 };
-using ZookeeperAnswer = Answer<Said>;
+using ZookeeperAnswer = Answer<ZookeeperReplies>;
 
-class Zookeeper final : public MemberProbe<TextClient, Said> {
+/// What is kept about the ensemble across a change of members.
+struct ZookeeperHistory {
+  std::string leader;                  ///< the last one
+  std::optional<std::uint64_t> epoch;  ///< of that leader
+  std::size_t voters = 0;              ///< as a leader last reported; 0 if none has
+};
+
+struct ZookeeperPeer {
+  bool is_observer = false;  ///< stays set while the member is unreachable
+};
+
+class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
  public:
-  Zookeeper(const Clock& clock, std::deque<TextClient> members) : MemberProbe(clock, std::move(members)) {}
-
-  void inherit(Probe& before) override {
-    auto* const other = dynamic_cast<Zookeeper*>(&before);
-    if (!other) return;
-    leader_ = other->leader_;
-    epoch_ = other->epoch_;
-    for (const auto& member : clients()) {
-      if (other->observers_.contains(member.name())) observers_.insert(member.name());
-    }
-    voters_ = other->voters_;
-  }
+  Zookeeper(const ProbeContext& context, const Access& access, std::deque<TextClient> members)
+      : MemberProbe(context.clock, std::move(members)),
+        history_(context.memory.keep<ZookeeperHistory>()),
+        peers_(context.memory.keep_each<ZookeeperPeer>(access.member_names())) {}
 
  private:
   Task<Result<ZookeeperAnswer>> query_member(TextClient& member, bool is_confirmation,
                                              SteadyTime deadline) override {
-    auto answer = co_await ask_state(member, deadline);
-    // For an instant a new leader still tells the epoch of its predecessor, as if both led in the same one.
-    const bool is_new = answer && answer->state.leads() && leader_ != answer->member;
-    if (is_new) answer = co_await ask_state(member, deadline);
+    auto answer = co_await query_state(member, deadline);
+    // A new leader briefly reports its predecessor's epoch, which would suggest two leaders in one epoch.
+    const bool is_new = answer && answer->state.leads() && history_->leader != answer->member;
+    if (is_new) answer = co_await query_state(member, deadline);
     if (!is_confirmation && answer && answer->state.epoch() && clock().steady() >= next_mntr_) {
       const auto now = clock().steady();
-      const auto told = co_await member.ask("mntr", half_way(deadline));
-      if (told) answer->state.followers = wire::parse_zookeeper_mntr(told->text);
-      if (told && !answer->state.followers.voters) next_mntr_ = now + kAskRefusedAgain;
+      const auto response = co_await member.query("mntr", half_way(deadline));
+      if (response) answer->state.followers = wire::parse_zookeeper_mntr(response->text);
+      if (response && !answer->state.followers.voters) next_mntr_ = now + kRetryMntrAfter;
     }
     co_return answer;
   }
 
-  static Task<Result<ZookeeperAnswer>> ask_state(TextClient& member, SteadyTime deadline) {
-    const auto told = co_await member.ask("srvr", deadline);
-    if (!told) co_return std::unexpected(told.error());
-    const auto state = wire::parse_zookeeper_srvr(told->text);
+  static Task<Result<ZookeeperAnswer>> query_state(TextClient& member, SteadyTime deadline) {
+    const auto response = co_await member.query("srvr", deadline);
+    if (!response) co_return std::unexpected(response.error());
+    const auto state = wire::parse_zookeeper_srvr(response->text);
     if (!state) co_return std::unexpected(state.error());
-    co_return ZookeeperAnswer{member.name(), told->asked, Said{.state = *state}};
+    co_return ZookeeperAnswer{member.name(), response->times, ZookeeperReplies{.srvr = *state}};
   }
 
   /// A ClickHouse Keeper observer reports `standalone`, because it is not a follower and has no followers.
   /// Unlike a separate server, it shares the ensemble's zxid.
   bool is_keeper_observer(const ZookeeperAnswer& answer, std::span<const ZookeeperAnswer> answers) const {
-    if (!answer.state.state.keeper || !answer.state.alone()) return false;
-    if (observers_.contains(answer.member)) return true;
-    return std::ranges::any_of(answers, [own = answer.state.state.zxid](const ZookeeperAnswer& other) {
-      const auto& state = other.state.state;
+    if (!answer.state.srvr.keeper || !answer.state.alone()) return false;
+    if (peers_.at(answer.member)->is_observer) return true;
+    return std::ranges::any_of(answers, [own = answer.state.srvr.zxid](const ZookeeperAnswer& other) {
+      const auto& state = other.state.srvr;
       const auto [low, high] = std::minmax(own, state.zxid);
       return state.keeper && state.mode && !other.state.alone() && high - low <= kObserverLag + high / 100;
     });
@@ -97,7 +99,7 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
   Facts read(std::span<const ZookeeperAnswer> replies) override {
     std::vector<ZookeeperAnswer> answers(replies.begin(), replies.end());
     for (auto& answer : answers) {
-      if (is_keeper_observer(answer, replies)) answer.state.state.mode = ZookeeperMode::observer;
+      if (is_keeper_observer(answer, replies)) answer.state.srvr.mode = ZookeeperMode::observer;
     }
     Facts facts;
     facts.traits = {.fencing = Fencing::fenced,
@@ -107,77 +109,79 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     const auto* const leader = find_leader(answers);
     for (const auto& answer : answers) {
       add_claim(answer, leader, facts);
-      const bool serves = answer.state.state.mode.has_value();
+      const bool serves = answer.state.srvr.mode.has_value();
       if (serves ? !answer.state.alone() : leader != nullptr) add_position(answer, facts);
       if (!may_be_hidden_leader(answer, answers))
         facts.views.push_back({.member = answer.member,
-                               .asked = answer.asked,
+                               .asked = answer.times,
                                .source = "zab",
                                .serving = serves,
                                .reason = serves ? "" : "the server is not part of a quorum"});
       if (answer.state.followers.voters) add_membership(answer, facts);
-      voters_ = answer.state.followers.voters.value_or(voters_);
+      history_->voters = answer.state.followers.voters.value_or(history_->voters);
     }
     return facts;
   }
 
-  /// Where `mntr` is closed, all members vote that were never seen to observe. So one counts that has been
-  /// down since we started.
+  /// Without `mntr`, every member that was never seen as an observer counts as a voter, including one that
+  /// has been down since the daemon started.
   void finish(Facts& facts, bool /*is_confirmation*/) override {
-    if (voters_ > 0 || observers_.size() >= size()) return;
+    const auto possible_voters = static_cast<std::size_t>(
+        std::ranges::count_if(peers_, [](const auto& peer) { return !peer.second->is_observer; }));
+    if (history_->voters > 0 || possible_voters == 0) return;
     for (const auto& claim : facts.claims) {
       if (claim.claim != Claim::leader || claim.tenure.lineage != "ensemble") continue;
-      // A leader has a majority, so that fewer voters are down than answer. The others must be observers.
-      const auto heard =
+      // A leader has a majority, so fewer voters are down than respond. Any further members must be
+      // observers.
+      const auto responding =
           static_cast<std::size_t>(std::ranges::count_if(facts.claims, &LeadershipClaim::votes));
-      most_voters_ = std::max(most_voters_, 2 * heard - 1);
-      const auto voters = static_cast<unsigned>(std::min(size() - observers_.size(), most_voters_));
+      most_voters_ = std::max(most_voters_, 2 * responding - 1);
+      const auto voters = static_cast<unsigned>(std::min(possible_voters, most_voters_));
       facts.memberships.push_back(
           {.member = claim.member, .asked = claim.asked, .lineage = "ensemble", .voters = voters});
     }
   }
 
-  /// Null: nobody, or more than one, says that it leads the ensemble.
+  /// Null unless exactly one member reports being the leader of the ensemble.
   const ZookeeperAnswer* find_leader(std::span<const ZookeeperAnswer> answers) {
     const ZookeeperAnswer* found = nullptr;
     for (const auto& answer : answers) {
-      if (answer.state.state.mode != ZookeeperMode::leader) continue;
+      if (answer.state.srvr.mode != ZookeeperMode::leader) continue;
       if (found) return nullptr;
       found = &answer;
     }
     if (!found) return nullptr;
-    leader_ = found->member;
-    epoch_ = found->state.epoch();
+    history_->leader = found->member;
+    history_->epoch = found->state.epoch();
     return found;
   }
 
   /// With leaderServes=no, the leader refuses clients just like a member outside the quorum.
   static bool may_be_hidden_leader(const ZookeeperAnswer& answer, std::span<const ZookeeperAnswer> answers) {
-    const auto follows = [](const ZookeeperAnswer& one) {
-      return one.state.state.mode && !one.state.leads();
-    };
+    const auto follows = [](const ZookeeperAnswer& one) { return one.state.srvr.mode && !one.state.leads(); };
     const auto leads = [](const ZookeeperAnswer& one) { return one.state.leads(); };
-    return !answer.state.state.mode && std::ranges::any_of(answers, follows) &&
+    return !answer.state.srvr.mode && std::ranges::any_of(answers, follows) &&
            std::ranges::none_of(answers, leads);
   }
 
   void add_claim(const ZookeeperAnswer& answer, const ZookeeperAnswer* leader, Facts& facts) {
-    const auto& said = answer.state;
+    const auto& state = answer.state;
     LeadershipClaim claim;
     claim.member = answer.member;
-    claim.asked = answer.asked;
-    if (said.state.mode == ZookeeperMode::observer) observers_.insert(answer.member);
-    if (said.state.mode == ZookeeperMode::follower) observers_.erase(answer.member);
-    claim.votes = claim.may_lead = !observers_.contains(answer.member);
-    if (said.state.mode) {
-      claim.claim = said.leads() ? Claim::leader : Claim::not_leader;
-      claim.tenure.epoch = said.epoch();
-      // Each that stands alone has data of its own.
-      claim.tenure.lineage = said.alone() ? "standalone " + answer.member : "ensemble";
+    claim.asked = answer.times;
+    auto& peer = *peers_.at(answer.member);
+    if (state.srvr.mode == ZookeeperMode::observer) peer.is_observer = true;
+    if (state.srvr.mode == ZookeeperMode::follower) peer.is_observer = false;
+    claim.votes = claim.may_lead = !peer.is_observer;
+    if (state.srvr.mode) {
+      claim.claim = state.leads() ? Claim::leader : Claim::not_leader;
+      claim.tenure.epoch = state.epoch();
+      // Each standalone server has its own data.
+      claim.tenure.lineage = state.alone() ? "standalone " + answer.member : "ensemble";
     }
-    claim.refuses_clients = !said.state.mode;
+    claim.refuses_clients = !state.srvr.mode;
     if (claim.claim == Claim::not_leader) {
-      // It serves only while it hears from a leader, and does not say from whom.
+      // A follower serves clients only while it is connected to a leader, but does not report which.
       claim.hears_leader = true;
       claim.names_leader = leader != nullptr;
       if (leader) claim.follows = leader->member;
@@ -185,23 +189,23 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     facts.claims.push_back(std::move(claim));
   }
 
-  /// Until its first transaction of an epoch a follower tells the last one that it knew before, or none.
+  /// Until its first transaction in an epoch, a follower reports a zxid of an earlier epoch, or 0.
   void add_position(const ZookeeperAnswer& answer, Facts& facts) const {
-    const auto& said = answer.state;
+    const auto& state = answer.state;
     ReplicaPosition position;
     position.member = position.reported_by = answer.member;
-    position.asked = answer.asked;
-    position.role = said.leads() ? Role::leader : Role::replica;
+    position.asked = answer.times;
+    position.role = state.leads() ? Role::leader : Role::replica;
     position.unit = PositionUnit::entries;
-    position.link = said.leads() ? Link::unknown : Link::up;
-    if (!said.state.mode) {
+    position.link = state.leads() ? Link::unknown : Link::up;
+    if (!state.srvr.mode) {
       position.link = Link::down;
-    } else if (said.state.keeper) {
+    } else if (state.srvr.keeper) {
       position.lineage = "log";
-      position.position = said.state.zxid;
-    } else if (said.leads() || epoch_ == said.state.zxid >> kEpochShift) {
-      position.lineage = fmt::format("epoch {}", said.state.zxid >> kEpochShift);
-      position.position = said.state.zxid & 0xFFFF'FFFFU;
+      position.position = state.srvr.zxid;
+    } else if (state.leads() || history_->epoch == state.srvr.zxid >> kEpochShift) {
+      position.lineage = fmt::format("epoch {}", state.srvr.zxid >> kEpochShift);
+      position.position = state.srvr.zxid & 0xFFFF'FFFFU;
     }
     facts.positions.push_back(std::move(position));
   }
@@ -210,7 +214,7 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
     const auto& followers = answer.state.followers;
     facts.memberships.push_back(
         {.member = answer.member,
-         .asked = answer.asked,
+         .asked = answer.times,
          .lineage = "ensemble",
          .voters = *followers.voters,
          .learners = 0,
@@ -218,12 +222,10 @@ class Zookeeper final : public MemberProbe<TextClient, Said> {
                                         : std::nullopt});
   }
 
-  std::string leader_;                  ///< who led last
-  std::optional<std::uint64_t> epoch_;  ///< in which it did
-  std::set<std::string> observers_;     ///< also while they answer nothing else
-  std::size_t voters_ = 0;              ///< as a leader counted them last; 0: none has
-  std::size_t most_voters_ = 0;         ///< that the majorities which we saw allow
-  SteadyTime next_mntr_{};              ///< not before
+  std::shared_ptr<ZookeeperHistory> history_;
+  ProbeMemory::ByMember<ZookeeperPeer> peers_;
+  std::size_t most_voters_ = 0;  ///< the upper bound that follows from the observed majorities
+  SteadyTime next_mntr_{};
 };
 
 ProbeMaker read(config::Fields& fields) {
@@ -232,7 +234,7 @@ ProbeMaker read(config::Fields& fields) {
   const auto make = [access](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto clients = TextClient::make(context, access);
     if (!clients) return std::unexpected(clients.error());
-    return std::make_unique<Zookeeper>(context.clock, std::move(*clients));
+    return std::make_unique<Zookeeper>(context, access, std::move(*clients));
   };
   return with_certificates(access.tls, make);
 }

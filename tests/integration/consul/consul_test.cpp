@@ -28,7 +28,7 @@ std::uint64_t term_of(const lab::Node& server) {
   return parse_uint64(text.substr(text.rfind('"') + 1, text.find('\n') - text.rfind('"') - 1)).value_or(0);
 }
 
-/// Whoever comes back after it has left may vote 10 s later.
+/// A server that rejoins after leaving becomes a voter 10 s later.
 bool all_vote(const Round& round) {
   return is_whole(round, 3) && value(round, "quorumwatch_quorum_members") == 3;
 }
@@ -47,8 +47,8 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
   EXPECT_EQ(round.facts->traits.election_timeout, 1s);
   EXPECT_EQ(round.facts->clocks.size(), 3U);
 
-  const char* wanted = std::getenv("QW_HANDOVERS");
-  const int handovers = wanted ? std::atoi(wanted) : 4;
+  const char* requested = std::getenv("QW_HANDOVERS");
+  const int handovers = requested ? std::atoi(requested) : 4;
   double longest_absence = 0;
   for (int i = 0; i < handovers && !::testing::Test::HasFailure(); ++i) {
     const auto leader = leader_in(round, lab);

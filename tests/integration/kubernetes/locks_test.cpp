@@ -67,15 +67,15 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
                            members_of(lab, "scheduler") + tls +
                                ", path: /metrics, leader: {metric: leader_election_master_status}",
                            kPace);
-  const char* wanted = std::getenv("QW_HANDOVERS");
-  const int planned = wanted ? std::atoi(wanted) : 1;
+  const char* requested = std::getenv("QW_HANDOVERS");
+  const int planned = requested ? std::atoi(requested) : 1;
   const int kills = (planned + 3) / 4;
   for (int i = 0; i < planned + kills && !::testing::Test::HasFailure(); ++i) {
     const auto holder = holder_in(leases.until([&](const Round& now) {
-      const auto said = schedulers.round();
+      const auto response = schedulers.round();
       const auto stands_by =
-          std::ranges::count(said.facts->claims, Claim::not_leader, &LeadershipClaim::claim);
-      return stands_by == 1 && !holder_in(now).empty() && leader_in(said, lab).name == holder_in(now);
+          std::ranges::count(response.facts->claims, Claim::not_leader, &LeadershipClaim::claim);
+      return stands_by == 1 && !holder_in(now).empty() && leader_in(response, lab).name == holder_in(now);
     }));
     ASSERT_TRUE(i < planned ? lab.run({"kill", holder, "--in-order"}) : lab.run({"kill", holder}));
     until_another(leases, holder);

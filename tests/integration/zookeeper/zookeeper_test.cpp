@@ -49,8 +49,8 @@ TEST(ZookeeperEnsemble, CountsEachElectionOnceWhateverForcedIt) {
   const auto first = epoch_on_disk(lab);
   EXPECT_EQ(count(round, "quorumwatch_leader_epoch"), static_cast<double>(first));
 
-  const char* wanted = std::getenv("QW_HANDOVERS");
-  const int handovers = wanted ? std::atoi(wanted) : 6;
+  const char* requested = std::getenv("QW_HANDOVERS");
+  const int handovers = requested ? std::atoi(requested) : 6;
   double longest_absence = 0;
   for (int i = 0; i < handovers && !::testing::Test::HasFailure(); ++i) {
     const auto leader = leader_in(round, lab).name;
@@ -79,7 +79,7 @@ TEST(ZookeeperEnsemble, CountsEachElectionOnceWhateverForcedIt) {
             << longest_absence << " s at most\n";
 }
 
-TEST(ZookeeperEnsemble, PagesNobodyWhileItIsWellAndTellsWhenTheQuorumIsAtRisk) {
+TEST(ZookeeperEnsemble, PagesOnlyWhenTheQuorumIsAtRisk) {
   QW_NEED_LAB();
   QW_NEED_KAFKA();
   lab::Lab lab;

@@ -8,7 +8,7 @@
 namespace qw::wire {
 namespace {
 
-// Consul takes no longer time-to-live, and waits no longer whatever a session asks for.
+// Consul's upper limits for a session's TTL and lock delay.
 constexpr Nanoseconds kLongestSession = std::chrono::hours(24);
 constexpr std::uint64_t kLongestDelayNanoseconds = 60'000'000'000;
 
@@ -51,7 +51,7 @@ Result<ConsulSelf> parse_consul_self(std::string_view body) {
                 status == std::to_underlying(GossipState::leaving) ||
                 status == std::to_underlying(GossipState::left);
   if (!root.good()) return root.error();
-  // This part may change with any version, so that what is wrong with it is no error.
+  // DebugConfig may change with any version, so a problem in it is not an error.
   const auto timeout = parse_duration(root.inner("DebugConfig").text("ConsulRaftHeartbeatTimeout"));
   if (timeout && *timeout < std::chrono::hours(1)) out.heartbeat_timeout = *timeout;
   return out;

@@ -10,12 +10,12 @@
 #include "daemon/base/time.hpp"
 #include "probes/wire/json_items.hpp"
 
-/// What a Consul server answers over HTTP.
+/// The responses of a Consul server's HTTP API.
 namespace qw::wire {
 
 enum class ConsulState : std::uint8_t { follower, candidate, leader };
 
-/// GET /v1/agent/self of a server: its own raft.
+/// GET /v1/agent/self: the server's own Raft state.
 struct ConsulSelf {
   std::string id;          ///< stays when its address changes
   std::string address;     ///< "10.0.0.1:8300", by which servers know each other
@@ -23,8 +23,8 @@ struct ConsulSelf {
   ConsulState state = ConsulState::follower;
   std::uint64_t term = 0;
   std::uint64_t commit = 0;
-  std::string leader;  ///< an address; empty: it knows none
-  /// After which a follower stands for election; nothing: not told.
+  std::string leader;  ///< an address; empty if the server knows no leader
+  /// The time after which a follower starts an election. Unset if it is not reported.
   std::optional<Nanoseconds> heartbeat_timeout;
   std::uint64_t name_hash = 0;         ///< as in GossipNode
   bool joined = true;                  ///< false: it has no Raft configuration yet
@@ -34,7 +34,7 @@ struct ConsulSelf {
 /// Errors: rejected, for an agent that is no server; protocol.
 Result<ConsulSelf> parse_consul_self(std::string_view body);
 
-/// GET /v1/operator/raft/configuration: who belongs to the raft, by the word of whoever is asked.
+/// GET /v1/operator/raft/configuration: the Raft peers according to the queried server.
 struct ConsulServer {
   std::string id;
   bool votes = false;
@@ -54,7 +54,7 @@ std::unique_ptr<JsonStream<std::vector<GossipNode>>> stream_consul_gossip();
 
 /// GET /v1/kv/KEY. The value keeps the last holder's name after a release.
 struct ConsulKey {
-  std::string session;  ///< empty: nobody holds it
+  std::string session;  ///< empty if the key is not held
   std::uint64_t lock_index = 0;
   std::uint64_t create_index = 0;
   std::string value = {};  ///< in base64
@@ -68,10 +68,10 @@ Result<std::vector<std::string>> parse_consul_semaphore(std::string_view value);
 /// GET /v1/session/info/ID.
 struct ConsulSession {
   std::string name, node;
-  std::optional<Nanoseconds> ttl;  ///< nothing: it lives as long as its node is healthy
+  std::optional<Nanoseconds> ttl;  ///< if unset, the session lasts while its node is healthy
   Nanoseconds lock_delay{};
 };
-/// Nothing: it has ended, or the token lacks session:read.
+/// Returns nullopt if the session has ended, or the token lacks session:read.
 Result<std::optional<ConsulSession>> parse_consul_session(std::string_view body);
 /// PUT /v1/session/create: its id.
 Result<std::string> parse_consul_new_session(std::string_view body);

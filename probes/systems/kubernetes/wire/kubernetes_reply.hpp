@@ -7,7 +7,7 @@
 #include "daemon/base/error.hpp"
 #include "daemon/base/time.hpp"
 
-/// What the API server of Kubernetes answers.
+/// The responses of the Kubernetes API server.
 namespace qw::wire {
 
 /// A Lease of coordination.k8s.io/v1. Its times are by the holder's clock.

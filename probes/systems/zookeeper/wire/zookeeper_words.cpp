@@ -16,7 +16,7 @@ std::optional<ZookeeperMode> mode_of(std::string_view word) {
   return std::nullopt;
 }
 
-/// "3" and, where Prometheus' numbers are on, "3.0".
+/// Parses "3", and "3.0" as the Prometheus metrics provider writes it.
 std::optional<unsigned> count_of(std::string_view text) {
   unsigned out = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);

@@ -1,4 +1,4 @@
-// Consul as people run it: what the servers answer, and what must come of it.
+// The Consul probe against scripted servers.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
@@ -45,7 +45,7 @@ std::string servers(int voters, int watchers = 0) {
 }
 
 /// A request has more lines than its first; only that counts here.
-Words says(const std::string& self_reply, const std::string& servers_reply = http(servers(3))) {
+Words replies(const std::string& self_reply, const std::string& servers_reply = http(servers(3))) {
   return {{"GET /v1/agent/self HTTP/1.1", self_reply},
           {"GET /v1/operator/raft/configuration?stale HTTP/1.1", servers_reply}};
 }
@@ -54,9 +54,9 @@ struct Datacenter : TextCluster {
   explicit Datacenter(std::vector<Words> servers) : TextCluster(kConsul, std::move(servers)) {}
 };
 
-TEST(Consul, OneLeadsByItsTermAndTheOthersFollowItByAnAddressThatNobodyConfigured) {
-  Datacenter three({says(http(self({.number = 1, .state = "Leader"}))), says(http(self({.number = 2}))),
-                    says(http(self({.number = 3})))});
+TEST(Consul, FollowersNameTheLeaderByAnUnconfiguredAddress) {
+  Datacenter three({replies(http(self({.number = 1, .state = "Leader"}))), replies(http(self({.number = 2}))),
+                    replies(http(self({.number = 3})))});
   EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_views"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_epoch"), 2);
@@ -70,11 +70,11 @@ TEST(Consul, OneLeadsByItsTermAndTheOthersFollowItByAnAddressThatNobodyConfigure
 }
 
 TEST(Consul, AServerThatComesBackAtANewAddressIsTheSame) {
-  Datacenter three({says(http(self({.number = 1, .state = "Leader"}))), says(http(self({.number = 2}))),
-                    says(http(self({.number = 3})))});
+  Datacenter three({replies(http(self({.number = 1, .state = "Leader"}))), replies(http(self({.number = 2}))),
+                    replies(http(self({.number = 3})))});
   for (int i = 0; i < 3; ++i)
     three.member(static_cast<std::size_t>(i)) =
-        says(http(self({.number = i + 1, .state = i ? "Follower" : "Leader", .address = "10.9.0."})));
+        replies(http(self({.number = i + 1, .state = i ? "Follower" : "Leader", .address = "10.9.0."})));
   three.look_again();
   EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_elections_total"), 0);
@@ -90,17 +90,18 @@ std::string with_configuration(const Server& server, std::string_view configurat
 }
 
 TEST(Consul, AReplacedServerIsNoEpochRegressionButAReplacedClusterIs) {
-  Datacenter three({says(http(self({.number = 1, .state = "Leader", .term = 9}))),
-                    says(http(self({.number = 2, .term = 9}))), says(http(self({.number = 3, .term = 9})))});
-  three.member(1) = says(http(self({.number = 2, .state = "Candidate", .leader = 0, .term = 10})));
+  Datacenter three({replies(http(self({.number = 1, .state = "Leader", .term = 9}))),
+                    replies(http(self({.number = 2, .term = 9}))),
+                    replies(http(self({.number = 3, .term = 9})))});
+  three.member(1) = replies(http(self({.number = 2, .state = "Candidate", .leader = 0, .term = 10})));
   three.look_again();
-  three.member(1) = says(http(with_configuration({.number = 2, .leader = 0, .term = 0}, "[]")));
-  three.member(2) = says(http(with(self({.number = 3, .leader = 0, .term = 1}), "id-3", "new")));
+  three.member(1) = replies(http(with_configuration({.number = 2, .leader = 0, .term = 0}, "[]")));
+  three.member(2) = replies(http(with(self({.number = 3, .leader = 0, .term = 1}), "id-3", "new")));
   three.look_again();
-  three.member(1) = says(http(self({.number = 2, .term = 9})));
+  three.member(1) = replies(http(self({.number = 2, .term = 9})));
   three.look_again();
   EXPECT_EQ(three.value("quorumwatch_leader_epoch_regressions_total"), 0);
-  three.member(2) = says(http(with(self({.number = 3, .state = "Leader", .leader = 3}), "id-3", "new")));
+  three.member(2) = replies(http(with(self({.number = 3, .state = "Leader", .leader = 3}), "id-3", "new")));
   three.member(0) = {};
   three.look_again();
   EXPECT_EQ(three.value("quorumwatch_leader_epoch_regressions_total"), 1);
@@ -108,23 +109,24 @@ TEST(Consul, AReplacedServerIsNoEpochRegressionButAReplacedClusterIs) {
 
 TEST(Consul, ALeaderThatLeavesOnRequestCausesAPlannedElection) {
   const auto planned = [](const Words& old_leader, int gossip_status) {
-    Datacenter three({says(http(with(self({.state = "Leader"}), R"("Addr")", R"("Name":"one","Addr")"))),
-                      says(http(self({.number = 2}))), says(http(self({.number = 3})))});
+    Datacenter three({replies(http(with(self({.state = "Leader"}), R"("Addr")", R"("Name":"one","Addr")"))),
+                      replies(http(self({.number = 2}))), replies(http(self({.number = 3})))});
     three.member(0) = old_leader;
-    three.member(1) = says(http(self({.number = 2, .state = "Leader", .leader = 2, .term = 4})));
+    three.member(1) = replies(http(self({.number = 2, .state = "Leader", .leader = 2, .term = 4})));
     three.member(1)["GET /v1/agent/members HTTP/1.1"] =
         http(fmt::format(R"([{{"Name":"one","Status":{}}}])", gossip_status));
-    three.member(2) = says(http(self({.number = 3, .leader = 2, .term = 4})));
+    three.member(2) = replies(http(self({.number = 3, .leader = 2, .term = 4})));
     three.look_again();
     return three.value("quorumwatch_leader_elections_total", "cause", "planned");
   };
-  EXPECT_EQ(planned(says(http(with_configuration({.leader = 0}, "[{ID:id-2} {ID:id-3}]"))), 1), 1);
+  EXPECT_EQ(planned(replies(http(with_configuration({.leader = 0}, "[{ID:id-2} {ID:id-3}]"))), 1), 1);
   EXPECT_EQ(planned({}, 3), 1) << "left";
   EXPECT_EQ(planned({}, 4), 0) << "failed";
 }
 
 TEST(Consul, AnOutageThatPredatesTheDaemonIsALostQuorum) {
-  const Datacenter three({says(http(self({.state = "Candidate", .leader = 0})), http("", "500 No")), {}, {}});
+  const Datacenter three(
+      {replies(http(self({.state = "Candidate", .leader = 0})), http("", "500 No")), {}, {}});
   EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), -1);
 }
@@ -133,7 +135,7 @@ TEST(Consul, ReadReplicasDoNotVote) {
   const auto list = http(servers(3, 2));
   std::vector<Words> all;
   for (int i = 1; i <= 5; ++i)
-    all.push_back(says(http(self({.number = i, .state = i == 1 ? "Leader" : "Follower"})), list));
+    all.push_back(replies(http(self({.number = i, .state = i == 1 ? "Leader" : "Follower"})), list));
   Datacenter five(std::move(all));
   EXPECT_EQ(five.value("quorumwatch_quorum_members"), 3);
   five.member(3) = five.member(4) = {};
@@ -141,38 +143,52 @@ TEST(Consul, ReadReplicasDoNotVote) {
   EXPECT_EQ(five.value("quorumwatch_quorum_failures_tolerated"), 1);
 }
 
+TEST(Consul, RemembersTheAddressOfAServerOnlyWhileItIsAMember) {
+  Datacenter three({replies(http(self({.number = 1, .state = "Leader"}))), replies(http(self({.number = 2}))),
+                    replies(http(self({.number = 3})))});
+  three.member(0) = {};
+  three.set_members({0, 1});
+  three.look_again();
+  EXPECT_EQ(three.round().facts->claims.at(0).follows, three.name(0));
+  three.set_members({1, 2});
+  three.look_again();
+  EXPECT_EQ(three.round().facts->claims.at(0).follows, "10.1.0.1:8300");
+}
+
 TEST(Consul, TwoDatacentersAreTwoClusters) {
   Datacenter two(
-      {says(http(self({.number = 1, .state = "Leader", .term = 9}))),
-       says(http(self({.number = 2, .state = "Leader", .leader = 2, .term = 4, .datacenter = "dc2"})))});
+      {replies(http(self({.number = 1, .state = "Leader", .term = 9}))),
+       replies(http(self({.number = 2, .state = "Leader", .leader = 2, .term = 4, .datacenter = "dc2"})))});
   two.look_again();
   EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
   EXPECT_EQ(two.value("quorumwatch_leader_epoch", "scope", "dc2"), 4);
   EXPECT_THAT(two.warnings(), HasSubstr("several datacenters"));
 }
 
-TEST(Consul, WhoHasJustStartedFollowsNobodyYet) {
-  Datacenter three({says(http(self({.number = 1, .state = "Leader"}))), says(http(self({.number = 2}))),
-                    says(http(self({.number = 3, .leader = 0, .term = 0, .commit = 0})))});
+TEST(Consul, AServerThatHasJustStartedHasNoLeaderYet) {
+  Datacenter three({replies(http(self({.number = 1, .state = "Leader"}))), replies(http(self({.number = 2}))),
+                    replies(http(self({.number = 3, .leader = 0, .term = 0, .commit = 0})))});
   EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_absent_seconds"), 0);
-  // How much is committed it does not know yet: that is no lag of all there is.
+  // The server does not know the commit index yet, which must not count as lag.
   EXPECT_EQ(three.value("quorumwatch_replication_lag_entries", "member", three.name(2)), std::nullopt);
 }
 
-TEST(Consul, SaysWhyItGetsNoAnswer) {
-  Datacenter two({says(http(R"({"Config":{},"Stats":{"consul":{"server":"false"}},"Member":{}})")),
-                  says(http("Permission denied: token lacks permission 'agent:read'", "403 Forbidden"))});
+TEST(Consul, ReportsWhyMembersFail) {
+  Datacenter two({replies(http(R"({"Config":{},"Stats":{"consul":{"server":"false"}},"Member":{}})")),
+                  replies(http("Permission denied: token lacks permission 'agent:read'", "403 Forbidden"))});
   EXPECT_FALSE(two.round().success);
   EXPECT_THAT(two.round().reason, HasSubstr("this is a client agent, not a server"));
   EXPECT_THAT(two.round().reason, HasSubstr("Permission denied: token lacks permission 'agent:read'"));
   EXPECT_TRUE(two.round().facts->claims.empty());
+  EXPECT_EQ(two.round().facts->unanswered.at(0).error.step(), ErrorStep::request);
+  EXPECT_EQ(two.round().facts->unanswered.at(1).error.code(), "HTTP_403");
 }
 
 TEST(Consul, WithoutTheListOfServersThoseThatAreConfiguredVote) {
   const auto denied = http("Permission denied", "403 Forbidden");
-  Datacenter three({says(http(self({.number = 1, .state = "Leader"})), denied),
-                    says(http(self({.number = 2})), denied), says(http(self({.number = 3})), denied)});
+  Datacenter three({replies(http(self({.number = 1, .state = "Leader"})), denied),
+                    replies(http(self({.number = 2})), denied), replies(http(self({.number = 3})), denied)});
   EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
 }
@@ -181,7 +197,7 @@ TEST(Consul, AnUpgradeByAutopilotIsOnePlannedChange) {
   const auto six_led_by = [](int leader, int term, int voters) {
     std::vector<Words> all;
     for (int i = 1; i <= 6; ++i)
-      all.push_back(says(
+      all.push_back(replies(
           http(self(
               {.number = i, .state = i == leader ? "Leader" : "Follower", .leader = leader, .term = term})),
           http(servers(voters, 6 - voters))));
@@ -196,8 +212,8 @@ TEST(Consul, AnUpgradeByAutopilotIsOnePlannedChange) {
   EXPECT_EQ(six.value("quorumwatch_quorum_failures_tolerated"), 1);
 }
 
-TEST(Consul, SaysWhatItsTokenHides) {
-  auto words = says(http(self({.state = "Leader"})));
+TEST(Consul, WarnsAboutMissingTokenPermissions) {
+  auto words = replies(http(self({.state = "Leader"})));
   words["GET /v1/agent/members HTTP/1.1"] = words["GET /v1/session/info/0fdf508a-77 HTTP/1.1"] = http("[]");
   words["GET /v1/kv/a%20b%3F HTTP/1.1"] =
       http(R"([{"Session":"0fdf508a-77","LockIndex":4,"CreateIndex":9}])");
@@ -212,8 +228,19 @@ TEST(Consul, SaysWhatItsTokenHides) {
   EXPECT_EQ(one.value("quorumwatch_lock_canary_failures_total"), 0);
 }
 
+TEST(Consul, KeepsTheLockCanarysCountersAcrossAChangeOfMembers) {
+  auto words = replies(http(self({.state = "Leader"})));
+  words["PUT /v1/session/create HTTP/1.1"] = http("", "500 No");
+  TextCluster two(kConsul, {words, {}}, "lock_canary: {}");
+  // A permission error is not counted, so a new canary would report 0.
+  two.member(0)["PUT /v1/session/create HTTP/1.1"] = http("", "403 Forbidden");
+  two.set_members({0});
+  two.look_again();
+  EXPECT_EQ(two.value("quorumwatch_lock_canary_failures_total"), 1);
+}
+
 TEST(Consul, HashesTheValueOfALock) {
-  auto words = says(http(self({.state = "Leader"})));
+  auto words = replies(http(self({.state = "Leader"})));
   words["GET /v1/kv/leader HTTP/1.1"] =
       http(R"([{"Session":"0f","Value":"cGcw","LockIndex":4,"CreateIndex":9}])");
   const TextCluster one(kConsul, {words}, "locks: leader");
@@ -222,7 +249,7 @@ TEST(Consul, HashesTheValueOfALock) {
 }
 
 TEST(Consul, ASemaphoreIsHeldWhileTheSessionOfAHolderLives) {
-  auto words = says(http(self({.state = "Leader"})));
+  auto words = replies(http(self({.state = "Leader"})));
   // {"Limit":2,"Holders":{"a":true,"b":true}}
   words["GET /v1/kv/pool/.lock HTTP/1.1"] =
       http(R"([{"Flags":16210313421097356768,"LockIndex":0,"CreateIndex":9,)"
@@ -243,7 +270,7 @@ TEST(Consul, ASemaphoreIsHeldWhileTheSessionOfAHolderLives) {
 TEST(Consul, ExpectsTheVotersOfBootstrapExpectOrTheMostThatWereSeen) {
   const auto leader = [](int voters, int expect) {
     const auto tags = fmt::format(R"("Tags":{{"expect":"{}",)", expect);
-    return says(http(with(self({.state = "Leader"}), R"("Tags":{)", tags)), http(servers(voters)));
+    return replies(http(with(self({.state = "Leader"}), R"("Tags":{)", tags)), http(servers(voters)));
   };
   Datacenter one({leader(2, 3)});
   EXPECT_EQ(one.value("quorumwatch_quorum_expected_members"), 3) << "removed before the first probe";
@@ -263,7 +290,7 @@ TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {
   ConsulGossip gossip;
   Judged seen;
   const auto lost_by_b = [&](const std::vector<wire::GossipNode>& a, const std::vector<wire::GossipNode>& b) {
-    gossip.hear({{"a", "dc1", &a, seen.asked()}, {"b", "dc1", &b, seen.asked()}}, {});
+    gossip.observe({{"a", "dc1", &a, seen.asked()}, {"b", "dc1", &b, seen.asked()}}, {});
     Facts facts;
     gossip.add_facts("a", facts);
     gossip.add_facts("b", facts);

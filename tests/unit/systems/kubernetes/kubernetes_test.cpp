@@ -41,7 +41,7 @@ TEST(Kubernetes, TheAgeOfALeaseIsByTheServersClock) {
   EXPECT_FALSE(api.value("quorumwatch_clock_state"));
 }
 
-TEST(Kubernetes, AsksAnotherServerWhereOneCannotRead) {
+TEST(Kubernetes, QueriesAnotherServerIfOneCannotReadLeases) {
   TextCluster api(kKubernetes, {api_server(http("etcd", "500 No")), with_lease(R"("holderIdentity":"a")")},
                   "leases: jobs/one");
   EXPECT_FALSE(api.value("quorumwatch_lock_held"));
@@ -49,7 +49,7 @@ TEST(Kubernetes, AsksAnotherServerWhereOneCannotRead) {
   EXPECT_EQ(api.value("quorumwatch_lock_held"), 1);
 }
 
-TEST(Kubernetes, SaysWhatIsWrongWithALease) {
+TEST(Kubernetes, ReportsWhatIsWrongWithALease) {
   EXPECT_THAT(TextCluster(kKubernetes, {api_server(http("", "404 No"))}, "leases: jobs/one").warnings(),
               HasSubstr("the Lease does not exist"));
   EXPECT_THAT(problem_with(kKubernetes, "leases: kube-node-lease/node-1"), HasSubstr("heartbeats"));
@@ -79,6 +79,14 @@ TEST(Kubernetes, AnUnreadableLeaseIsAGapWithItsReason) {
     EXPECT_EQ(api.value("quorumwatch_lock_unreadable", "reason", reason), 1) << status;
     EXPECT_EQ(api.value("quorumwatch_member_up", "host", "127.0.0.1"), 1);
   }
+}
+
+TEST(Kubernetes, ARejectedTokenKeepsItsStatusCode) {
+  const TextCluster api(kKubernetes, {Words{{"GET /version HTTP/1.1", http("", "401 No")}}},
+                        "leases: jobs/one");
+  const auto& error = api.round().facts->unanswered.at(0).error;
+  EXPECT_EQ(error.step(), ErrorStep::login);
+  EXPECT_EQ(error.code(), "HTTP_401");
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// ZooKeeper as people run it: what the members answer, and what must come of it.
+// The ZooKeeper probe against scripted members.
 #include <gmock/gmock.h>
 
 #include <optional>
@@ -21,7 +21,7 @@ Words srvr(std::string_view mode, std::string_view zxid = "0x500000007",
                        "\nMode: " + std::string(mode) + "\nNode count: 5\n"},
           {"mntr", "mntr is not executed because it is not in the whitelist.\n"}};
 }
-Words says(std::string_view text) {
+Words replies(std::string_view text) {
   return {{"srvr", std::string(text)}};
 }
 
@@ -36,12 +36,12 @@ TEST(Zookeeper, OneLeadsAndTheOthersFollowIt) {
   EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
   EXPECT_EQ(three.value("quorumwatch_replication_lag_entries", "member", three.name(2)), 2);
-  // It has seen no transaction since it started: that is no lag, and no lack of one.
+  // The follower has seen no transaction since it started, so its lag is unknown.
   EXPECT_EQ(three.value("quorumwatch_replication_lag_entries", "member", three.name(0)), std::nullopt);
   EXPECT_EQ(three.value("quorumwatch_replication_link_up"), 2);
 }
 
-TEST(Zookeeper, TheLeaderTellsWhoIsInSyncWhereItMay) {
+TEST(Zookeeper, ReadsSyncedFollowersIfMntrIsAllowed) {
   auto leader = srvr("leader");
   leader["mntr"] = "zk_server_state\tleader\nzk_synced_followers\t2.0\nzk_quorum_size\t5.0\n";
   Ensemble three({srvr("follower"), leader, srvr("follower")});
@@ -67,14 +67,14 @@ TEST(Zookeeper, AFollowerWithoutAVoteDoesNotRaiseTheFailureTolerance) {
       << "more members are in sync than can vote";
 }
 
-TEST(Zookeeper, NobodyLeadsWhereAMajorityServesNobody) {
-  Ensemble three({says(kElecting), says(kElecting), {}});
+TEST(Zookeeper, HasNoLeaderIfAMajorityServesNoClients) {
+  Ensemble three({replies(kElecting), replies(kElecting), {}});
   EXPECT_EQ(three.value("quorumwatch_leaders"), 0);
   EXPECT_GT(three.value("quorumwatch_leader_absent_seconds"), 0);
 }
 
 TEST(Zookeeper, AnOutageThatPredatesTheDaemonIsALostQuorum) {
-  Ensemble three({says(kElecting), {}, {}});
+  Ensemble three({replies(kElecting), {}, {}});
   EXPECT_TRUE(three.round().success);
   EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), -1);
@@ -83,7 +83,7 @@ TEST(Zookeeper, AnOutageThatPredatesTheDaemonIsALostQuorum) {
 }
 
 TEST(Zookeeper, AServerThatCannotRejoinHasItsLinkDown) {
-  Ensemble five({says(kElecting), srvr("leader"), srvr("follower"), srvr("follower"), srvr("follower")});
+  Ensemble five({replies(kElecting), srvr("leader"), srvr("follower"), srvr("follower"), srvr("follower")});
   EXPECT_EQ(five.value("quorumwatch_replication_link_up", "member", five.name(0)), 0);
   EXPECT_EQ(five.value("quorumwatch_member_serving", "member", five.name(0)), 0);
   EXPECT_EQ(five.value("quorumwatch_member_serving"), 4);
@@ -91,7 +91,7 @@ TEST(Zookeeper, AServerThatCannotRejoinHasItsLinkDown) {
 }
 
 TEST(Zookeeper, ALeaderWithoutClientsLeads) {
-  Ensemble three({says(kElecting), srvr("follower"), srvr("follower")});
+  Ensemble three({replies(kElecting), srvr("follower"), srvr("follower")});
   EXPECT_EQ(three.value("quorumwatch_leader_absent_seconds"), 0);
   EXPECT_EQ(three.value("quorumwatch_member_serving", "member", three.name(0)), std::nullopt);
   EXPECT_EQ(three.value("quorumwatch_replication_link_up", "member", three.name(0)), std::nullopt);
@@ -104,7 +104,7 @@ TEST(Zookeeper, ThreeThatStandAloneAreThreeClusters) {
   EXPECT_EQ(three.value("quorumwatch_split_brain", "kind", "identity"), 1);
 }
 
-TEST(Zookeeper, OneThatStandsAloneIsWell) {
+TEST(Zookeeper, AStandaloneServerIsHealthy) {
   Ensemble one({srvr("standalone")});
   one.look_again();
   EXPECT_EQ(one.value("quorumwatch_leaders"), 1);
@@ -133,9 +133,9 @@ TEST(Zookeeper, AnObserverThatIsReplacedTakesNoVoteAway) {
   EXPECT_EQ(six.value("quorumwatch_quorum_failures_tolerated"), 1);
 }
 
-TEST(Zookeeper, WhoIsCutOffAndServesReadersIsUnknown) {
+TEST(Zookeeper, AReadOnlyServerHasAnUnknownRole) {
   Ensemble three(
-      {says("Zookeeper version: 3.8.4\nREAD-ONLY mode; serving only read-only clients\nZxid: 0x5\n"),
+      {replies("Zookeeper version: 3.8.4\nREAD-ONLY mode; serving only read-only clients\nZxid: 0x5\n"),
        srvr("leader"), srvr("follower")});
   EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_claim", "member", three.name(0)), std::nullopt);
@@ -185,13 +185,14 @@ TEST(Zookeeper, AStandaloneKeeperIsAnObserverOnlyIfItSharesTheZxid) {
   EXPECT_EQ(apart.value("quorumwatch_split_brain", "kind", "identity"), 1);
 }
 
-TEST(Zookeeper, SaysWhyItGetsNoAnswer) {
+TEST(Zookeeper, ReportsWhyMembersFail) {
   Ensemble three(
-      {{}, says("srvr is not executed because it is not in the whitelist.\n"), says("HTTP/1.1 400\n")});
+      {{}, replies("srvr is not executed because it is not in the whitelist.\n"), replies("HTTP/1.1 400\n")});
   EXPECT_FALSE(three.round().success);
   EXPECT_THAT(three.round().reason, HasSubstr("may require TLS"));
   EXPECT_THAT(three.round().reason, HasSubstr("add it to 4lw.commands.whitelist"));
   EXPECT_THAT(three.round().reason, HasSubstr("check that this is a ZooKeeper client port"));
+  for (const auto& one : three.round().facts->unanswered) EXPECT_EQ(one.error.step(), ErrorStep::request);
 }
 
 TEST(Zookeeper, AMemberThatIsDownFromTheStartIsAVoterThatFailed) {
@@ -200,6 +201,17 @@ TEST(Zookeeper, AMemberThatIsDownFromTheStartIsAVoterThatFailed) {
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 0);
   Ensemble four({srvr("follower"), srvr("leader"), {}, {}});
   EXPECT_EQ(four.value("quorumwatch_quorum_failures_tolerated"), 0) << "a leader has its quorum";
+}
+
+TEST(Zookeeper, RemembersAnObserverOnlyWhileItIsAMember) {
+  Ensemble five({srvr("leader"), srvr("follower"), srvr("follower"), srvr("observer"), srvr("observer")});
+  five.member(3) = five.member(4) = {};
+  five.set_members({0, 1, 2, 3});
+  five.look_again();
+  EXPECT_EQ(five.value("quorumwatch_quorum_members"), 3);
+  five.set_members({0, 1, 2, 3, 4});
+  five.look_again();
+  EXPECT_EQ(five.value("quorumwatch_quorum_members"), 4);
 }
 
 }  // namespace
