@@ -28,9 +28,10 @@ bool names_holder(std::string_view holder, std::string_view name) {
   return false;
 }
 
-ApplicationLock::ApplicationLock(LockReference lock, const Access& access) : lock_(std::move(lock)) {
+ApplicationLock::ApplicationLock(LockReference lock, const Access& access, const ProbeMemory& memory)
+    : lock_(std::move(lock)), naming_(memory.keep<Naming>()) {
   for (const auto& member : access.members) {
-    // A machine and a Pod know themselves by the first part of their name.
+    // The host name of a machine or a Pod is the first label of its DNS name.
     const bool address = member.host.find_first_not_of("0123456789.") == std::string::npos;
     names_[member.print()] = address ? member.host : member.host.substr(0, member.host.find('.'));
   }
@@ -47,16 +48,16 @@ std::set<std::string> ApplicationLock::members_named(const Grant& grant) const {
 
 void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
   const auto* const grant = find_grant(keeper, lock_.scope);
-  // In our first round the other target may not have had its own.
-  if (std::exchange(looked_, true) && !grant) {
+  // In the first round, the other target may not have been probed yet.
+  if (std::exchange(polled_, true) && !grant) {
     facts.warnings.push_back(gap(GapPart::locks, GapReason::missing,
                                  fmt::format("the lock's state is unknown: this daemon must also probe "
                                              "{}/{}, and that target must be able to read {}",
                                              lock_.target.system, lock_.target.name, lock_.scope)));
   }
   const auto holders = grant ? members_named(*grant) : std::set<std::string>();
-  names_compare_ |= !holders.empty();
-  if (grant && !grant->holder.empty() && !names_compare_) {
+  naming_->is_comparable |= !holders.empty();
+  if (grant && !grant->holder.empty() && !naming_->is_comparable) {
     facts.warnings.push_back(gap(GapPart::locks, GapReason::missing,
                                  fmt::format("the lock holder {} matches no member: point 'instance' to the "
                                              "name under which an instance acquires the lock",
@@ -71,7 +72,7 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
     if (grant) {
       // A key that has never been seen held may simply be the wrong key.
       const bool free = grant->holder.empty() && grant->seen_held != false;
-      if (names_compare_ || free) one.holds = holders.contains(claim.member);
+      if (naming_->is_comparable || free) one.holds = holders.contains(claim.member);
       one.lock_asked = grant->asked;
       one.holder = holders.size() == 1 ? *holders.begin() : grant->holder;
       one.ttl = grant->ttl ? grant->ttl : grant->left;

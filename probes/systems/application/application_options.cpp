@@ -25,7 +25,8 @@ void read_condition(config::Fields& fields, wire::Selector& selector, std::vecto
   fields.check("values", !values.empty(), "needs at least one value");
 }
 
-/// A further value stands in the same answer as the claim: beside a metric it is a metric with the same "*".
+/// A further value comes from the same response as the claim. If `leader` is a metric, it is a metric with
+/// the same "*".
 void read_value(config::Fields& fields, std::string_view key, Part part, std::string_view doc,
                 ApplicationOptions& options) {
   const auto& claim = options.selectors[Part::leader];
@@ -148,7 +149,7 @@ ApplicationOptions read_application_options(config::Fields& fields) {
       "fenced", &options.fenced,
       "Set if a stale leader cannot write, because writes go through Raft or carry a fencing token.");
   fields.optional(
-      "silent_standbys", &options.silent_standbys,
+      "silent_standbys", &options.standbys_refuse,
       "Set if only the leader listens. A refused connection then means that the instance is a standby.");
   read_lock(fields, options);
   fields.check("lock", !options.lock || (!scoped && !options.all_active),

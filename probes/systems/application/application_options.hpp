@@ -9,7 +9,7 @@
 
 namespace qw::probes {
 
-/// The lock by which an application elects, as another target reads it.
+/// The lock that an application uses for leader election, which another target reads.
 struct LockReference {
   TargetId target;
   std::string scope;
@@ -17,7 +17,7 @@ struct LockReference {
 
 /// The keys of a target of the system `application`.
 struct ApplicationOptions {
-  /// Places in `selectors`, and in what they select.
+  /// Indexes into `selectors` and into their results.
   enum Part : std::size_t { leader, only_if, not_leader, follower, epoch, progress, instance, scope, parts };
 
   Access access;
@@ -30,7 +30,7 @@ struct ApplicationOptions {
   std::vector<std::string> follower_values = {"true", "1"};
   bool all_active = false;
   bool fenced = false;
-  bool silent_standbys = false;
+  bool standbys_refuse = false;
   Nanoseconds failover_time = std::chrono::seconds(45);
   Nanoseconds settling = std::chrono::milliseconds(500);
   std::optional<LockReference> lock;

@@ -1,7 +1,6 @@
-// Measures how long names may be cached, and which servers give an old address or not the leader's.
-// Asks each server for A and AAAA of each name, and authoritative servers for the SOA serial if they differ
-// (no permission needed).
-// Cannot see what clients have cached themselves, nor connections that they keep.
+// Measures how long names may be cached, and which servers return a stale address or not the leader's.
+// Queries each server for A and AAAA of each name, and authoritative servers for the SOA serial if they
+// differ (no permission needed). Cannot see the caches of clients, or the connections that they keep.
 #include <algorithm>
 
 #include "daemon/base/ascii.hpp"
@@ -17,7 +16,7 @@
 namespace qw::probes {
 namespace {
 
-/// A cache that serves an old answer fetches a new one meanwhile: asked often, it would always look fresh.
+/// A query makes a cache refresh a stale answer, so frequent queries would hide the staleness.
 constexpr Nanoseconds kDnsPause = std::chrono::seconds(30);
 constexpr std::uint16_t kDnsPort = 53;
 
@@ -46,19 +45,20 @@ class Dns final : public Probe {
     if (options_.follows) co_await find_leader(watched, facts, now + (deadline - now) / 2);
     if (now >= next_) {
       next_ = now + kDnsPause;
-      co_await ask_servers(deadline);
+      co_await query_servers(deadline);
     }
     for (const auto& name : options_.names) {
       watched.name = name;
       facts.names.push_back(watched);
     }
     facts.name_answers = answers_;
+    facts.responded = responded_;
     facts.unanswered = unanswered_;
     co_return facts;
   }
 
  private:
-  Task<void> ask_servers(SteadyTime deadline) {
+  Task<void> query_servers(SteadyTime deadline) {
     const auto sent = context_.clock.steady();
     std::vector<Task<std::vector<Result<NameAnswer>>>> tasks;
     tasks.reserve(options_.names.size());
@@ -66,6 +66,7 @@ class Dns final : public Probe {
       tasks.push_back(query_name(context_, options_.servers, name, !options_.follows, deadline));
     const auto by_name = co_await async::all(std::move(tasks));
     answers_.clear();
+    responded_.clear();
     unanswered_.clear();
     for (std::size_t i = 0; i < options_.servers.size(); ++i) {
       const auto before = answers_.size();
@@ -75,11 +76,12 @@ class Dns final : public Probe {
         if (answer) {
           answers_.push_back(*answer);
         } else {
-          failure = answer.error();
+          failure = answer.error().at(ErrorStep::request);
         }
       }
-      // An authoritative server may have only some of the names.
       const auto& server = options_.servers[i];
+      if (answers_.size() > before) responded_.push_back({server.address.print()});
+      // An authoritative server may have only some of the names.
       if (failure && (!server.authoritative || answers_.size() == before))
         unanswered_.push_back({server.address.print(), {sent, context_.clock.steady()}, *failure});
     }
@@ -90,7 +92,7 @@ class Dns final : public Probe {
     const auto round =
         std::ranges::find_if(rounds, [this](const RoundPtr& one) { return one->target == options_.follows; });
     if (round == rounds.end()) {
-      // In a daemon's first round the other target may not have had its own.
+      // In the daemon's first round, the other target may not have been probed yet.
       if (!context_.last_round || next_ != SteadyTime())
         facts.warnings.push_back(
             gap(GapPart::leadership, GapReason::missing,
@@ -122,6 +124,7 @@ class Dns final : public Probe {
   DnsOptions options_;
   // The results of the last poll.
   std::vector<NameAnswer> answers_;
+  std::vector<Responded> responded_;
   std::vector<Unanswered> unanswered_;
   SteadyTime next_;
 };

@@ -1,5 +1,5 @@
-// Measures how many servers of each backend of HAProxy are usable, how even their load is, and whom it takes
-// for the leader. Asks for the statistics as CSV, on the page or at a socket (permissions: kHaproxy.asks).
+// Measures how many servers of each HAProxy backend are usable, how even their load is, and which one HAProxy
+// treats as the leader. Reads the CSV statistics from the page or a socket (permissions: kHaproxy.asks).
 // Cannot see sessions that an old process keeps after a reload.
 #include "daemon/base/typed_text.hpp"
 #include "daemon/model/warnings.hpp"
@@ -15,7 +15,7 @@ namespace qw::probes {
 namespace {
 
 constexpr std::size_t kMostBackends = 2000;
-constexpr Nanoseconds kTooLargeAskedAgain = std::chrono::minutes(1);
+constexpr Nanoseconds kRetryTooLargeAfter = std::chrono::minutes(1);
 
 struct HaproxyOptions {
   std::vector<std::string> members;
@@ -44,7 +44,7 @@ bool is_socket(std::string_view member) {
   return member.starts_with('/') || member.starts_with("unix:");
 }
 
-/// HAProxy's own default, /haproxy?stats, has a query: so the path is taken as it stands.
+/// The path is used verbatim, because HAProxy's default, /haproxy?stats, has a query.
 Result<net::Url> page_of(std::string_view member) {
   const auto scheme = member.find("://");
   const auto top = member.substr(0, member.find('/', scheme == std::string_view::npos ? 0 : scheme + 3));
@@ -60,23 +60,23 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
       : MemberProbe(context.clock, std::move(members)), context_(context), options_(std::move(options)) {}
 
  private:
-  using Said = Answer<wire::HaproxyStats>;
+  using ProxyAnswer = Answer<wire::HaproxyStats>;
 
   /// A proxy whose statistics are too large has responded, but without backends.
-  Task<Result<Said>> query_member(HaproxyClient& proxy, bool /*is_confirmation*/,
-                                  SteadyTime deadline) override {
+  Task<Result<ProxyAnswer>> query_member(HaproxyClient& proxy, bool /*is_confirmation*/,
+                                         SteadyTime deadline) override {
     const auto sent = clock().steady();
     const auto refused = too_large_.find(proxy.name());
     if (refused != too_large_.end() && sent < refused->second) {
       const auto alive = co_await check_alive(proxy, deadline);
       if (!alive) co_return std::unexpected(alive.error());
-      co_return Said{proxy.name(), {sent, clock().steady()}, {}};
+      co_return ProxyAnswer{proxy.name(), {sent, clock().steady()}, {}};
     }
     too_large_.erase(proxy.name());
-    auto said = co_await ask_stats(proxy, deadline);
-    if (said || said.error().kind() != ErrorKind::too_large) co_return said;
-    too_large_[proxy.name()] = sent + kTooLargeAskedAgain;
-    co_return Said{proxy.name(), {sent, clock().steady()}, {}};
+    auto answer = co_await fetch_stats(proxy, deadline);
+    if (answer || answer.error().kind() != ErrorKind::too_large) co_return answer;
+    too_large_[proxy.name()] = sent + kRetryTooLargeAfter;
+    co_return ProxyAnswer{proxy.name(), {sent, clock().steady()}, {}};
   }
 
   Task<Result<void>> check_alive(HaproxyClient& proxy, SteadyTime deadline) {
@@ -89,13 +89,13 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     co_return reply ? Result<void>() : std::unexpected(reply.error());
   }
 
-  Task<Result<Said>> ask_stats(HaproxyClient& proxy, SteadyTime deadline) {
+  Task<Result<ProxyAnswer>> fetch_stats(HaproxyClient& proxy, SteadyTime deadline) {
     if (proxy.page) {
-      auto told = co_await proxy.page->get(proxy.path, &wire::parse_haproxy_stats, deadline);
-      // After a reload the old process would go on answering, and live on for our sake.
+      auto response = co_await proxy.page->get(proxy.path, &wire::parse_haproxy_stats, deadline);
+      // An open connection would keep the old process alive and responding after a reload.
       proxy.page->close();
-      if (!told) co_return std::unexpected(told.error());
-      co_return Said{proxy.name(), told->asked, std::move(told->value)};
+      if (!response) co_return std::unexpected(response.error());
+      co_return ProxyAnswer{proxy.name(), response->times, std::move(response->value)};
     }
     const auto sent = clock().steady();
     auto csv = co_await query_socket(context_, proxy.path, "show stat\n", nullptr, deadline);
@@ -103,15 +103,17 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     auto stats =
         co_await read_reply<wire::HaproxyStats>(context_.pool, std::move(*csv), &wire::parse_haproxy_stats);
     if (!stats) co_return std::unexpected(stats.error());
-    co_return Said{proxy.name(), {sent, clock().steady()}, std::move(*stats)};
+    co_return ProxyAnswer{proxy.name(), {sent, clock().steady()}, std::move(*stats)};
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
     facts.clocks.clear();  // a Date header is that of a web server in front of the proxy
     if (is_confirmation) facts.backends.clear();
+    // Statistics from a socket do not count as a response if they list no backend.
+    if (!is_confirmation && facts.round_trips.empty() && facts.backends.empty()) facts.responded.clear();
   }
 
-  async::WorkerPool* worker_for(std::span<const Said> answers) const override {
+  async::WorkerPool* worker_for(std::span<const ProxyAnswer> answers) const override {
     constexpr std::size_t kManyRows = 2000;
     std::size_t rows = 0;
     for (const auto& answer : answers) {
@@ -122,14 +124,14 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     return rows > kManyRows ? context_.pool : nullptr;
   }
 
-  Facts read(std::span<const Said> answers) override {
+  Facts read(std::span<const ProxyAnswer> answers) override {
     Facts facts;
     for (const auto& answer : answers) add_backends(answer, facts);
     facts.traits = {.settling = fall_ * options_.check_interval, .shows_causes = false};
     return facts;
   }
 
-  void add_backends(const Said& answer, Facts& facts) {
+  void add_backends(const ProxyAnswer& answer, Facts& facts) {
     const auto warn = [&](GapReason reason, std::string text) {
       facts.warnings.push_back(gap(GapPart::backends, reason, std::move(text), answer.member));
     };
@@ -137,31 +139,31 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
       warn(GapReason::limit,
            "the backends are not monitored because the statistics exceed 16 MiB or 100,000 lines: use a "
            "statistics page that `stats scope` limits to fewer backends");
-      facts.backends.push_back({answer.member, answer.asked, "", BackendExpectation::ignore});
+      facts.backends.push_back({answer.member, answer.times, "", BackendExpectation::ignore});
       return;
     }
     std::size_t unlisted = 0, ignored = 0;
-    bool blind = false;
+    bool lacks_algorithm = false;
     for (const auto& [name, backend] : answer.state) {
       const auto expect = options_.expected.of(name);
       if (expect == BackendExpectation::ignore) {
-        // One is enough to show that the proxy responded.
-        if (ignored++ == 0) facts.backends.push_back({answer.member, answer.asked, name, expect});
+        // Reachability is derived from the backends, so one must be listed.
+        if (ignored++ == 0) facts.backends.push_back({answer.member, answer.times, name, expect});
         continue;
       }
       if (!options_.expected.by_name.contains(name) && ++unlisted > kMostBackends) continue;
-      facts.backends.push_back({answer.member, answer.asked, name, expect, balancing_of(backend),
+      facts.backends.push_back({answer.member, answer.times, name, expect, balancing_of(backend),
                                 backend.used, servers_of(backend)});
       if (expect == BackendExpectation::one_up) add_claims(answer, name, facts);
-      blind = blind || (expect != BackendExpectation::one_up && backend.servers.size() > 1 &&
-                        backend.algorithm.empty());
+      lacks_algorithm = lacks_algorithm || (expect != BackendExpectation::one_up &&
+                                            backend.servers.size() > 1 && backend.algorithm.empty());
     }
     for (const auto& [name, expect] : options_.expected.by_name) {
       if (expect != BackendExpectation::ignore && !answer.state.contains(name))
         warn(GapReason::missing,
              "HAProxy reports no backend " + name + ": check 'backends' and HAProxy's `stats scope`");
     }
-    if (blind)
+    if (lacks_algorithm)
       facts.warnings.push_back(
           hint("load imbalance cannot be evaluated because HAProxy does not report its balancing algorithm: "
                "set `stats show-legends`, or `level operator` on the socket",
@@ -172,8 +174,8 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
            "others there");
   }
 
-  /// Its checks ask each server whether it leads. Each proxy has an opinion of its own.
-  void add_claims(const Said& answer, const std::string& name, Facts& facts) {
+  /// The health checks test whether a server is the leader. Each proxy has its own view.
+  void add_claims(const ProxyAnswer& answer, const std::string& name, Facts& facts) {
     using enum wire::HaproxyServer::State;
     const auto& servers = answer.state.at(name).servers;
     const bool any_up =
@@ -193,7 +195,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
                 "the servers in backend " + name + " have no `check`, so HAProxy cannot identify the leader",
                 answer.member));
       facts.claims.push_back({.member = server.name,
-                              .asked = answer.asked,
+                              .asked = answer.times,
                               .claim = claim,
                               .tenure = {{}, {}, server.address.empty() ? server.name : server.address},
                               .follows = {},

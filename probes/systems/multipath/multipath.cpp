@@ -1,11 +1,12 @@
-// Measures the usable paths of each multipath device of this host, flaps, and I/O that waits for ever.
-// Asks multipathd at its socket, as any user may, and sysfs about devices without a path.
-// Cannot see paths that were missing before it first looked.
+// Measures the usable paths of each multipath device of this host, path flaps, and blocked I/O.
+// Queries multipathd's socket, which any user may do, and reads sysfs for devices without a path.
+// Cannot see paths that were missing before the first poll.
 #include <fmt/format.h>
 #include <filesystem>
 #include <fstream>
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/connections/large_reply.hpp"
 #include "probes/common/connections/local.hpp"
 #include "probes/common/readings.hpp"
@@ -57,22 +58,25 @@ struct MultipathOptions {
   std::string sysfs = "/sys";
 };
 
-/// The device's counts of I/O where nothing stands on it and nothing waits; else, or where that is not
-/// known, nothing. Mounts are looked for in sysfs, which shows those of every container.
+/// The device's I/O counters if it has no holder, mount or pending I/O. Otherwise, or if that is unknown,
+/// nullopt. Mounts are read from sysfs, which shows those of every container.
 std::optional<std::string> idle_counts(const std::filesystem::path& sysfs, const std::string& device) {
   if (!device.starts_with("dm-") || !parse_uint64(std::string_view(device).substr(3))) return std::nullopt;
-  const auto folder = sysfs / "block" / device;
+  const auto directory = sysfs / "block" / device;
   std::error_code unknown;
-  if (!std::filesystem::is_empty(folder / "holders", unknown)) return std::nullopt;
+  if (!std::filesystem::is_empty(directory / "holders", unknown)) return std::nullopt;
   for (const auto* type : {"ext4", "xfs"}) {
     if (std::filesystem::exists(sysfs / "fs" / type / device, unknown)) return std::nullopt;
   }
   std::uint64_t reads = 0, writes = 0;
-  if (!(std::ifstream(folder / "inflight") >> reads >> writes) || reads + writes > 0) return std::nullopt;
+  if (!(std::ifstream(directory / "inflight") >> reads >> writes) || reads + writes > 0) return std::nullopt;
   std::string counts;
-  std::getline(std::ifstream(folder / "stat"), counts);
+  std::getline(std::ifstream(directory / "stat"), counts);
   return counts;
 }
+
+/// idle_counts() by device.
+using IdleCounts = std::map<std::string, std::optional<std::string>>;
 
 class Multipath final : public Probe {
  public:
@@ -86,23 +90,27 @@ class Multipath final : public Probe {
         co_await query_socket(context_, options_.socket, wire::write_multipath_message("show maps json"),
                               &wire::is_whole_multipath_message, deadline);
     Result<Maps> maps = reply ? Result<Maps>() : std::unexpected(reply.error());
-    if (reply)
+    if (reply) {
       maps = co_await read_reply<Maps>(context_.pool, std::move(*reply), &wire::parse_multipath_maps);
+      if (!maps) maps = fail_at(ErrorStep::request, maps.error());
+    }
     Facts facts;
     if (!maps) {
       facts.unanswered.push_back({"multipathd", {sent, context_.clock.steady()}, maps.error()});
       co_return facts;
     }
-    const auto idle = std::make_shared<std::map<std::string, std::optional<std::string>>>();
-    for (const auto& map : *maps) {
-      if (map.ready + map.standby == 0) idle->emplace(map.device, std::nullopt);
-    }
-    co_await context_.work([idle, sysfs = options_.sysfs] {
-      for (auto& [device, counts] : *idle) counts = idle_counts(sysfs, device);
-    });
+    facts.responded.push_back({"multipathd"});
+    auto idle = co_await read_idle_counts(*maps, deadline);
+    if (!idle)
+      facts.warnings.push_back(
+          hint("cannot read sysfs to check for leftover devices: " + idle.error().message()));
     auto before = std::exchange(known_, {});
-    for (const auto& map : *maps)
-      add_map(map, (*idle)[map.device], known_[map.uuid] = before[map.uuid], facts);
+    for (const auto& map : *maps) {
+      auto& known = known_[map.uuid] = before[map.uuid];
+      // If sysfs cannot be read, a device without paths keeps its last state.
+      if (idle || map.ready + map.standby > 0) known.observe(idle ? (*idle)[map.device] : std::nullopt);
+      add_map(map, known, facts);
+    }
     Readings(facts).add(kMultipathMaps, maps->size());
     co_return facts;
   }
@@ -110,19 +118,37 @@ class Multipath final : public Probe {
  private:
   struct Known {
     std::uint64_t most_paths = 0;
-    std::optional<std::string> idle;  ///< when it was first seen so: a program may use it raw
+    std::optional<std::string> first_idle;  ///< the counts change if a program uses the raw device
+    bool leftover = false;
+
+    void observe(const std::optional<std::string>& idle) {
+      if (!idle || !first_idle) first_idle = idle;
+      leftover = idle && idle == first_idle;
+    }
   };
 
-  static void add_map(const wire::MultipathMap& map, const std::optional<std::string>& idle, Known& known,
-                      Facts& facts) {
+  Task<Result<IdleCounts>> read_idle_counts(const std::vector<wire::MultipathMap>& maps,
+                                            SteadyTime deadline) const {
+    IdleCounts devices;
+    for (const auto& map : maps) {
+      if (map.ready + map.standby == 0) devices.emplace(map.device, std::nullopt);
+    }
+    auto* const disk = devices.empty() ? nullptr : context_.disk;
+    auto job = [out = std::move(devices), sysfs = options_.sysfs]() mutable {
+      for (auto& [device, counts] : out) counts = idle_counts(sysfs, device);
+      return out;
+    };
+    return async::run(disk, std::move(job),
+                      {.lane = options_.sysfs, .timeout = (deadline - context_.clock.steady()) / 2});
+  }
+
+  static void add_map(const wire::MultipathMap& map, Known& known, Facts& facts) {
     const auto out = Readings(facts).of("map", map.name);
     const auto usable = map.ready + map.standby;
     known.most_paths = std::max(known.most_paths, map.paths);
-    if (!idle || !known.idle) known.idle = idle;
-    const bool leftover = idle && idle == known.idle;
-    out.add(kPathsLeftover, leftover);
-    out.add(kPathsQueueing, usable == 0 && map.queues && !leftover);
-    if (leftover) return;
+    out.add(kPathsLeftover, known.leftover);
+    out.add(kPathsQueueing, usable == 0 && map.queues && !known.leftover);
+    if (known.leftover) return;
     out.add(kPathsUsable, usable, fmt::format("{} of {} paths are usable", usable, known.most_paths));
     out.add(kPathsStandby, map.standby);
     out.add(kPathsExpected, known.most_paths);

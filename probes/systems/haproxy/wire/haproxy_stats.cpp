@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kMostCsvColumns = 1024, kMostCsvRows = 100'000;
 
-/// The words of a failed check stand in quotes, and may have commas.
+/// The description of a failed check is quoted, and may contain commas.
 std::vector<std::string_view> take_cells(std::string_view& rest) {
   const auto line = rest.substr(0, rest.find('\n'));
   rest.remove_prefix(std::min(rest.size(), line.size() + 1));
@@ -51,7 +51,7 @@ HaproxyServer::State server_state(const StatsRow& row) {
 }
 
 HaproxyServer read_haproxy_server(const StatsRow& row) {
-  // HAProxy's own 502 and 503 are among no server's answers.
+  // The 502 and 503 responses that HAProxy generates are not in any server's response counts.
   const auto failures = row.count("hrsp_5xx") + row.count("econ") + row.count("eresp");
   const auto answers = row["hrsp_2xx"].empty()
                            ? row.count("stot") - std::min(row.count("stot"), row.count("wretr"))

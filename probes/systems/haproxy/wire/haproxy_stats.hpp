@@ -11,12 +11,12 @@ struct HaproxyServer {
     unknown,  ///< it was not checked yet since a reload
     up,
     failing,    ///< still up, and its last check failed
-    unchecked,  ///< it is served, and nobody knows
+    unchecked,  ///< it gets traffic, and has no health check
     down,
     off,         ///< on purpose: maintenance, drained, weight 0
     unresolved,  ///< MAINT (resolution): DNS has no address for this slot
   };
-  std::string name, address;  ///< the address is told only with show-legends, and at an operator's socket
+  std::string name, address;  ///< the address needs show-legends, or a socket with level operator
   State state = State::unknown;
   bool backup = false, warming = false;
   std::uint64_t weight = 0, sessions = 0, fall = 0;
@@ -29,13 +29,13 @@ struct HaproxyServer {
 
 struct HaproxyBackend {
   std::vector<HaproxyServer> servers;
-  std::string algorithm;  ///< told like the address
+  std::string algorithm;  ///< has the same requirement as a server's address
   bool used = false;      ///< it has had a session since the last reload
   bool sticky = false;    ///< it has a cookie
 };
 using HaproxyStats = std::map<std::string, HaproxyBackend>;
 
-/// Its statistics as CSV. Errors: protocol, too_large.
+/// Parses the CSV statistics. Errors: protocol, too_large.
 Result<HaproxyStats> parse_haproxy_stats(std::string_view csv);
 
 }  // namespace qw::wire

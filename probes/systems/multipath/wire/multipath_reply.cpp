@@ -40,8 +40,7 @@ Result<std::vector<MultipathMap>> parse_multipath_maps(std::string_view message)
         .faults = one.if_count("path_faults").value_or(0)};
     for (auto& group : one.list("path_groups")) {
       for (auto& path : group.list("paths")) {
-        // While a check is under way the kernel's state is the last word. dev_st is "running" for a dead
-        // path, too.
+        // During a check, the kernel's state decides. dev_st is "running" for a dead path too.
         const auto checked = path.text("chk_st");
         const bool bad =
             checked == "faulty" || checked == "shaky" || checked == "delayed" || checked.ends_with("timeout");

@@ -3,7 +3,7 @@
 #include <vector>
 #include "daemon/base/error.hpp"
 
-/// The socket of multipathd: each message is its size, as this machine writes a size_t, a text and a 0.
+/// The protocol of multipathd's socket. A message is its size as a native size_t, a text and a zero byte.
 namespace qw::wire {
 
 std::string write_multipath_message(std::string_view text);
@@ -11,7 +11,7 @@ bool is_whole_multipath_message(std::string_view bytes);
 
 struct MultipathMap {
   std::string name, uuid, device;  ///< "mpatha", its WWID, "dm-3"
-  bool queues = false;             ///< without a path I/O waits, and does not fail
+  bool queues = false;             ///< without a path, I/O waits instead of failing
   std::uint64_t paths = 0, faults = 0;
   std::uint64_t ready = 0, standby = 0;
 };

@@ -20,7 +20,7 @@ Words page(const std::string& body) {
 Words job(std::size_t number, bool leads) {
   return page(fmt::format(R"({{"name":"job-{}","leads":{}}})", number, leads));
 }
-void look_beside_holder(TextCluster& jobs, const std::string& holder) {
+void poll_with_holder(TextCluster& jobs, const std::string& holder) {
   Facts facts;
   facts.grants.push_back(
       {.scope = "l", .member = "keeper", .asked = {jobs.now(), jobs.now()}, .holder = holder});
@@ -32,18 +32,18 @@ TEST(Application, TwoThatLeadAreProvenAndTheHolderIsNamed) {
   TextCluster jobs(kApplication, {job(1, true), job(10, true)},
                    kByName + ", lock: {target: consul/c, scope: l}");
   EXPECT_EQ(jobs.value("quorumwatch_leaders"), 2);
-  look_beside_holder(jobs, "job-10_0fdf508a");
+  poll_with_holder(jobs, "job-10_0fdf508a");
   EXPECT_EQ(jobs.value("quorumwatch_split_brain", "kind", "unfenced"), 1);
   EXPECT_EQ(jobs.value("quorumwatch_leader_without_lock", "member", jobs.name(0)), 1);
   EXPECT_EQ(jobs.value("quorumwatch_leader_without_lock", "member", jobs.name(1)), 0);
   EXPECT_EQ(jobs.value("quorumwatch_leader_lock_holder", "holder", jobs.name(1)), 1);
 }
 
-TEST(Application, ALockThatIsNotReadOrHasOtherNamesAccusesNobody) {
+TEST(Application, AnUnreadLockOrAnUnknownHolderBlamesNoInstance) {
   TextCluster jobs(kApplication, {job(1, true)}, kByName + ", lock: {target: consul/c, scope: l}");
   jobs.look_again();
   EXPECT_THAT(jobs.warnings(), HasSubstr("this daemon must also probe consul/c"));
-  look_beside_holder(jobs, "0fdf508a");
+  poll_with_holder(jobs, "0fdf508a");
   EXPECT_THAT(jobs.warnings(), HasSubstr("matches no member"));
   EXPECT_FALSE(jobs.value("quorumwatch_leader_without_lock"));
 }
@@ -112,7 +112,7 @@ TEST(Application, ARollingRestartOfTenIsNeitherASplitNorUnplanned) {
   for (std::size_t i = 0; i < 10; ++i) {
     jobs.member(i) = {};
     jobs.look_again();
-    // The first one is back and leads again before any look has met it as a standby.
+    // The first instance is the leader again before any poll has seen it as a standby.
     jobs.member((i + 1) % 10) = job((i + 1) % 10, true);
     jobs.look_again();
     if (i > 0) jobs.member(i) = job(i, false);
@@ -164,13 +164,13 @@ TEST(Application, GroupsThatNameThemselvesHaveALeaderEach) {
   EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
 }
 
-TEST(Application, WhereAllAreActiveNobodyLeads) {
+TEST(Application, AllActiveInstancesHaveNoLeader) {
   const TextCluster pair(kApplication, {page("Ready."), page("Ready.")}, "expect: all_active");
   EXPECT_EQ(pair.value("quorumwatch_application_active"), 2);
   EXPECT_FALSE(pair.value("quorumwatch_leaders"));
 }
 
-TEST(Application, APointerThatFindsNothingIsUnknownAndSaidSo) {
+TEST(Application, APointerWithoutAValueGivesAnUnknownRoleAndAWarning) {
   const TextCluster one(kApplication, {job(1, true)}, "leader: {pointer: /leader}");
   EXPECT_FALSE(one.value("quorumwatch_leader_absent_seconds"));
   EXPECT_THAT(one.warnings(), HasSubstr("no response has a value for /leader"));
@@ -185,6 +185,36 @@ TEST(Application, RefusesKeysThatContradictEachOther) {
               HasSubstr("expected a metric name"));
   EXPECT_THAT(problem_with(kApplication, kByName + ", lock: {target: c, scope: l}"),
               HasSubstr("system/name"));
+}
+
+TEST(Application, ATenureOutlastsAChangeOfMembersButNotTheLeadersDeparture) {
+  TextCluster jobs(kApplication, {job(1, true), job(2, false), job(3, false)}, kByName);
+  const auto token = [&jobs] { return jobs.round().facts->claims.at(0).tenure.token; };
+  const auto first = token();
+  jobs.set_members({0, 1});
+  jobs.look_again();
+  EXPECT_EQ(token(), first);
+  jobs.member(1) = job(2, true);
+  jobs.set_members({1});
+  jobs.look_again();
+  jobs.set_members({0});
+  jobs.look_again();
+  EXPECT_NE(token(), first);
+}
+
+TEST(Application, StandbysThatRefuseConnectionsSucceedOnlyIfTheyYieldClaims) {
+  const auto succeeds = [](const std::string& leader) {
+    return TextCluster(kApplication, {Words()}, "silent_standbys: true, leader: " + leader).round().success;
+  };
+  EXPECT_TRUE(succeeds("{metric: up}"));
+  EXPECT_FALSE(succeeds("{metric: up, labels: {name: '*'}}"));
+}
+
+TEST(Application, AnErrorStatusKeepsItsCode) {
+  const TextCluster one(kApplication, {Words{{"GET / HTTP/1.1", http("", "500 No")}}}, kByName);
+  const auto& error = one.round().facts->unanswered.at(0).error;
+  EXPECT_EQ(error.step(), ErrorStep::request);
+  EXPECT_EQ(error.code(), "HTTP_500");
 }
 
 }  // namespace

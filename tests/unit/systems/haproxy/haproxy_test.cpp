@@ -79,5 +79,12 @@ TEST(Haproxy, TheLoadIsWeighedAsItIsBalanced) {
   EXPECT_FALSE(imbalance({"UP,120", "UP,0"}, "roundrobin")) << "after a reload";
 }
 
+TEST(Haproxy, AWrongPathKeepsItsStatusCode) {
+  const TextCluster one(kHaproxy, {Words{{"GET /stats;csv HTTP/1.1", http("", "404 No")}}});
+  const auto& error = one.round().facts->unanswered.at(0).error;
+  EXPECT_EQ(error.step(), ErrorStep::request);
+  EXPECT_EQ(error.code(), "HTTP_404");
+}
+
 }  // namespace
 }  // namespace qw::probes
