@@ -37,7 +37,7 @@ struct Event {
 /// Nothing if a pointer leads nowhere or the sequence is not a whole number. JSON may follow the Schema
 /// Registry's prefix.
 std::optional<Event> read_event(const EventRecord& record, const EventPointers& pointers);
-/// The same of the names and values of an entry of a Redis stream: a pointer's first step is a name.
+/// The same for the fields of a Redis stream entry. The first segment of a pointer is a field name.
 std::optional<Event> read_event(std::span<const RespValue> fields, const EventPointers& pointers);
 
 }  // namespace qw::wire

@@ -33,12 +33,12 @@ inline std::unexpected<Error> malformed(std::string_view what) {
 Result<json::value> parse_json(std::string_view body, std::size_t most_bytes = kMaxJsonBytes);
 Result<json::object> parse_json_object(std::string_view body);
 
-/// Reads the fields of one object; keeps the first problem, so that a reader asks for all its fields and
-/// looks once. The readers of what is inside it share that problem. A null is a field that is left out.
+/// Reads the fields of one object and keeps the first problem, so that the caller can read all fields and
+/// check once. Readers of nested values share that problem. A null counts as a missing field.
 class JsonReader {
  public:
   JsonReader(const json::object& object, std::string path) : object_(object), path_(std::move(path)) {}
-  /// Of a whole reply. One that is a list is read as list("").
+  /// Reads a whole reply. If it is a list, use list("").
   static JsonReader of(std::string_view body, std::size_t most_bytes = kMaxJsonBytes);
 
   bool has(std::string_view key) const { return find(key) != nullptr; }
@@ -54,7 +54,7 @@ class JsonReader {
   // For servers that write "", [] or a word where they have no value: these three never complain.
   std::optional<std::uint64_t> if_count(std::string_view key) const;
   std::optional<std::string> if_name(std::string_view key) const;
-  /// One without fields where there is no object.
+  /// Returns a reader without fields if the value is not an object.
   JsonReader if_inner(std::string_view key) const;
   /// The texts of a list, each fit for a label.
   std::vector<std::string> names(std::string_view key);

@@ -73,12 +73,12 @@ std::optional<Selection> take_labels(std::string_view& rest) {
   return std::nullopt;
 }
 
-/// What stands for the "*" of a series that is selected; nothing: it is not selected.
+/// The label value that matches the "*", or nullopt if the series is not selected.
 std::optional<std::string> match_labels(Selection labels, const Selector& selector) {
   std::string key;
-  for (const auto& [name, wanted] : selector.labels) {
-    if (wanted == "*") key = shown_name(labels[name], kMaxNameBytes);
-    if (wanted != "*" && wanted != labels[name]) return std::nullopt;
+  for (const auto& [name, expected] : selector.labels) {
+    if (expected == "*") key = shown_name(labels[name], kMaxNameBytes);
+    if (expected != "*" && expected != labels[name]) return std::nullopt;
   }
   return key;
 }

@@ -7,10 +7,10 @@
 
 #include "daemon/base/error.hpp"
 
-/// Values that a configuration picks out of somebody's JSON or out of a page of Prometheus metrics.
+/// Selects configured values from a JSON document or a page of Prometheus metrics.
 namespace qw::wire {
 
-/// Where a value stands. One step of the pointer, or the value of one label, may be "*" for all.
+/// The location of a value. One segment of the pointer, or the value of one label, may be the wildcard "*".
 struct Selector {
   std::string pointer = {};  ///< RFC 6901
   std::string metric = {};   ///< in place of a pointer
@@ -20,8 +20,8 @@ struct Selector {
   std::size_t stars() const;
 };
 
-/// What a selector found, as text, by the key or label that stood for its "*"; by "" where it has none.
-/// Objects, lists and nulls are no values.
+/// The values that a selector found, as text, by the key or label that matched its "*", or by "" if it has
+/// none. Objects, lists and nulls are left out.
 using Selection = std::map<std::string, std::string, std::less<>>;
 
 /// One for each selector, of which the first decides whether `body` is JSON. Errors: protocol, too_large;
