@@ -139,10 +139,18 @@ Result<std::vector<EtcdMember>> read_members(const json::array& list, std::uint6
   return members;
 }
 
+/// Go's expvar writes one variable on each line. "memstats" is most of the reply, and is not needed.
+std::string without_memstats(std::string_view body) {
+  const auto begin = body.find("\n\"memstats\": {");
+  const auto end = begin == std::string_view::npos ? begin : body.find('\n', begin + 1);
+  if (end == std::string_view::npos || !body.substr(0, end).ends_with("},")) return std::string(body);
+  return std::string(body.substr(0, begin)).append(body.substr(end));
+}
+
 }  // namespace
 
 Result<EtcdVars> parse_etcd_vars(std::string_view body) {
-  auto root = parse_json_object(body);
+  auto root = parse_json_object(without_memstats(body));
   if (!root) return std::unexpected(root.error());
   JsonReader outer(*root, "");
   const auto* raft = outer.object("raft.status");
