@@ -17,6 +17,8 @@ void give_large_blocks_back() {
 #ifdef __GLIBC__
   constexpr int kLarge = 128 * 1024;
   ::mallopt(M_MMAP_THRESHOLD, kLarge);
+  // With less, the heap shrinks after every scrape, and the next one faults the same pages in again.
+  ::mallopt(M_TRIM_THRESHOLD, 8 * kLarge);
   // Without fast bins, the worker that frees a large round also merges its blocks. With them, the next large
   // allocation does, and holds the loop for 3 ms.
   ::mallopt(M_MXFAST, 0);
