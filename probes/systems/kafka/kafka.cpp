@@ -66,8 +66,8 @@ class Kafka final : public Probe {
         brokers_(access_, options.bootstrap_at),
         broker_names_(context, "brokers"),
         controllers_(access_, options.controllers_at, options.quorum_fetch_timeout, context.memory) {
-    // The canary learns the brokers from the cluster, so only a new password requires a new canary.
-    if (options.canary.enabled)
+    // The canary learns the brokers from the cluster, so it needs a first address and the current password.
+    if (options.canary.enabled && !bootstrap_.empty())
       canary_ = context.memory.keep<Canary>(std::to_string(stable_hash(options.sasl.password.value.reveal())),
                                             kafka_canary(options));
   }
