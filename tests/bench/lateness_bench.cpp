@@ -29,6 +29,7 @@ class BenchProbe final : public probes::Probe {
     auto& claim = facts.claims.emplace_back();
     claim.member = "10.0.0.1:2379";
     claim.claim = Claim::leader;
+    facts.responded = {{claim.member}};
     co_return facts;
   }
 

@@ -6,6 +6,7 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/rules/history.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 

@@ -53,7 +53,7 @@ std::vector<Looks> looks_of(Trace trace) {
   std::vector<Looks> out;
   for (auto& [round, run, bytes] : trace.rounds) {
     auto& looks = out.emplace_back(Looks{.finished = round.finished, .looks = {}}).looks;
-    for (std::size_t i = 0; i < round.looks.size(); ++i) looks.push_back(recording::take_look(round, i));
+    for (std::size_t i = 0; i < round.looks.size(); ++i) looks.push_back(recording::take_poll(round, i));
   }
   return out;
 }

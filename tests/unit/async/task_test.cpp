@@ -70,6 +70,36 @@ TEST(WithDeadline, PassesABugOn) {
   EXPECT_THROW(run(with_deadline(throws(), steady_clock::now() + milliseconds(500))), std::runtime_error);
 }
 
+Task<Result<int>> throws_when_cancelled() {
+  co_await sleep_until(steady_clock::now() + qw::test::kLongTimeout);
+  throw std::runtime_error("bug");
+}
+
+TEST(WithDeadline, PassesOnABugThatComesAfterTheDeadline) {
+  EXPECT_THROW(run(with_deadline(throws_when_cancelled(), steady_clock::now() + milliseconds(10))),
+               std::runtime_error);
+}
+
+Task<Result<int>> awaits_twice() {
+  co_await sleep_until(steady_clock::now() + qw::test::kLongTimeout);
+  co_await sleep_until(steady_clock::now() + qw::test::kLongTimeout);
+  co_return 1;
+}
+
+Task<Result<int>> a_cancelled_task_and_a_bug() {
+  std::vector<Task<Result<int>>> tasks;
+  tasks.push_back(awaits_twice());
+  tasks.push_back(throws_when_cancelled());
+  const auto results = co_await all(std::move(tasks));
+  co_return results.front();
+}
+
+TEST(All, ACancelledTaskDoesNotHideTheBugOfAnother) {
+  const auto soon = [] { return steady_clock::now() + milliseconds(10); };
+  EXPECT_EQ(run(with_deadline(awaits_twice(), soon())).error().kind(), ErrorKind::timeout);
+  EXPECT_THROW(run(with_deadline(a_cancelled_task_and_a_bug(), soon())), std::runtime_error);
+}
+
 TEST(All, RunsAtTheSameTimeAndKeepsTheOrder) {
   std::vector<Task<Result<int>>> tasks;
   tasks.push_back(answer_after(milliseconds(20), 1));

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <latch>
@@ -41,7 +42,8 @@ struct Bench {
 };
 
 Task<void> run_job(WorkerPool& pool, std::function<void()> job, std::function<void()> after) {
-  co_await pool.run(std::move(job));
+  const auto ended = co_await run(&pool, std::move(job));
+  EXPECT_TRUE(ended);
   after();
 }
 
@@ -166,29 +168,123 @@ TEST(WorkerPool, SurvivesALoopThatEndsWhileAJobRuns) {
   bench.reset();  // destroys the suspended caller
 }
 
-Task<void> run_whole_job(WorkerPool& pool, std::function<void()> job, std::optional<bool>& undisturbed) {
-  undisturbed = co_await pool.run_to_end(std::move(job));
+template <class T>
+Task<void> store(Task<T> task, std::optional<T>& into) {
+  into = co_await std::move(task);
 }
 
-TEST(WorkerPool, RunToEndWaitsForTheJobOfACancelledCallerAndSaysSo) {
+TEST(WorkerPool, ReturnsTheValueOrTheErrorOfTheJob) {
   Bench bench;
   WorkerPool pool(1);
-  std::atomic<bool> started = false;
-  std::latch go_on(1);
-  std::optional<bool> undisturbed;
-  const auto job = [&] {
-    started = true;
-    go_on.wait();
-  };
-  bench.group.spawn("job", run_whole_job(pool, job, undisturbed));
-  EXPECT_TRUE(bench.until([&] { return started.load(); }));
-  bench.group.cancel();
-  bench.io.poll();
-  EXPECT_EQ(bench.group.size(), 1U);
-  go_on.count_down();
+  std::optional<Result<int>> value, error, without_pool;
+  bench.group.spawn("value", store(run(&pool, [] { return 7; }), value));
+  bench.group.spawn("error",
+                    store(run(&pool, []() -> Result<int> { return fail(ErrorKind::config, "no"); }), error));
+  bench.group.spawn("inline", store(run(nullptr, [] { return 8; }), without_pool));
   ASSERT_TRUE(bench.until_idle());
-  EXPECT_EQ(undisturbed, false);
-  EXPECT_TRUE(bench.escaped.empty());
+  EXPECT_EQ(value, std::optional(Result<int>(7)));
+  EXPECT_EQ(error, std::optional(Result<int>(fail(ErrorKind::config, "no"))));
+  EXPECT_EQ(without_pool, std::optional(Result<int>(8)));
+}
+
+TEST(WorkerPool, AHungLaneTimesOutAndBlocksNoOtherLane) {
+  Bench bench;
+  std::latch may_end(1);
+  std::atomic<int> started = 0;
+  WorkerPool pool(2);
+  const auto hangs = [&] {
+    ++started;
+    may_end.wait();
+  };
+  pool.post(hangs, "mount");
+  EXPECT_TRUE(bench.until([&] { return started == 1; }));
+  std::vector<std::optional<Result<void>>> hung(5);
+  for (auto& one : hung)
+    bench.group.spawn("hung", store(run(&pool, hangs, {.lane = "mount", .timeout = milliseconds(5)}), one));
+  std::optional<Result<int>> other;
+  bench.group.spawn("other", store(run(&pool, [] { return 1; }, {.lane = "other"}), other));
+  EXPECT_TRUE(bench.until_idle());
+  EXPECT_GE(pool.oldest_wait(), milliseconds(5));
+  EXPECT_FALSE(pool.wait_until_idle(milliseconds(1)));
+  may_end.count_down();
+  ASSERT_TRUE(pool.wait_until_idle(std::chrono::seconds(10)));
+
+  EXPECT_EQ(other, std::optional(Result<int>(1)));
+  for (const auto& one : hung) EXPECT_TRUE(one && !*one && one->error().kind() == ErrorKind::timeout);
+  EXPECT_EQ(started, 1) << "a job that timed out in the queue never starts";
+  EXPECT_EQ(pool.oldest_wait(), Nanoseconds{});
+}
+
+TEST(WorkerPool, ARunningJobTimesOutWithThePoolsTimeout) {
+  Bench bench;
+  std::latch may_end(1);
+  WorkerPool pool(1, milliseconds(20));
+  std::optional<Result<void>> ended;
+  bench.group.spawn("job", store(run(&pool, [&] { may_end.wait(); }), ended));
+  EXPECT_TRUE(bench.until_idle());
+  may_end.count_down();
+  ASSERT_TRUE(ended && !*ended);
+  EXPECT_EQ(ended->error().kind(), ErrorKind::timeout);
+}
+
+TEST(WorkerPool, RunsTheJobsOfALaneInOrder) {
+  std::vector<int> order;
+  WorkerPool pool(4);
+  for (int i = 0; i < 500; ++i) pool.post([&order, i] { order.push_back(i); }, "file");
+  ASSERT_TRUE(pool.wait_until_idle(std::chrono::seconds(10)));
+  EXPECT_EQ(order.size(), 500U);
+  EXPECT_TRUE(std::ranges::is_sorted(order));
+}
+
+/// `steps` becomes 1 after the job, and 2 after a further await.
+Task<void> borrow(WorkerPool& pool, std::function<void()> job, IfCancelled if_cancelled, int& steps) {
+  co_await run_borrowed(&pool, std::move(job), if_cancelled);
+  ++steps;
+  co_await sleep_until(steady_clock::now());
+  ++steps;
+}
+
+TEST(WorkerPool, ACancelledCallerWaitsForABorrowedJobThatHasStarted) {
+  for (const auto if_cancelled : {IfCancelled::stop, IfCancelled::finish}) {
+    Bench bench;
+    std::atomic<bool> started = false;
+    std::latch may_end(1);
+    WorkerPool pool(1);
+    int steps = 0;
+    const auto job = [&] {
+      started = true;
+      may_end.wait();
+    };
+    bench.group.spawn("job", borrow(pool, job, if_cancelled, steps));
+    EXPECT_TRUE(bench.until([&] { return started.load(); }));
+    bench.group.cancel();
+    bench.io.poll();
+    EXPECT_EQ(bench.group.size(), 1U);
+    may_end.count_down();
+    ASSERT_TRUE(bench.until_idle());
+    EXPECT_EQ(steps, if_cancelled == IfCancelled::finish ? 2 : 1);
+    EXPECT_TRUE(bench.escaped.empty());
+  }
+}
+
+TEST(WorkerPool, ACancelledCallerDoesNotWaitForABlockedPool) {
+  for (const auto if_cancelled : {IfCancelled::stop, IfCancelled::finish}) {
+    Bench bench;
+    std::latch may_end(1);
+    std::atomic<bool> started = false;
+    WorkerPool pool(1);
+    pool.post([&] { may_end.wait(); });
+    int steps = 0;
+    bench.group.spawn("job", borrow(pool, [&] { started = true; }, if_cancelled, steps));
+    bench.io.poll();
+    bench.group.cancel();
+    EXPECT_TRUE(bench.until_idle());
+    may_end.count_down();
+    ASSERT_TRUE(pool.wait_until_idle(std::chrono::seconds(10)));
+    EXPECT_FALSE(started);
+    EXPECT_EQ(steps, 0);
+    EXPECT_TRUE(bench.escaped.empty());
+  }
 }
 
 TEST(WorkerPool, FreesAnObjectOnAWorkerOrAfterThePoolInPlace) {

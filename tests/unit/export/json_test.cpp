@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "daemon/export/site.hpp"
+#include "daemon/model/facts.hpp"
 #include "tests/unit/export/exposition.hpp"
 
 namespace qw::exporting {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/journal/watch.hpp"
+#include "daemon/model/facts.hpp"
 
 /// Rounds of one target, one second after the other, for a watch to look at.
 namespace qw::journal {

@@ -49,6 +49,9 @@ class ScriptedProbe final : public Probe {
     if (script_.answers.empty()) co_return fail(ErrorKind::internal, "asked once more than expected");
     auto answer = std::move(script_.answers.front());
     script_.answers.pop_front();
+    if (answer) {
+      for (const auto& claim : answer->claims) answer->responded.push_back({claim.member});
+    }
     co_return answer;
   }
 
@@ -116,6 +119,16 @@ TEST_F(TargetTest, ARoundSaysWhenItWasAndWhatWasFound) {
   EXPECT_THAT(lines(round),
               testing::Contains("quorumwatch_test_alarms{alarm=\"nospace\",member=\"a\",system=\"redis\","
                                 "target=\"sessions\"} 1"));
+}
+
+TEST_F(TargetTest, OnlyAMemberThatRespondedMakesARoundSucceed) {
+  Facts facts;
+  facts.readings = {{.family = &kAlarms, .labels = {{"member", "a"}, {"alarm", "nospace"}}, .value = 1}};
+  script.answers.push_back(facts);
+  EXPECT_FALSE(measure().success);
+  facts.responded = {{"a"}};
+  script.answers.push_back(facts);
+  EXPECT_TRUE(measure().success);
 }
 
 TEST_F(TargetTest, TheHostOfAPodIsItsNodeAndAnOverduePodIsDown) {
@@ -443,7 +456,8 @@ TEST_F(GapTest, TheLimitOfASignalIsAGapButNoRecordedFact) {
   EXPECT_EQ(value(round, kIncomplete, "reason", "limit"), 1);
   ASSERT_EQ(round.facts->warnings.size(), 2U);
   EXPECT_THAT(round.facts->warnings[1].text, HasSubstr("raise 'series_limit'"));
-  EXPECT_EQ(round.looks.at(0).until[13], 1U) << "a replay applies its own limits";
+  EXPECT_EQ(round.looks.at(0).until[fact_list_index(&Facts::warnings)], 1U)
+      << "a replay applies its own limits";
 }
 
 }  // namespace

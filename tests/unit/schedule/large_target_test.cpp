@@ -18,6 +18,7 @@ class ManyQueues final : public probes::Probe {
     deadline_ = deadline;
     Facts facts;
     facts.round_trips.emplace_back().member = "m";
+    facts.responded = {{"m"}};
     const auto now = SystemClock().steady();
     for (int i = 0; i < 1000; ++i)
       facts.backlogs.push_back({.topic = std::to_string(i), .asked = {now, now}});
@@ -32,7 +33,7 @@ class LargeTarget : public SchedulerTest {
  protected:
   /// Returns once the probe has replied, while the only worker is busy with something else.
   void start_behind_a_busy_worker() {
-    blocker.spawn("blocker", pool.run([this] { free_worker.wait(); }));
+    pool.post([this] { free_worker.wait(); });
     auto one =
         entry("large", Behaviour::answers, std::chrono::milliseconds(20), std::chrono::milliseconds(10));
     one.make = [this, id = one.id]() -> Result<std::unique_ptr<probes::Target>> {
@@ -47,8 +48,6 @@ class LargeTarget : public SchedulerTest {
 
   std::latch free_worker{1};
   async::WorkerPool pool{1};
-  async::TaskGroup blocker{io.get_executor(),
-                           [](std::string_view, const std::string& what) { FAIL() << what; }};
   std::unique_ptr<Scheduler> scheduler;
   SteadyTime deadline;
 };
@@ -67,13 +66,23 @@ TEST_F(LargeTarget, ARoundThatWaitsForAWorkerBeyondItsDeadlineIsStillWhole) {
   EXPECT_TRUE(bugs.empty());
 }
 
-TEST_F(LargeTarget, ARemovedTargetLivesUntilTheWorkerIsDoneWithIt) {
+TEST_F(LargeTarget, ARoundFailsIfNoWorkerEverTakesIt) {
+  start_behind_a_busy_worker();
+  EXPECT_TRUE(run_until([this] { return !notes.rounds["large"].empty(); }));
+  const auto rounds = notes.rounds["large"];
+  free_worker.count_down();
+  ASSERT_EQ(rounds.size(), 1U);
+  EXPECT_FALSE(rounds.front()->success);
+  EXPECT_TRUE(run_until([this] { return notes.rounds["large"].back()->success; }));
+  EXPECT_TRUE(stop(*scheduler));
+  EXPECT_TRUE(bugs.empty());
+}
+
+TEST_F(LargeTarget, ARemovedTargetDoesNotWaitForABlockedWorker) {
   start_behind_a_busy_worker();
   EXPECT_TRUE(scheduler->replace({}).empty());
-  io.poll();
-  EXPECT_TRUE(notes.removed.empty());
+  EXPECT_TRUE(run_until([this] { return !notes.removed.empty(); }));
   free_worker.count_down();
-  ASSERT_TRUE(run_until([this] { return !notes.removed.empty() && blocker.size() == 0; }));
   EXPECT_TRUE(notes.rounds.empty());
   EXPECT_TRUE(bugs.empty());
 }

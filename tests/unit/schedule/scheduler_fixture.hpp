@@ -66,6 +66,7 @@ class FakeProbe final : public probes::Probe {
     }
     Facts facts;
     facts.round_trips.emplace_back().member = "m";
+    facts.responded = {{"m"}};
     co_return facts;
   }
 

@@ -7,6 +7,7 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <thread>
 
 #include "daemon/store/matchers.hpp"
 #include "daemon/store/track.hpp"
@@ -450,6 +451,18 @@ TEST(Store, ATargetThatIsRemovedDuringItsFirstRoundLeavesNoSeries) {
   store.forget(source.id());
   EXPECT_EQ(store.series(), 0U);
 }
+
+#ifndef NDEBUG
+TEST(StoreDeathTest, AssertsTheThreadThatOwnsIt) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  Store store{Store::Options()};
+  const auto use_from_another_thread = [&store] { std::thread([&store] { store.mark(); }).join(); };
+  store.mark();
+  EXPECT_DEATH(use_from_another_thread(), "belongs to another thread");
+  store.release_thread();
+  use_from_another_thread();
+}
+#endif
 
 }  // namespace
 }  // namespace qw::store

@@ -38,13 +38,14 @@ inline std::string http(std::string_view body, std::string_view status = "200 OK
 class TextCluster {
  public:
   /// `options`: further keys of the target. Throws the first thing that is wrong with them.
-  TextCluster(const ProbeKind& kind, std::vector<Words> members, const std::string& options = "")
+  TextCluster(const ProbeKind& kind, std::vector<Words> members, std::string options = "")
       : kind_(kind),
+        options_(std::move(options)),
         words_(std::move(members)),
         tasks_(io_.get_executor(), [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }) {
     for (std::size_t i = 0; i < words_.size(); ++i) listen();
     target_ = std::make_unique<Target>(TargetId{.system = std::string(kind_.system), .name = "t"},
-                                       make(names_, options), clock_);
+                                       make(names_, options_), clock_);
     auto words = words_.begin();
     for (auto& listening : listening_) tasks_.spawn("member", serve(listening, *words++));
     look_again();
@@ -64,7 +65,7 @@ class TextCluster {
   void set_members(const std::vector<std::size_t>& members) {
     std::vector<std::string> names;
     for (const auto i : members) names.push_back(names_[i]);
-    target_->exchange_probe(make(names, ""));
+    target_->exchange_probe(make(names, options_));
   }
 
   void look_again() {
@@ -148,6 +149,7 @@ class TextCluster {
   }
 
   const ProbeKind& kind_;
+  std::string options_;
   std::vector<Words> words_;
   ProbeMemory memory_ = ProbeMemory::for_new_target();
   asio::io_context io_{1};
