@@ -98,7 +98,7 @@ using ProbeMaker = std::function<Result<std::unique_ptr<Probe>>(const ProbeConte
 
 class RunbookVariables;
 
-/// A kind of target, one line in registry.cpp.
+/// A kind of target. The build lists all kinds for registry.cpp.
 struct ProbeKind {
   std::string_view system;                       ///< the word in the configuration and in the label: "etcd"
   std::string_view summary;                      ///< one line

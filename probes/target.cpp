@@ -57,6 +57,7 @@ std::string reasons_of(const std::vector<Unanswered>& unanswered) {
     std::string_view reason = one.error.message();
     // Members that are named twice make equal reasons look different.
     const std::string prefix = one.member + ": ";
+    // errors-lint: allow: this only shortens the text that is shown
     while (reason.starts_with(prefix)) reason.remove_prefix(prefix.size());
     by_reason[std::string(reason)].push_back(one.member);
   }

@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 #include "daemon/app/app.hpp"
-#include "daemon/app/storage_folder.hpp"
+#include "daemon/app/storage_directory.hpp"
 #include "daemon/base/log.hpp"
 #include "daemon/commands/inputs.hpp"
 #include "daemon/evaluation/rule_service.hpp"
@@ -31,7 +31,7 @@ int run_command(const Flags& flags) {
   if (!read_inputs(flags, inputs)) return kBadUsage;
   log::start(flags.log);
   int code = 1;
-  StorageFolder storage;
+  StorageDirectory storage;
   if (const auto claimed = storage.claim(state_folder(flags.storage_path)); !claimed) {
     log::error("cannot start", {{"reason", claimed.error().message()}});
   } else {

@@ -156,10 +156,10 @@ void RuleRunner::on_round(const Round& round, bool news) {
   const auto found = targets_.find(round.target);
   if (found == targets_.end()) return;
   auto& target = found->second;
-  const auto heard = target.hear(round, now());
+  const auto heard = target.observe(round, now());
   if (heard.changed) health_ = nullptr;
   if (heard.names) target.groups = engine_.groups_of(round.target, *heard.names);
-  if (news || heard.news) hurry(target.groups);
+  if (news || heard.reachability_changed) hurry(target.groups);
 }
 
 void RuleRunner::on_causes(const Round& series) {

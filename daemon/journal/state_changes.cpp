@@ -5,6 +5,7 @@
 
 #include "daemon/journal/details.hpp"
 #include "daemon/journal/finders.hpp"
+#include "daemon/model/facts.hpp"
 
 namespace qw::journal {
 namespace {

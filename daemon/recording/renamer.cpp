@@ -21,7 +21,7 @@ Text text_of_label(std::string_view label) {
   if (std::ranges::find(kOwnLabels, label) != kOwnLabels.end()) return Text::word;
   if (label == "topic") return Text::topic;
   if (label == "group" || label == "consumer_group") return Text::group;
-  return label == "member" || label == "peer" ? Text::member : Text::said;
+  return label == "member" || label == "peer" ? Text::member : Text::other;
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ class RenamedFields {
   }
   void error(Error& value) {
     auto reason = value.message();
-    by_.rename(reason, Text::said);
+    by_.rename(reason, Text::other);
     value = value.reworded(std::move(reason));
   }
 
@@ -80,7 +80,7 @@ void Renamer::rename(std::string& text, Text what) {
 
 void Renamer::rename(Round& round) {
   rename(round.target.name, Text::target);
-  rename(round.reason, Text::said);
+  rename(round.reason, Text::other);
   RenamedFields io(*this);
   fields(io, round.facts->traits);
   for (auto& poll : round.looks) fields(io, poll);

@@ -59,8 +59,6 @@ class RuleEngine {
   std::size_t size() const { return groups_.size(); }
   ActiveGroup& group(std::size_t i) { return *groups_[i]; }
   const ActiveGroup& group(std::size_t i) const { return *groups_[i]; }
-  /// For a worker that prepares a rule: the group may be replaced meanwhile.
-  std::shared_ptr<const ActiveGroup> share(std::size_t i) const { return groups_[i]; }
   std::size_t rules() const;
 
   /// The groups that look at series which a target has: to be evaluated right after its rounds. `names`: the

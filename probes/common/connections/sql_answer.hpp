@@ -7,15 +7,15 @@ namespace qw::probes {
 /// A server's response to one statement, with its times.
 struct SqlAnswer {
   Result<wire::SqlRows> rows;  ///< or the server's error, which leaves the connection usable
-  RequestTimes asked;
+  RequestTimes times;
   WallTime wall_sent, wall_received;
 
   void begin(const Clock& clock) {
-    asked.sent = clock.steady();
+    times.sent = clock.steady();
     wall_sent = clock.wall();
   }
   void end(const Clock& clock) {
-    asked.received = clock.steady();
+    times.received = clock.steady();
     wall_received = clock.wall();
   }
   /// For a statement that read the server's clock. `since_1970` is in multiples of `unit`.
@@ -23,11 +23,11 @@ struct SqlAnswer {
                   std::optional<std::uint64_t> since_1970, Nanoseconds unit, Facts& into) const {
     into.round_trips.push_back({.member = member,
                                 .method = method,
-                                .asked = asked,
-                                .value = asked.received - asked.sent,
+                                .asked = times,
+                                .value = times.received - times.sent,
                                 .error = std::nullopt});
     if (!since_1970 || std::cmp_greater(*since_1970, std::chrono::years(200) / unit)) return;
-    into.clocks.push_back({member, method + "_time", asked, wall_sent, wall_received,
+    into.clocks.push_back({member, method + "_time", times, wall_sent, wall_received,
                            WallTime(unit * static_cast<std::int64_t>(*since_1970)), unit});
   }
 };

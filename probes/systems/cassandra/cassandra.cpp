@@ -40,7 +40,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
         "SELECT host_id, schema_version, release_version FROM system.local WHERE key = 'local'", deadline);
     if (!local || !local->rows) co_return std::unexpected(local ? local->rows.error() : local.error());
     if (local->rows->empty()) co_return fail(ErrorKind::protocol, "system.local is empty");
-    NodeAnswer answer{node.name(), local->asked, {local->rows->front()}};
+    NodeAnswer answer{node.name(), local->times, {local->rows->front()}};
     auto& state = answer.state;
     if (state.local["release_version"].starts_with("3."))
       co_return fail(ErrorKind::rejected,

@@ -50,7 +50,7 @@ Task<void> CassandraStaleness::write(const std::vector<CassandraConnection*>& no
       if (acknowledged_.size() == kMostWrites)
         std::erase_if(acknowledged_,
                       [drops = false](const auto&) mutable { return std::exchange(drops, !drops); });
-      acknowledged_[number_] = written->asked.received;
+      acknowledged_[number_] = written->times.received;
       Readings(into).add(kCassandraQuorumWrite, 1);
       co_return;
     }
@@ -80,7 +80,7 @@ Task<bool> CassandraStaleness::read(CassandraConnection& node, Facts& into, Stea
   Readings(into)
       .of("member", node.name())
       .add(kCassandraStale,
-           missed == acknowledged_.end() ? 0 : seconds(response->asked.sent - missed->second));
+           missed == acknowledged_.end() ? 0 : seconds(response->times.sent - missed->second));
   co_return true;
 }
 

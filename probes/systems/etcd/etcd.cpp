@@ -117,7 +117,7 @@ class Etcd final : public Probe {
     for (std::size_t i = 0; keeper && i < cluster_.size(); ++i) {
       if (cluster_.name(i) != keeper->member) continue;
       EtcdLocks store(keeper->member, std::bind_front(&Etcd::post_as_user, this, i));
-      co_await locks_->ask(store, clock_, facts, deadline);
+      co_await locks_->query(store, clock_, facts, deadline);
     }
   }
 

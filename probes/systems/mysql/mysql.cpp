@@ -75,7 +75,7 @@ class MysqlPoll {
 
   Task<Result<MysqlAnswer>> run() {
     co_await query_values(kMysqlVariables);
-    answer_.times = last_.asked;
+    answer_.times = last_.times;
     if (state().values["server_id"].empty())
       co_return std::unexpected(
           broken_.value_or(last_.rows ? Error(ErrorKind::protocol, "the server does not report a server_id")
@@ -99,7 +99,7 @@ class MysqlPoll {
     co_await query_gtids();
     co_await query_log_position();
     if (broken_) co_return std::unexpected(*broken_);
-    answer_.times.received = last_.asked.received;
+    answer_.times.received = last_.times.received;
     if (is_proxy())
       warn(
           "this address is a proxy or router, which can hide a second primary: list each server by its own "
