@@ -14,7 +14,7 @@ void ConditionVariable::notify_all() {
 Task<bool> ConditionVariable::wait_until(SteadyTime time) {
   const auto executor = co_await asio::this_coro::executor;
   asio::steady_timer timer(executor, time);
-  // Nobody may wake a timer that is gone, however this ends.
+  // Removes the timer from the list on every path, so that notify_all() never touches a destroyed one.
   struct Waiting {
     Waiting(std::shared_ptr<Timers> timers, asio::steady_timer* timer)
         : timers(std::move(timers)), timer(timer) {

@@ -7,11 +7,11 @@
 
 namespace qw::async {
 
-/// Coroutines wait here until something has changed, as threads do at std::condition_variable. What is told
-/// while nobody waits is not kept: look before you wait. On one thread nothing happens in between.
+/// Lets coroutines wait for a change, as std::condition_variable does for threads. A notification without a
+/// waiter is lost, so check the condition before waiting. On one thread, nothing can happen in between.
 class ConditionVariable {
  public:
-  /// Wakes all who wait.
+  /// Wakes all waiters.
   void notify_all();
   /// Until notify_all() or until that time; false when the caller was cancelled.
   Task<bool> wait_until(SteadyTime time);
@@ -20,7 +20,7 @@ class ConditionVariable {
  private:
   using Timers = std::vector<asio::steady_timer*>;
   std::shared_ptr<Timers> waiting_ =
-      std::make_shared<Timers>();  ///< outlives this where somebody still waits
+      std::make_shared<Timers>();  ///< shared with waiters that outlive this object
 };
 
 }  // namespace qw::async

@@ -1,6 +1,6 @@
 #include "probes/common/certificates/certificate_readings.hpp"
 #include <gmock/gmock.h>
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
 namespace {
@@ -25,7 +25,7 @@ class CertificateReadings : public ::testing::Test {
     poll({one});
     return seen_("certificate_expiry_seconds") < seen_("certificate_renewal_seconds");
   }
-  Judged seen_;
+  SignalRounds seen_;
 };
 
 TEST_F(CertificateReadings, ARenewalIsOverdueByItsOwnHabit) {

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
 namespace {
@@ -26,7 +26,7 @@ class ProxyBackends : public ::testing::Test {
 
   BackendExpectation expect_ = BackendExpectation::automatic;
   bool used_ = true;
-  Judged seen_;
+  SignalRounds seen_;
 };
 
 TEST_F(ProxyBackends, LosingEveryAddressIsAnOutageOnceTheBackendIsUsed) {

@@ -2,7 +2,7 @@
 #include <functional>
 #include "daemon/model/tuning.hpp"
 #include "daemon/model/warnings.hpp"
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::signals {
 namespace {
@@ -45,7 +45,7 @@ class Queue : public ::testing::Test {
 
   std::shared_ptr<Tuning> tuning_ = std::make_shared<Tuning>();
   Nanoseconds window_ = 1min;
-  probes::Judged seen_;
+  probes::SignalRounds seen_;
   Backlog backlog_{.topic = "jobs", .unacknowledged = 0, .consumers = 2};
 };
 

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
 namespace {
@@ -50,7 +50,7 @@ class ClusterViewsTest : public ::testing::Test {
 
   std::map<std::string, ClusterView> views_;
   Facts others_;
-  Judged seen_;
+  SignalRounds seen_;
 };
 
 TEST_F(ClusterViewsTest, ANodeThatRespondsIsCutOffAndOneThatDoesNotIsDown) {

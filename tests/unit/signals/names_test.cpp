@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
 namespace {
@@ -67,7 +67,7 @@ class DnsServers : public ::testing::Test {
 
   WatchedName name_{"db", 30s};
   std::vector<NameAnswer> answers_;
-  Judged seen_;
+  SignalRounds seen_;
 };
 
 TEST_F(DnsServers, AnOldAnswerCountsOnlyAsLongAsItIsProved) {

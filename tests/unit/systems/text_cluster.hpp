@@ -48,7 +48,7 @@ class TextCluster {
                                        make(names_, options_), clock_);
     auto words = words_.begin();
     for (auto& listening : listening_) tasks_.spawn("member", serve(listening, *words++));
-    look_again();
+    run_round();
   }
   ~TextCluster() {
     tasks_.cancel();
@@ -68,11 +68,11 @@ class TextCluster {
     target_->exchange_probe(make(names, options_));
   }
 
-  void look_again() {
-    async::TaskGroup asking(io_.get_executor(),
+  void run_round() {
+    async::TaskGroup rounds(io_.get_executor(),
                             [](std::string_view, const std::string& what) { ADD_FAILURE() << what; });
-    asking.spawn("round", measure());
-    turn([&asking] { return asking.size() == 0; });
+    rounds.spawn("round", measure());
+    turn([&rounds] { return rounds.size() == 0; });
   }
   /// The last one.
   const Round& round() const { return round_; }
@@ -107,8 +107,8 @@ class TextCluster {
       auto& [refused, socket] = accepted;
       if (refused) co_return;
       std::array<char, 1024> question{};
-      auto heard = co_await socket.async_read_some(asio::buffer(question), kToken);
-      const std::string_view whole(question.data(), std::get<1>(heard));
+      auto received = co_await socket.async_read_some(asio::buffer(question), kToken);
+      const std::string_view whole(question.data(), std::get<1>(received));
       auto answer = words.find(whole.substr(0, whole.find('\r')));
       if (answer == words.end()) answer = words.find(whole.substr(0, whole.find('?')));
       if (answer == words.end()) continue;

@@ -25,7 +25,7 @@ void poll_with_holder(TextCluster& jobs, const std::string& holder) {
   facts.grants.push_back(
       {.scope = "l", .member = "keeper", .asked = {jobs.now(), jobs.now()}, .holder = holder});
   jobs.set_other(std::move(facts));
-  jobs.look_again();
+  jobs.run_round();
 }
 
 TEST(Application, TwoThatLeadAreProvenAndTheHolderIsNamed) {
@@ -41,7 +41,7 @@ TEST(Application, TwoThatLeadAreProvenAndTheHolderIsNamed) {
 
 TEST(Application, AnUnreadLockOrAnUnknownHolderBlamesNoInstance) {
   TextCluster jobs(kApplication, {job(1, true)}, kByName + ", lock: {target: consul/c, scope: l}");
-  jobs.look_again();
+  jobs.run_round();
   EXPECT_THAT(jobs.warnings(), HasSubstr("this daemon must also probe consul/c"));
   poll_with_holder(jobs, "0fdf508a");
   EXPECT_THAT(jobs.warnings(), HasSubstr("matches no member"));
@@ -56,7 +56,7 @@ TEST(Application, AKeyThatWasNeverHeldAccusesNoInstance) {
     facts.grants.push_back(
         {.scope = "l", .member = "keeper", .asked = {jobs.now(), jobs.now()}, .seen_held = seen_held});
     jobs.set_other(std::move(facts));
-    jobs.look_again();
+    jobs.run_round();
     EXPECT_EQ(jobs.value("quorumwatch_leader_without_lock"), seen_held ? std::optional(2.0) : std::nullopt);
   }
 }
@@ -71,7 +71,7 @@ TEST(Application, RecognisesTheHolderByTheValueOfItsKey) {
                           .holder = "orders-job-1@consul0",
                           .value_hash = std::to_string(stable_hash("job-1"))});
   jobs.set_other(std::move(facts));
-  jobs.look_again();
+  jobs.run_round();
   EXPECT_EQ(jobs.value("quorumwatch_leader_lock_holder", "holder", jobs.name(0)), 1);
   EXPECT_EQ(jobs.warnings(), "");
 }
@@ -79,7 +79,7 @@ TEST(Application, RecognisesTheHolderByTheValueOfItsKey) {
 TEST(Application, TheAbsenceKeepsCountingWhileAllRolesAreUnknown) {
   TextCluster jobs(kApplication, {job(1, true), job(2, false)}, "leader: {pointer: /leads}");
   jobs.member(0) = jobs.member(1) = page("{}");
-  jobs.look_again();
+  jobs.run_round();
   EXPECT_GT(jobs.value("quorumwatch_leader_absent_seconds"), 0);
   EXPECT_FALSE(jobs.value("quorumwatch_leaders"));
 }
@@ -94,7 +94,7 @@ TEST(Application, AnInstanceThatFailsAConditionIsNotServing) {
   };
   for (std::size_t i = 0; i < 4; ++i) EXPECT_EQ(serving(i), i < 2 ? 1 : 0) << i;
   jobs.member(0) = page(R"({"leads":false,"up":true})");
-  jobs.look_again();
+  jobs.run_round();
   EXPECT_EQ(serving(2), 1) << "there is no leader to follow";
 }
 
@@ -111,10 +111,10 @@ TEST(Application, ARollingRestartOfTenIsNeitherASplitNorUnplanned) {
   TextCluster jobs(kApplication, all, kByName);
   for (std::size_t i = 0; i < 10; ++i) {
     jobs.member(i) = {};
-    jobs.look_again();
+    jobs.run_round();
     // The first instance is the leader again before any poll has seen it as a standby.
     jobs.member((i + 1) % 10) = job((i + 1) % 10, true);
-    jobs.look_again();
+    jobs.run_round();
     if (i > 0) jobs.member(i) = job(i, false);
   }
   EXPECT_EQ(jobs.value("quorumwatch_split_brain_overlaps_total"), 0);
@@ -126,7 +126,7 @@ TEST(Application, AnAnswerThatIsLostIsNoElection) {
   TextCluster jobs(kApplication, {job(1, true), job(2, false)}, kByName);
   for (const auto& words : {Words(), job(1, true)}) {
     jobs.member(0) = words;
-    jobs.look_again();
+    jobs.run_round();
   }
   EXPECT_EQ(jobs.value("quorumwatch_leader_elections_total"), 0);
 }
@@ -136,7 +136,7 @@ TEST(Application, ALoadBalancerIsNamedAndOneInstanceIsNeverTwoLeaders) {
   EXPECT_EQ(jobs.value("quorumwatch_leaders"), 1);
   for (const auto& words : {job(2, false), job(1, true)}) {
     jobs.member(1) = words;
-    jobs.look_again();
+    jobs.run_round();
   }
   EXPECT_THAT(jobs.round().facts->unanswered.at(0).error.message(),
               HasSubstr("list each instance's own address"));
@@ -192,13 +192,13 @@ TEST(Application, ATenureOutlastsAChangeOfMembersButNotTheLeadersDeparture) {
   const auto token = [&jobs] { return jobs.round().facts->claims.at(0).tenure.token; };
   const auto first = token();
   jobs.set_members({0, 1});
-  jobs.look_again();
+  jobs.run_round();
   EXPECT_EQ(token(), first);
   jobs.member(1) = job(2, true);
   jobs.set_members({1});
-  jobs.look_again();
+  jobs.run_round();
   jobs.set_members({0});
-  jobs.look_again();
+  jobs.run_round();
   EXPECT_NE(token(), first);
 }
 

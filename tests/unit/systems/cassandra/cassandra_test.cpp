@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 #include "probes/systems/cassandra/cassandra_ring.hpp"
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
 namespace {
@@ -36,7 +36,7 @@ class CassandraNodes : public ::testing::Test {
   wire::SqlRows gossip_;
   std::vector<std::string> unreachable_;
   bool lacks_replicas_ = false;
-  Judged seen_;
+  SignalRounds seen_;
 };
 
 TEST_F(CassandraNodes, SchemasAreComparedWithinARelease) {

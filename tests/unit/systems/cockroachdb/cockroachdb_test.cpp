@@ -60,10 +60,10 @@ TEST(Cockroachdb, ATrippedBreakerIsAnUnavailableRangeOnlyWhileANodeIsDown) {
 TEST(Cockroachdb, ThePublicServiceIsABalancerAndAReplacedNodeIsNone) {
   TextCluster one(kCockroachdb, {roach(1, 3)});
   one.member(0) = roach(2, 3);
-  one.look_again();
+  one.run_round();
   EXPECT_TRUE(one.round().success);
   one.member(0) = roach(1, 3);
-  one.look_again();
+  one.run_round();
   EXPECT_THAT(one.round().reason, HasSubstr("load balancer"));
 }
 

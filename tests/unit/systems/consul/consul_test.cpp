@@ -4,7 +4,7 @@
 
 #include "daemon/base/text.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -75,7 +75,7 @@ TEST(Consul, AServerThatComesBackAtANewAddressIsTheSame) {
   for (int i = 0; i < 3; ++i)
     three.member(static_cast<std::size_t>(i)) =
         replies(http(self({.number = i + 1, .state = i ? "Follower" : "Leader", .address = "10.9.0."})));
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_elections_total"), 0);
   EXPECT_EQ(three.round().facts->claims[1].follows, three.name(0));
@@ -94,16 +94,16 @@ TEST(Consul, AReplacedServerIsNoEpochRegressionButAReplacedClusterIs) {
                     replies(http(self({.number = 2, .term = 9}))),
                     replies(http(self({.number = 3, .term = 9})))});
   three.member(1) = replies(http(self({.number = 2, .state = "Candidate", .leader = 0, .term = 10})));
-  three.look_again();
+  three.run_round();
   three.member(1) = replies(http(with_configuration({.number = 2, .leader = 0, .term = 0}, "[]")));
   three.member(2) = replies(http(with(self({.number = 3, .leader = 0, .term = 1}), "id-3", "new")));
-  three.look_again();
+  three.run_round();
   three.member(1) = replies(http(self({.number = 2, .term = 9})));
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.value("quorumwatch_leader_epoch_regressions_total"), 0);
   three.member(2) = replies(http(with(self({.number = 3, .state = "Leader", .leader = 3}), "id-3", "new")));
   three.member(0) = {};
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.value("quorumwatch_leader_epoch_regressions_total"), 1);
 }
 
@@ -116,7 +116,7 @@ TEST(Consul, ALeaderThatLeavesOnRequestCausesAPlannedElection) {
     three.member(1)["GET /v1/agent/members HTTP/1.1"] =
         http(fmt::format(R"([{{"Name":"one","Status":{}}}])", gossip_status));
     three.member(2) = replies(http(self({.number = 3, .leader = 2, .term = 4})));
-    three.look_again();
+    three.run_round();
     return three.value("quorumwatch_leader_elections_total", "cause", "planned");
   };
   EXPECT_EQ(planned(replies(http(with_configuration({.leader = 0}, "[{ID:id-2} {ID:id-3}]"))), 1), 1);
@@ -139,7 +139,7 @@ TEST(Consul, ReadReplicasDoNotVote) {
   Datacenter five(std::move(all));
   EXPECT_EQ(five.value("quorumwatch_quorum_members"), 3);
   five.member(3) = five.member(4) = {};
-  five.look_again();
+  five.run_round();
   EXPECT_EQ(five.value("quorumwatch_quorum_failures_tolerated"), 1);
 }
 
@@ -148,10 +148,10 @@ TEST(Consul, RemembersTheAddressOfAServerOnlyWhileItIsAMember) {
                     replies(http(self({.number = 3})))});
   three.member(0) = {};
   three.set_members({0, 1});
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.round().facts->claims.at(0).follows, three.name(0));
   three.set_members({1, 2});
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.round().facts->claims.at(0).follows, "10.1.0.1:8300");
 }
 
@@ -159,7 +159,7 @@ TEST(Consul, TwoDatacentersAreTwoClusters) {
   Datacenter two(
       {replies(http(self({.number = 1, .state = "Leader", .term = 9}))),
        replies(http(self({.number = 2, .state = "Leader", .leader = 2, .term = 4, .datacenter = "dc2"})))});
-  two.look_again();
+  two.run_round();
   EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
   EXPECT_EQ(two.value("quorumwatch_leader_epoch", "scope", "dc2"), 4);
   EXPECT_THAT(two.warnings(), HasSubstr("several datacenters"));
@@ -206,7 +206,7 @@ TEST(Consul, AnUpgradeByAutopilotIsOnePlannedChange) {
   Datacenter six(six_led_by(6, 2, 6));
   const auto after = six_led_by(1, 3, 3);
   for (std::size_t i = 0; i < after.size(); ++i) six.member(i) = after[i];
-  six.look_again();
+  six.run_round();
   EXPECT_EQ(six.value("quorumwatch_leader_elections_total"), 1);
   EXPECT_EQ(six.value("quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
   EXPECT_EQ(six.value("quorumwatch_quorum_failures_tolerated"), 1);
@@ -219,7 +219,7 @@ TEST(Consul, WarnsAboutMissingTokenPermissions) {
       http(R"([{"Session":"0fdf508a-77","LockIndex":4,"CreateIndex":9}])");
   words["GET /v1/kv/closed HTTP/1.1"] = words["PUT /v1/session/create HTTP/1.1"] = http("", "403 Forbidden");
   TextCluster one(kConsul, {words}, "locks: ['a b?', closed], lock_canary: {}");
-  one.look_again();
+  one.run_round();
   for (const auto* right : {"node:read", "session:read", "closed: the token lacks key:read", "session:write"})
     EXPECT_THAT(one.warnings(), HasSubstr(right));
   EXPECT_FALSE(one.value("quorumwatch_gossip_members"));
@@ -235,7 +235,7 @@ TEST(Consul, KeepsTheLockCanarysCountersAcrossAChangeOfMembers) {
   // A permission error is not counted, so a new canary would report 0.
   two.member(0)["PUT /v1/session/create HTTP/1.1"] = http("", "403 Forbidden");
   two.set_members({0});
-  two.look_again();
+  two.run_round();
   EXPECT_EQ(two.value("quorumwatch_lock_canary_failures_total"), 1);
 }
 
@@ -259,11 +259,11 @@ TEST(Consul, ASemaphoreIsHeldWhileTheSessionOfAHolderLives) {
   TextCluster one(kConsul, {words}, "locks: pool/.lock");
   EXPECT_EQ(one.value("quorumwatch_lock_held"), 1);
   one.member(0)["GET /v1/kv/pool/b HTTP/1.1"] = http(R"([{"LockIndex":1,"CreateIndex":8}])");
-  one.look_again();
+  one.run_round();
   EXPECT_EQ(one.value("quorumwatch_lock_held"), 0);
   EXPECT_GT(one.value("quorumwatch_leader_absent_seconds", "scope", "pool/.lock"), 0);
   one.member(0)["GET /v1/kv/pool/a HTTP/1.1"] = http("", "403 Forbidden");
-  one.look_again();
+  one.run_round();
   EXPECT_EQ(one.value("quorumwatch_lock_unreadable", "reason", "permission"), 1);
 }
 
@@ -276,7 +276,7 @@ TEST(Consul, ExpectsTheVotersOfBootstrapExpectOrTheMostThatWereSeen) {
   EXPECT_EQ(one.value("quorumwatch_quorum_expected_members"), 3) << "removed before the first probe";
   const auto expected_after = [&](int voters, int expect) {
     one.member(0) = leader(voters, expect);
-    one.look_again();
+    one.run_round();
     return one.value("quorumwatch_quorum_expected_members");
   };
   EXPECT_EQ(expected_after(2, 2), 2) << "scaled down on purpose";
@@ -288,7 +288,7 @@ TEST(Consul, ExpectsTheVotersOfBootstrapExpectOrTheMostThatWereSeen) {
 TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {
   using enum wire::GossipState;
   ConsulGossip gossip;
-  Judged seen;
+  SignalRounds seen;
   const auto lost_by_b = [&](const std::vector<wire::GossipNode>& a, const std::vector<wire::GossipNode>& b) {
     gossip.observe({{"a", "dc1", &a, seen.asked()}, {"b", "dc1", &b, seen.asked()}}, {});
     Facts facts;

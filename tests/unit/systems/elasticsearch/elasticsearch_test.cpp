@@ -88,7 +88,7 @@ std::string shard(bool primary, int position, std::string_view state = "STARTED"
 
 void change(TextCluster& cluster, const std::vector<Words>& members) {
   for (std::size_t i = 0; i < members.size(); ++i) cluster.member(i) = members[i];
-  cluster.look_again();
+  cluster.run_round();
 }
 
 std::optional<double> of_member(const TextCluster& cluster, std::string_view family, std::size_t member) {
@@ -140,7 +140,7 @@ TEST(Elasticsearch, AnElectionThatSkipsTermsIsOneElection) {
 TEST(Elasticsearch, ARestartedNodeWithoutAStateIsNoRegressionAndNoOtherCluster) {
   TextCluster one(kElasticsearch, {captured_node("os3", "state")});
   change(one, {captured_node("os3", "state-starting")});
-  one.look_again();
+  one.run_round();
   EXPECT_EQ(one.value(kRegressions), 0);
   EXPECT_EQ(one.value("quorumwatch_split_brain"), 0);
   EXPECT_EQ(one.value("quorumwatch_leaders"), 0);
@@ -190,7 +190,7 @@ TEST(Elasticsearch, TwoClustersOfTheSameTermAreAnIdentitySplit) {
   TextCluster cluster(kElasticsearch,
                       {node({.id = 'a', .nodes = "a", .voters = "a"}),
                        node({.id = 'b', .master = 'b', .uuid = "two", .nodes = "b", .voters = "b"})});
-  cluster.look_again();
+  cluster.run_round();
   EXPECT_EQ(cluster.value("quorumwatch_split_brain", "kind", "identity"), 1);
 }
 
@@ -204,7 +204,7 @@ TEST(Elasticsearch, AGreenMasterThatHasLostItsDataNodesIsAnIdentitySplit) {
   };
   TextCluster cluster(kElasticsearch,
                       {master(0), node({.id = 'd', .master = 0, .voters = "z", .roles = R"("data_hot")"})});
-  cluster.look_again();
+  cluster.run_round();
   EXPECT_EQ(cluster.value("quorumwatch_split_brain", "kind", "identity"), 1);
   // One forgotten node beside a cluster with its own data is only a warning.
   change(cluster, {master(2)});
@@ -277,7 +277,7 @@ TEST(Elasticsearch, TheMastersAddressIsKeptUntilItLeaves) {
   change(cluster, {Words(), node({.id = 'b'})});
   EXPECT_EQ(cluster.round().facts->claims.at(0).follows, cluster.name(0));
   cluster.set_members({1});
-  cluster.look_again();
+  cluster.run_round();
   EXPECT_EQ(cluster.round().facts->claims.at(0).follows, "node-a");
 }
 

@@ -22,7 +22,7 @@ constexpr const char* kOneUp = "backends: [{name: b, expect: one_up}], check_int
 std::optional<double> splits_with(const std::vector<std::string>& servers,
                                   const std::string& options = kOneUp) {
   TextCluster one(kHaproxy, {proxy(servers)}, options);
-  one.look_again();
+  one.run_round();
   return one.value("quorumwatch_split_brain");
 }
 
@@ -69,7 +69,7 @@ TEST(Haproxy, TheLoadIsWeighedAsItIsBalanced) {
   const auto imbalance = [](const std::vector<std::string>& then, const std::string& algorithm) {
     TextCluster one(kHaproxy, {proxy({"UP,9000", "UP,1000"}, algorithm)});
     one.member(0) = proxy(then, algorithm);
-    one.look_again();
+    one.run_round();
     return one.value("quorumwatch_backend_imbalance_ratio");
   };
   EXPECT_EQ(imbalance({"UP,9100,90", "UP,1100,10"}, "roundrobin"), 1);

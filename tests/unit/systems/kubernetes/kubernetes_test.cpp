@@ -29,7 +29,7 @@ TEST(Kubernetes, ReadsALeaseThroughItsRelease) {
   EXPECT_EQ(api.value("quorumwatch_lock_ttl_seconds", "scope", "jobs/one"), 60);
   EXPECT_TRUE(api.round().facts->grants.at(0).handing_over);
   api.member(0) = with_lease(R"("holderIdentity":"","renewTime":null,"leaseTransitions":3)");
-  api.look_again();
+  api.run_round();
   EXPECT_EQ(api.value("quorumwatch_lock_held"), 0);
 }
 
@@ -45,7 +45,7 @@ TEST(Kubernetes, QueriesAnotherServerIfOneCannotReadLeases) {
   TextCluster api(kKubernetes, {api_server(http("etcd", "500 No")), with_lease(R"("holderIdentity":"a")")},
                   "leases: jobs/one");
   EXPECT_FALSE(api.value("quorumwatch_lock_held"));
-  api.look_again();
+  api.run_round();
   EXPECT_EQ(api.value("quorumwatch_lock_held"), 1);
 }
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
 namespace {
@@ -41,7 +41,7 @@ class MysqlGroups : public ::testing::Test {
   }
 
   std::map<std::string, MysqlState> servers_;
-  Judged seen_;
+  SignalRounds seen_;
 };
 
 TEST_F(MysqlGroups, GaleraLosesItsRedundancyAndThenItsQuorum) {

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/systems/mysql/mysql_replication.hpp"
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
 
@@ -52,7 +52,7 @@ class MysqlServers : public ::testing::Test {
   std::vector<std::string> never_primary_;
   ProbeMemory memory_ = ProbeMemory::for_new_target();
   MysqlReplication replication_{std::vector<std::string>(), std::vector<std::string>()};
-  Judged seen_;
+  SignalRounds seen_;
 };
 
 }  // namespace qw::probes

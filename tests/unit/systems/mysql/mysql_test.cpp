@@ -373,7 +373,7 @@ TEST_F(MysqlServers, TheVerdictsInARecordingAreReplaced) {
   poll();
   auto recorded = *seen_.last().facts;
   for (auto& claim : recorded.claims) claim.claim = Claim::leader;
-  Judged again;
+  SignalRounds again;
   again.round(recorded);
   EXPECT_EQ(again("leader_claim", "member", "b"), 0);
   EXPECT_EQ(again.last().facts->claims.size(), 2U);

@@ -29,7 +29,7 @@ TEST(Nats, OnlyAConsumersLeaderReportsItsBacklog) {
   TextCluster two(kNats, {nats_server("a", kLedByA, stream(67'000)), nats_server("b", kLedByA, stream(0))});
   EXPECT_EQ(two.value("quorumwatch_consumer_lag_messages"), 0);
   two.member(1).clear();
-  two.look_again();
+  two.run_round();
   EXPECT_FALSE(two.value("quorumwatch_consumer_lag_messages"));
 }
 
@@ -42,7 +42,7 @@ TEST(Nats, TheTermIsExactWhateverTheSystemAccountIsCalled) {
 
 TEST(Nats, ALeafDomainHasALeaderOfItsOwn) {
   TextCluster two(kNats, {nats_server("a", kLedByA), nats_server("e", R"("leader":"e")", "", "edge")});
-  two.look_again();
+  two.run_round();
   EXPECT_EQ(two.value("quorumwatch_leaders", "scope", "edge/_meta_"), 1);
   EXPECT_EQ(two.value("quorumwatch_split_brain"), 0);
 }
@@ -62,11 +62,11 @@ TEST(Nats, AServersDomainIsRememberedWhileItIsAMember) {
       kNats, {nats_server("a", kLedByA, "", "hub"), nats_server("e", R"("leader":"e")", "", "edge"), {}});
   three.member(1).clear();
   three.set_members({0, 1});
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.round().facts->claims.at(0).scope, "hub/_meta_");
   three.set_members({0});
   three.set_members({0, 1});
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.round().facts->claims.at(0).scope, "");
 }
 
@@ -76,7 +76,7 @@ TEST(Nats, ConsumersAreRememberedAcrossAChangeOfMembers) {
   TextCluster two(kNats, {nats_server("a", kLedByA, stream), {}});
   two.member(0) = nats_server("a", kLedByA, R"({"name":"S"})");
   two.set_members({0});
-  two.look_again();
+  two.run_round();
   EXPECT_EQ(two.round().facts->backlogs.at(0).state, QueueState::gone);
 }
 
@@ -98,10 +98,10 @@ TEST(Nats, AStreamWhoseOnlyServerDiesHasNoLeader) {
   TextCluster two(kNats, {nats_server("a", kLedByA),
                           nats_server("b", kLedByA, R"({"name":"S","cluster":{"leader":"b"}})")});
   two.member(1).clear();
-  two.look_again();
+  two.run_round();
   EXPECT_FALSE(two.value("quorumwatch_leader_absent_seconds", "scope", "S")) << "only we miss it";
   two.member(0) = nats_server("a", R"("leader":"a","replicas":[{"name":"b","offline":true}])");
-  two.look_again();
+  two.run_round();
   EXPECT_GT(two.value("quorumwatch_leader_absent_seconds", "scope", "S"), 0);
 }
 
@@ -121,7 +121,7 @@ TEST(Nats, APlainNameThatMatchesNoStreamIsReportedOnceAllServersRespond) {
   TextCluster two(kNats, {nats_server("a", kLedByA, R"({"name":"S"})"), {}}, "streams: {include: [S, T]}");
   EXPECT_FALSE(two.value("quorumwatch_target_incomplete"));
   two.member(1) = nats_server("b", kLedByA);
-  two.look_again();
+  two.run_round();
   EXPECT_EQ(two.value("quorumwatch_target_incomplete", "reason", "missing"), 1);
   EXPECT_THAT(two.warnings(), HasSubstr("no server has a stream named T:"));
 }
@@ -132,11 +132,11 @@ TEST(Nats, AConsumerWhoseOnlyServerDiesIsDown) {
                    nats_server("b", kLedByA,
                                R"({"name":"S","consumer_detail":[{"name":"c","cluster":{"leader":"b"}}]})")});
   two.member(1).clear();
-  two.look_again();
+  two.run_round();
   EXPECT_EQ(two.round().facts->backlogs.at(0).state, QueueState::unmeasured) << "only the daemon misses it";
   two.member(0) =
       nats_server("a", R"("leader":"a","replicas":[{"name":"b","offline":true}])", R"({"name":"S"})");
-  two.look_again();
+  two.run_round();
   EXPECT_EQ(two.value("quorumwatch_consumer_status", "status", "leaderless"), 1);
 }
 
@@ -153,8 +153,8 @@ TEST(Nats, AConsumerThatExpiresWithABacklogKeepsAStatus) {
         kNats,
         {server(R"({"name":"c","num_pending":9,"config":{"durable_name":"c","inactive_threshold":5}})")});
     one.member(0) = server("");
-    one.look_again();
-    one.look_again();
+    one.run_round();
+    one.run_round();
     EXPECT_EQ(
         one.value("quorumwatch_consumer_status", "status", retention == "limits" ? "forgotten" : "stopped"),
         1);
@@ -184,7 +184,7 @@ TEST(Nats, MessagesThatALimitRemovesUnreadAreLostButPurgedOnesAreNot) {
   TextCluster one(kNats, {server(1, 50, 10, 10)});
   const auto lost_after = [&one](Words next) {
     one.member(0) = std::move(next);
-    one.look_again();
+    one.run_round();
     return one.value("quorumwatch_consumer_lost_messages_total");
   };
   EXPECT_EQ(lost_after(server(101, 50, 140, 140)), 0) << "it keeps up";

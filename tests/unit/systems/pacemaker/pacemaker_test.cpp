@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include "probes/systems/pacemaker/pacemaker_cluster.hpp"
-#include "tests/support/cpp/judged.hpp"
+#include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
 namespace {
@@ -34,7 +34,7 @@ class PacemakerNodes : public ::testing::Test {
 
   std::vector<Answer<wire::PacemakerStatus>> answers_;
   bool fencing_ = true;
-  Judged seen_;
+  SignalRounds seen_;
 };
 
 TEST_F(PacemakerNodes, TwoQuorateSidesThatWaitForFencingAreNoSplit) {
@@ -159,7 +159,7 @@ TEST(PacemakerQuorum, FollowsWhatTheClusterReports) {
                                   dc, policy, second_online);
     const std::vector<Answer<wire::PacemakerStatus>> answers{
         {"a", {}, wire::parse_pacemaker_status(text).value()}};
-    Judged seen;
+    SignalRounds seen;
     seen.round(pacemaker_facts(answers));
     return seen("quorum_failures_tolerated");
   };

@@ -50,7 +50,7 @@ TEST(Rabbitmq, QueuesAreRememberedAcrossAChangeOfMembers) {
   TextCluster two(kRabbitmq, {with_depth(4), {}}, kUser);
   two.member(0) = with_depth(9);
   two.set_members({0});
-  two.look_again();
+  two.run_round();
   EXPECT_EQ(two.round().facts->backlogs.at(0).has_grown, true);
 }
 
@@ -69,7 +69,7 @@ TEST(Rabbitmq, ASplitOfMnesiaIsSeenWithEmptyPartitions) {
     EXPECT_EQ(two.value("quorumwatch_split_brain").has_value(), store == "mnesia");
     EXPECT_EQ(two.value("quorumwatch_quorum_failures_tolerated").value_or(0), store == "khepri" ? -1 : 0);
     two.member(1) = {{"GET /api/overview", http("", "503 No")}};
-    two.look_again();
+    two.run_round();
     EXPECT_EQ(two.value("quorumwatch_rabbitmq_metadata_split"), 0);
     EXPECT_EQ(two.value("quorumwatch_members_down"), 1);
   }
@@ -108,7 +108,7 @@ TEST(Rabbitmq, BehindABalancerMembersHaveTheNamesOfTheirNodes) {
   one.member(0) = broker(queue, "b", nodes);
   one.member(0)["GET /api/queues/quorum/shop/jobs/status HTTP/1.1"] =
       http(R"([{"Node Name":"a","Commit Index":46},{"Node Name":"b","Commit Index":40}])");
-  one.look_again();
+  one.run_round();
   EXPECT_EQ(one.value("quorumwatch_leader_claim", "member", "a"), 1);
   EXPECT_EQ(one.value("quorumwatch_leader_elections_total"), 0);
   EXPECT_EQ(TextCluster(kRabbitmq, {one.member(0)}, kUser)
@@ -313,7 +313,7 @@ TEST(Rabbitmq, ASlowListIsUsedAsFarAsItArrived) {
   EXPECT_EQ(one.value("quorumwatch_target_incomplete", "reason", "timeout"), 1);
 
   one.member(0)[page_request(2)] = page_with("second");
-  one.look_again();
+  one.run_round();
   EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages"), 12);
   EXPECT_FALSE(one.value("quorumwatch_target_incomplete"));
 }

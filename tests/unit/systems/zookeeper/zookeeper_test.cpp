@@ -100,13 +100,13 @@ TEST(Zookeeper, ALeaderWithoutClientsLeads) {
 
 TEST(Zookeeper, ThreeThatStandAloneAreThreeClusters) {
   Ensemble three({srvr("standalone"), srvr("standalone"), srvr("standalone")});
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.value("quorumwatch_split_brain", "kind", "identity"), 1);
 }
 
 TEST(Zookeeper, AStandaloneServerIsHealthy) {
   Ensemble one({srvr("standalone")});
-  one.look_again();
+  one.run_round();
   EXPECT_EQ(one.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(one.value("quorumwatch_split_brain"), 0);
   EXPECT_EQ(one.value("quorumwatch_leader_elections_total"), 0);
@@ -116,7 +116,7 @@ TEST(Zookeeper, ObserversDoNotVote) {
   Ensemble five({srvr("leader"), srvr("follower"), srvr("follower"), srvr("observer"), srvr("observer")});
   EXPECT_EQ(five.value("quorumwatch_quorum_members"), 3);
   five.member(3) = five.member(4) = {};
-  five.look_again();
+  five.run_round();
   EXPECT_EQ(five.value("quorumwatch_quorum_failures_tolerated"), 1);
   EXPECT_EQ(five.round().facts->unanswered.size(), 2U);
 }
@@ -125,10 +125,10 @@ TEST(Zookeeper, AnObserverThatIsReplacedTakesNoVoteAway) {
   const auto observer = srvr("observer");
   Ensemble six({srvr("leader"), srvr("follower"), srvr("follower"), observer, observer, observer});
   six.set_members({0, 1, 2, 3, 4});
-  six.look_again();
+  six.run_round();
   EXPECT_EQ(six.value("quorumwatch_quorum_members"), 3);
   six.set_members({0, 1, 2, 3, 5});
-  six.look_again();
+  six.run_round();
   EXPECT_EQ(six.value("quorumwatch_quorum_members"), 3);
   EXPECT_EQ(six.value("quorumwatch_quorum_failures_tolerated"), 1);
 }
@@ -144,10 +144,10 @@ TEST(Zookeeper, AReadOnlyServerHasAnUnknownRole) {
 TEST(Zookeeper, AnElectionIsCountedOnceByItsEpoch) {
   Ensemble three({srvr("leader", "0x500000007"), srvr("follower"), srvr("follower")});
   three.member(0) = {};
-  three.look_again();
+  three.run_round();
   three.member(1) = srvr("leader", "0x600000000");
-  three.look_again();
-  three.look_again();
+  three.run_round();
+  three.run_round();
   EXPECT_EQ(three.value("quorumwatch_leader_elections_total"), 1);
   EXPECT_EQ(three.value("quorumwatch_split_brain_overlaps_total"), 0);
 }
@@ -160,7 +160,7 @@ TEST(Zookeeper, KeeperHasNoEpochAndItsElectionsCountByTheLeader) {
   EXPECT_EQ(three.value("quorumwatch_replication_lag_entries", "member", three.name(1)), 2);
   three.member(0) = srvr("follower", "912", keeper);
   three.member(1) = srvr("leader", "912", keeper);
-  three.look_again();
+  three.run_round();
   EXPECT_EQ(three.value("quorumwatch_leader_elections_total"), 1);
   EXPECT_EQ(three.value("quorumwatch_leader_epoch_regressions_total"), 0);
 }
@@ -173,7 +173,7 @@ TEST(Zookeeper, AStandaloneKeeperIsAnObserverOnlyIfItSharesTheZxid) {
   Ensemble four({keeper("leader", "90000"), follower, follower, keeper("standalone", "89950")});
   four.member(0) = keeper("leader", "99000");
   four.member(1) = four.member(2) = keeper("follower", "99000");
-  four.look_again();
+  four.run_round();
   EXPECT_EQ(four.value("quorumwatch_leaders"), 1);
   EXPECT_EQ(four.value("quorumwatch_split_brain"), 0);
   EXPECT_EQ(four.value("quorumwatch_quorum_members"), 3);
@@ -181,7 +181,7 @@ TEST(Zookeeper, AStandaloneKeeperIsAnObserverOnlyIfItSharesTheZxid) {
   EXPECT_EQ(four.value("quorumwatch_replication_lag_entries", "member", four.name(3)), 9050);
 
   Ensemble apart({keeper("leader", "90000"), follower, follower, keeper("standalone", "12")});
-  apart.look_again();
+  apart.run_round();
   EXPECT_EQ(apart.value("quorumwatch_split_brain", "kind", "identity"), 1);
 }
 
@@ -207,10 +207,10 @@ TEST(Zookeeper, RemembersAnObserverOnlyWhileItIsAMember) {
   Ensemble five({srvr("leader"), srvr("follower"), srvr("follower"), srvr("observer"), srvr("observer")});
   five.member(3) = five.member(4) = {};
   five.set_members({0, 1, 2, 3});
-  five.look_again();
+  five.run_round();
   EXPECT_EQ(five.value("quorumwatch_quorum_members"), 3);
   five.set_members({0, 1, 2, 3, 4});
-  five.look_again();
+  five.run_round();
   EXPECT_EQ(five.value("quorumwatch_quorum_members"), 4);
 }
 

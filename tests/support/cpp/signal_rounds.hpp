@@ -5,7 +5,7 @@
 namespace qw::probes {
 
 /// Facts through the signals, round by round, without a probe or a clock.
-class Judged {
+class SignalRounds {
  public:
   /// When the next round is.
   SteadyTime now() const { return now_; }
