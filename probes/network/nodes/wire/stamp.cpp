@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <bit>
 #include <cassert>
+
+#include "probes/wire/big_endian.hpp"
 
 namespace qw::wire {
 namespace {
@@ -25,37 +26,19 @@ constexpr std::byte kExtraPadding{1};
 constexpr std::byte kFollowUpTelemetry{7};
 constexpr std::size_t kFollowUpValue = kFollowUpSize - kExtensionHeader;
 
-// Big-endian fields at fixed places. The caller has checked the size.
-template <class T>
-T get(ConstBytes bytes, std::size_t at) {
-  assert(at + sizeof(T) <= bytes.size());
-  T value = 0;
-  for (std::size_t i = 0; i < sizeof(T); ++i)
-    value = static_cast<T>(value << 8U | std::to_integer<T>(bytes[at + i]));
-  return value;
-}
-
-template <class T>
-void put(MutableBytes bytes, std::size_t at, T value) {
-  assert(at + sizeof(T) <= bytes.size());
-  for (std::size_t i = 0; i < sizeof(T); ++i) {
-    bytes[at + i] = static_cast<std::byte>(value >> (8U * (sizeof(T) - 1 - i)));
-  }
-}
-
 StampRequest read_sender(ConstBytes bytes) {
-  return {.sequence = get<std::uint32_t>(bytes, 0),
-          .timestamp = get<std::uint64_t>(bytes, 4),
-          .error_estimate = get<std::uint16_t>(bytes, 12),
+  return {.sequence = get_big_endian<std::uint32_t>(bytes, 0),
+          .timestamp = get_big_endian<std::uint64_t>(bytes, 4),
+          .error_estimate = get_big_endian<std::uint16_t>(bytes, 12),
           .session = 0};
 }
 
 void write_follow_up(MutableBytes into, const FollowUp& follow_up) {
   std::ranges::fill(into, std::byte{0});
   into[1] = kFollowUpTelemetry;
-  put(into, 2, static_cast<std::uint16_t>(kFollowUpValue));
-  put(into, 4, follow_up.sequence);
-  put(into, 8, follow_up.timestamp);
+  put_big_endian(into, 2, static_cast<std::uint16_t>(kFollowUpValue));
+  put_big_endian(into, 4, follow_up.sequence);
+  put_big_endian(into, 8, follow_up.timestamp);
   into[16] = static_cast<std::byte>(follow_up.method);
 }
 
@@ -88,10 +71,10 @@ ErrorEstimate decode_error_estimate(std::uint16_t bits) {
 
 std::array<std::byte, kStampSize> write_stamp_request(const StampRequest& request) {
   std::array<std::byte, kStampSize> out{};
-  put(out, 0, request.sequence);
-  put(out, 4, request.timestamp);
-  put(out, 12, request.error_estimate);
-  put(out, 14, request.session);
+  put_big_endian(out, 0, request.sequence);
+  put_big_endian(out, 4, request.timestamp);
+  put_big_endian(out, 12, request.error_estimate);
+  put_big_endian(out, 14, request.session);
   return out;
 }
 
@@ -101,21 +84,21 @@ Result<StampRequest> read_stamp_request(ConstBytes bytes) {
   }
   auto request = read_sender(bytes);
   // TWAMP has padding where STAMP has the session, and so has a sender of few bytes.
-  if (bytes.size() >= kStampSize) request.session = get<std::uint16_t>(bytes, 14);
+  if (bytes.size() >= kStampSize) request.session = get_big_endian<std::uint16_t>(bytes, 14);
   return request;
 }
 
 void write_stamp_reply(const StampReply& reply, MutableBytes into) {
   assert(into.size() >= kShortestStampReply);
   std::ranges::fill(into.first(std::min(into.size(), kStampSize)), std::byte{0});
-  put(into, 0, reply.sequence);
-  put(into, 4, reply.timestamp);
-  put(into, 12, reply.error_estimate);
-  put(into, 14, reply.session);
-  put(into, 16, reply.received);
-  put(into, 24, reply.sender.sequence);
-  put(into, 28, reply.sender.timestamp);
-  put(into, 36, reply.sender.error_estimate);
+  put_big_endian(into, 0, reply.sequence);
+  put_big_endian(into, 4, reply.timestamp);
+  put_big_endian(into, 12, reply.error_estimate);
+  put_big_endian(into, 14, reply.session);
+  put_big_endian(into, 16, reply.received);
+  put_big_endian(into, 24, reply.sender.sequence);
+  put_big_endian(into, 28, reply.sender.timestamp);
+  put_big_endian(into, 36, reply.sender.error_estimate);
   if (into.size() > 40) into[40] = static_cast<std::byte>(reply.sender_ttl.value_or(0));
 }
 
@@ -123,11 +106,11 @@ Result<StampReply> read_stamp_reply(ConstBytes bytes) {
   if (bytes.size() < kShortestStampReply) {
     return fail(ErrorKind::protocol, fmt::format("STAMP reply is too short ({} bytes)", bytes.size()));
   }
-  StampReply reply{.sequence = get<std::uint32_t>(bytes, 0),
-                   .timestamp = get<std::uint64_t>(bytes, 4),
-                   .error_estimate = get<std::uint16_t>(bytes, 12),
-                   .session = get<std::uint16_t>(bytes, 14),
-                   .received = get<std::uint64_t>(bytes, 16),
+  StampReply reply{.sequence = get_big_endian<std::uint32_t>(bytes, 0),
+                   .timestamp = get_big_endian<std::uint64_t>(bytes, 4),
+                   .error_estimate = get_big_endian<std::uint16_t>(bytes, 12),
+                   .session = get_big_endian<std::uint16_t>(bytes, 14),
+                   .received = get_big_endian<std::uint64_t>(bytes, 16),
                    .sender = read_sender(bytes.subspan(24))};
   if (bytes.size() > 40) reply.sender_ttl = std::to_integer<std::uint8_t>(bytes[40]);
   return reply;
@@ -138,18 +121,18 @@ void write_follow_up_question(std::span<std::byte, kFollowUpSize> into) {
   // A sender marks every extension as unknown; the reflector that knows it takes the mark away.
   into[0] = kUnrecognised;
   into[1] = kFollowUpTelemetry;
-  put(into, 2, static_cast<std::uint16_t>(kFollowUpValue));
+  put_big_endian(into, 2, static_cast<std::uint16_t>(kFollowUpValue));
 }
 
 std::optional<FollowUp> read_follow_up(ConstBytes extensions) {
   while (extensions.size() >= kExtensionHeader) {
-    const std::size_t length = get<std::uint16_t>(extensions, 2);
+    const std::size_t length = get_big_endian<std::uint16_t>(extensions, 2);
     if (length > extensions.size() - kExtensionHeader) return std::nullopt;
     if (extensions[1] == kFollowUpTelemetry) {
       if (length != kFollowUpValue || (extensions[0] & (kUnrecognised | kMalformed)) != std::byte{0})
         return std::nullopt;
-      return FollowUp{.sequence = get<std::uint32_t>(extensions, 4),
-                      .timestamp = get<std::uint64_t>(extensions, 8),
+      return FollowUp{.sequence = get_big_endian<std::uint32_t>(extensions, 4),
+                      .timestamp = get_big_endian<std::uint64_t>(extensions, 8),
                       .method = static_cast<StampMethod>(extensions[16])};
     }
     extensions = extensions.subspan(kExtensionHeader + length);
@@ -160,7 +143,7 @@ std::optional<FollowUp> read_follow_up(ConstBytes extensions) {
 bool mark_stamp_extensions(MutableBytes extensions, const FollowUp& follow_up) {
   bool asked = false;
   while (extensions.size() >= kExtensionHeader) {
-    const std::size_t length = get<std::uint16_t>(extensions, 2);
+    const std::size_t length = get_big_endian<std::uint16_t>(extensions, 2);
     if (length > extensions.size() - kExtensionHeader) {
       extensions[0] |= kMalformed;
       return asked;
