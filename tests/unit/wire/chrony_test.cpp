@@ -30,8 +30,6 @@ TEST(Chrony, ReadsTheTracking) {
   EXPECT_EQ(tracking->reference_id, 0x46414B45u);
   EXPECT_EQ(tracking->stratum, 1);
   EXPECT_EQ(tracking->leap, 0);
-  ASSERT_TRUE(tracking->reference_time);
-  EXPECT_NEAR(seconds(*tracking->reference_time), 1795281037.981543116, 1e-6);
   EXPECT_NEAR(tracking->correction, 0.25, 5e-10);
   EXPECT_NEAR(tracking->last_offset, -0.017288366, 5e-10);
   EXPECT_NEAR(tracking->rms_offset, 0.005620244, 5e-10);
@@ -53,7 +51,6 @@ TEST(Chrony, ReadsASource) {
   EXPECT_EQ(source->reachability, 0377);
   EXPECT_EQ(source->age, 0u);
   EXPECT_NEAR(source->offset, 0, 5e-10);
-  EXPECT_NEAR(source->measured_offset, -0.017288366, 5e-10);
   EXPECT_NEAR(source->error, 0.000001, 5e-10);
 }
 

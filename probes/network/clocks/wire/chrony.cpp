@@ -95,17 +95,6 @@ std::string get_address(Bytes bytes, std::size_t at, bool is_clock) {
   return text.data();
 }
 
-std::optional<WallTime> get_time(Bytes bytes, std::size_t at) {
-  constexpr std::uint32_t kNoHigh = 0x7fffffff;
-  const auto high = get_big_endian<std::uint32_t>(bytes, at);
-  const std::uint64_t low = get_big_endian<std::uint32_t>(bytes, at + 4);
-  const auto fraction = get_big_endian<std::uint32_t>(bytes, at + 8);
-  // Beyond a second word of 1 lies the year 2242, which nanoseconds do not reach.
-  const std::uint64_t whole = (high == kNoHigh ? 0 : std::uint64_t{high} << 32U) | low;
-  if (whole == 0 || whole > 8'000'000'000 || fraction > 999'999'999) return std::nullopt;
-  return WallTime(std::chrono::seconds(whole) + Nanoseconds(fraction));
-}
-
 std::optional<int> get_leap(Bytes bytes, std::size_t at) {
   switch (get_big_endian<std::uint16_t>(bytes, at)) {
     case 0:
@@ -145,7 +134,6 @@ Result<ChronyTracking> parse_chrony_tracking(Bytes bytes) {
   tracking.reference_id = get_big_endian<std::uint32_t>(*body, 0);
   tracking.stratum = get_big_endian<std::uint16_t>(*body, 24);
   tracking.leap = get_leap(*body, 26);
-  tracking.reference_time = get_time(*body, 28);
   const std::array into{&tracking.correction,    &tracking.last_offset,     &tracking.rms_offset,
                         &tracking.frequency_ppm, &tracking.residual_ppm,    &tracking.skew_ppm,
                         &tracking.root_delay,    &tracking.root_dispersion, &tracking.update_interval};
@@ -174,7 +162,6 @@ Result<ChronySource> parse_chrony_source(Bytes bytes) {
                       .reachability = number(30),
                       .age = get_big_endian<std::uint32_t>(*body, 32),
                       .offset = get_float(*body, 40),
-                      .measured_offset = get_float(*body, 36),
                       .error = get_float(*body, 44)};
 }
 

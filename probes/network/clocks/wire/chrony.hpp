@@ -31,8 +31,7 @@ struct ChronyTracking {
   std::optional<int> leap;
   /// It has no source left and follows its own clock (`local`), and says "normal" all the same.
   bool follows_itself() const { return reference_id == 0x7f7f0101; }
-  std::optional<WallTime> reference_time;  ///< the last update
-  double correction = 0;                   ///< the system's clock is so much *behind* true time
+  double correction = 0;  ///< the system's clock is so much *behind* true time
   double last_offset = 0;
   double rms_offset = 0;
   double frequency_ppm = 0;  ///< of its system's clock; positive is fast
@@ -69,7 +68,6 @@ struct ChronySource {
   std::uint32_t age = 0;           ///< seconds since the last sample
   double offset = 0;               ///< of the last sample, corrected for what was slewed since; positive: the
                                    ///< system's clock is ahead of the source
-  double measured_offset = 0;      ///< the same as it was measured
   double error = 0;
 };
 Result<ChronySource> parse_chrony_source(std::span<const std::byte> bytes);
