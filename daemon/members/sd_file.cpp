@@ -10,6 +10,7 @@
 #include "config/unicode_space.hpp"
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/base/utf8.hpp"
 
 namespace qw::members {
 namespace {
@@ -61,7 +62,7 @@ class JsonToYaml {
     const auto high = unit(at_);
     const auto low = unit(at_ + kEscape);
     if (high && low && *high >= 0xD800 && *high < 0xDC00 && *low >= 0xDC00 && *low < 0xE000) {
-      append(0x10000 + ((*high - 0xD800) << 10U) + (*low - 0xDC00));
+      append_utf8(out_, static_cast<char32_t>(0x10000 + ((*high - 0xD800) << 10U) + (*low - 0xDC00)));
       at_ += 2 * kEscape;
       return;
     }
@@ -70,25 +71,9 @@ class JsonToYaml {
   }
 
   /// The sixteen bits of "\uXXXX".
-  std::optional<std::uint32_t> unit(std::size_t at) const {
+  std::optional<std::uint64_t> unit(std::size_t at) const {
     if (at + kEscape > text_.size() || text_.substr(at, 2) != "\\u") return std::nullopt;
-    std::uint32_t value = 0;
-    for (const char c : text_.substr(at + 2, 4)) {
-      const auto digit = c >= '0' && c <= '9'   ? c - '0'
-                         : c >= 'a' && c <= 'f' ? c - 'a' + 10
-                         : c >= 'A' && c <= 'F' ? c - 'A' + 10
-                                                : -1;
-      if (digit < 0) return std::nullopt;
-      value = value * 16 + static_cast<std::uint32_t>(digit);
-    }
-    return value;
-  }
-
-  void append(std::uint32_t point) {
-    out_ += static_cast<char>(0xF0U | (point >> 18U));
-    out_ += static_cast<char>(0x80U | ((point >> 12U) & 0x3FU));
-    out_ += static_cast<char>(0x80U | ((point >> 6U) & 0x3FU));
-    out_ += static_cast<char>(0x80U | (point & 0x3FU));
+    return parse_hex_uint64(text_.substr(at + 2, 4));
   }
 
   static constexpr std::size_t kEscape = 6;

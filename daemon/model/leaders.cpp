@@ -131,16 +131,13 @@ std::vector<LeadershipRow> leaderships_of(std::span<const Sample> samples) {
 
 std::string name_leaders(const LeadershipRow& row) {
   if (has_no_leader_role(row)) return "not applicable";
-  std::string out;
-  std::size_t leaders = 0;
   constexpr std::size_t kMost = 3;
+  std::vector<std::string_view> leaders;
   for (const auto& claim : row.claims) {
-    if (!claim.leads || ++leaders > kMost) continue;
-    out += (out.empty() ? "" : ", ") + claim.member;
+    if (claim.leads) leaders.push_back(claim.member);
   }
-  if (leaders > kMost) out += fmt::format(" and {} more", leaders - kMost);
-  if (leaders == 0) return row.claims.empty() && !row.held ? "unknown" : "none";
-  return out;
+  if (leaders.empty()) return row.claims.empty() && !row.held ? "unknown" : "none";
+  return name_some(leaders, kMost);
 }
 
 std::string_view describe_well(const LeadershipRow& row) {

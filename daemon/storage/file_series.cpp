@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "daemon/base/text.hpp"
+#include "daemon/storage/replace_file.hpp"
 
 namespace qw::storage {
 namespace {
@@ -144,13 +145,7 @@ Result<void> FileSeries::open_next() {
   descriptor_ = file;
   sizes_[number_] = 0;
   torn_ = false;
-  const int directory = ::open(directory_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (directory < 0) return failed("open", directory_, errno);
-  const int synced = ::fsync(directory);
-  const int error = errno;
-  ::close(directory);
-  if (synced != 0) return failed("fsync", directory_, error);
-  return {};
+  return sync_directory(directory_);
 }
 
 void FileSeries::remove_oldest() {

@@ -44,14 +44,14 @@ Result<void> write_synced(const std::string& path, std::string_view bytes) {
   return {};
 }
 
+}  // namespace
+
 Result<void> sync_directory(const std::string& path) {
   const File directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (directory.get() < 0) return failed("open", path, errno);
   if (::fsync(directory.get()) != 0) return failed("fsync", path, errno);
   return {};
 }
-
-}  // namespace
 
 Result<void> replace_file(const std::string& path, std::string_view bytes) {
   const auto temporary = path + ".tmp";

@@ -9,4 +9,7 @@ namespace qw::storage {
 /// a path. Errors: internal.
 Result<void> replace_file(const std::string& path, std::string_view bytes);
 
+/// Makes new and renamed entries of the directory durable. Blocks. Errors: internal.
+Result<void> sync_directory(const std::string& path);
+
 }  // namespace qw::storage
