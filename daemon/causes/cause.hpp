@@ -1,6 +1,5 @@
 #pragma once
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,6 +52,5 @@ struct Cause {
 
 /// In order of kind, host and member.
 using Causes = std::vector<Cause>;
-using CausesPtr = std::shared_ptr<const Causes>;
 
 }  // namespace qw::causes

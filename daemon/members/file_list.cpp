@@ -11,7 +11,6 @@
 #include <system_error>
 
 #include "config/files.hpp"
-#include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
 #include "daemon/members/sd_file.hpp"
 

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
 #include <iterator>
-#include <map>
 #include <utility>
 
 namespace qw::members {

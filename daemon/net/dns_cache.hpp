@@ -57,6 +57,5 @@ class AnswerCache {
 };
 
 using DnsCache = AnswerCache<std::vector<boost::asio::ip::address>>;
-using ServiceCache = AnswerCache<std::vector<Service>>;
 
 }  // namespace qw::net

@@ -1,6 +1,5 @@
 #include "daemon/net/stream.hpp"
 
-#include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <sys/socket.h>

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "daemon/base/backoff.hpp"
-#include "daemon/base/duration.hpp"
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/log.hpp"
 #include "daemon/base/text.hpp"

@@ -7,11 +7,9 @@
 #include <chrono>
 #include <cmath>
 
-#include "daemon/base/duration.hpp"
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/log.hpp"
 #include "daemon/base/rfc3339.hpp"
-#include "daemon/base/text.hpp"
 #include "daemon/notify/json_parts.hpp"
 
 namespace qw::notify {

@@ -3,7 +3,6 @@
 #include <boost/asio/error.hpp>
 #include <boost/system/system_error.hpp>
 #include <map>
-#include <set>
 #include <utility>
 
 #include "daemon/async/slots.hpp"

@@ -12,7 +12,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <cstring>
-#include <optional>
 #include <utility>
 
 namespace qw::probes {
@@ -66,10 +65,6 @@ constexpr auto kReportsInARow = std::chrono::milliseconds(50);
 
 enum class Got : std::uint8_t { datagram, nothing, overrun, failed };
 
-std::string errno_text(int error) {
-  return std::strerror(error);
-}
-
 /// What the kernel refuses, and what would help.
 Error refused(int error) {
   if (error == ENOENT || error == EPROTONOSUPPORT)
@@ -78,8 +73,8 @@ Error refused(int error) {
   if (error == EACCES || error == EPERM || error == EAFNOSUPPORT)
     return {ErrorKind::rejected, fmt::format("sock_diag: {}: allow AF_NETLINK sockets (systemd: "
                                              "RestrictAddressFamilies=; containers: the seccomp profile)",
-                                             errno_text(error))};
-  return {ErrorKind::internal, fmt::format("sock_diag: {}", errno_text(error))};
+                                             std::strerror(error))};
+  return {ErrorKind::internal, fmt::format("sock_diag: {}", std::strerror(error))};
 }
 
 }  // namespace

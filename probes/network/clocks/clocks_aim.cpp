@@ -1,7 +1,6 @@
 #include "probes/network/clocks/clocks_aim.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 
 namespace qw::probes {

@@ -1,7 +1,6 @@
 #include "probes/network/nodes/reflector_limits.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace qw::probes {
 namespace {

@@ -2,7 +2,6 @@
 
 #include <array>
 #include <initializer_list>
-#include <vector>
 
 #include "daemon/model/metric_names.hpp"
 
