@@ -25,7 +25,6 @@ class Scanner {
 
  private:
   // Each returns false when it needs more bytes.
-  Result<bool> step(std::string_view reply);
   Result<bool> skip_payload(std::string_view reply);
   Result<bool> read_header(std::string_view reply);
   // Each returns whether something of the value is still to come.
@@ -47,17 +46,13 @@ class Scanner {
 
 Result<std::optional<std::size_t>> Scanner::scan(std::string_view reply) {
   while (!complete_) {
-    auto advanced = step(reply);
+    auto advanced = payload_ ? skip_payload(reply) : read_header(reply);
     if (!advanced) return std::unexpected(advanced.error());
     if (at_ > limits_.reply_bytes)
       return too_large(fmt::format("reply exceeds {} bytes", limits_.reply_bytes));
     if (!*advanced) return std::nullopt;
   }
   return at_;
-}
-
-Result<bool> Scanner::step(std::string_view reply) {
-  return payload_ ? skip_payload(reply) : read_header(reply);
 }
 
 Result<bool> Scanner::skip_payload(std::string_view reply) {

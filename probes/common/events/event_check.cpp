@@ -1,7 +1,6 @@
 #include "probes/common/events/event_check.hpp"
 
 #include <fmt/format.h>
-#include "daemon/base/duration.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/warnings.hpp"
 #include "probes/common/readings.hpp"

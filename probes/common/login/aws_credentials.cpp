@@ -1,6 +1,5 @@
 #include "probes/common/login/aws_credentials.hpp"
 
-#include <memory>
 #include <utility>
 #include <vector>
 

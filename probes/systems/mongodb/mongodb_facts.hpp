@@ -3,7 +3,6 @@
 #include <set>
 #include <span>
 #include <string>
-#include <vector>
 
 #include "probes/systems/mongodb/mongodb_report.hpp"
 

@@ -9,7 +9,6 @@
 
 #include <array>
 #include <deque>
-#include <set>
 
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/access.hpp"
@@ -18,6 +17,7 @@
 #include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/postgres/postgres_cluster.hpp"
+#include "probes/systems/postgres/postgres_statements.hpp"
 
 namespace qw::probes {
 namespace {
@@ -75,7 +75,9 @@ class PostgresProbe final : public Probe {
 
   Task<PostgresOutcome> query_member(Member& member, bool second_look, SteadyTime deadline) {
     const SteadyTime since = context_.clock.steady();
-    const auto statements = second_look ? &postgres_second_look : &postgres_statements;
+    const PostgresStatements statements = [second_look](int version) {
+      return postgres::statements(version, second_look);
+    };
     const auto exchange = co_await member.connection.exchange(statements, deadline);
     auto said = exchange ? read_postgres(member.name, *exchange) : std::unexpected(exchange.error());
     co_return PostgresOutcome{.member = member.name,

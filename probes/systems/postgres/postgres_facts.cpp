@@ -28,18 +28,15 @@ class Row {
   }
   std::string name(std::size_t column) const { return sanitize(text(column).value_or(""), kLongestName); }
   std::optional<std::uint64_t> number(std::size_t column) const {
-    const auto found = text(column);
-    return found ? parse_uint64(*found) : std::nullopt;
+    return parse_uint64(text(column).value_or(""));
   }
   std::optional<std::uint64_t> lsn(std::size_t column) const {
-    const auto found = text(column);
-    return found ? wire::parse_lsn(*found) : std::nullopt;
+    return wire::parse_lsn(text(column).value_or(""));
   }
   bool flag(std::size_t column) const { return number(column) == 1; }
   /// Of milliseconds; what is less than nothing (a clock that was set) is nothing.
   std::optional<Nanoseconds> milliseconds(std::size_t column) const {
-    const auto found = text(column);
-    const auto value = found ? parse_int64(*found) : std::nullopt;
+    const auto value = parse_int64(text(column).value_or(""));
     constexpr std::int64_t kMost = std::int64_t{1'000'000'000} * 1000;
     if (!value) return std::nullopt;
     return std::chrono::milliseconds(std::clamp<std::int64_t>(*value, 0, kMost));
@@ -153,8 +150,7 @@ void read_slots(const PostgresTable& table, PostgresSaid& into) {
   using Column = SlotColumn;
   for (const PostgresRow& one : table) {
     const Row row(one);
-    const auto retained = row.text(Column::retained);
-    const auto bytes = retained ? parse_int64(*retained) : std::nullopt;
+    const auto bytes = parse_int64(row.text(Column::retained).value_or(""));
     PostgresSlot slot{.name = row.name(Column::name), .active = {}, .lost = {}, .retained = {}};
     if (row.number(Column::active)) slot.active = row.flag(Column::active);
     if (row.number(Column::lost)) slot.lost = row.flag(Column::lost);
@@ -188,14 +184,6 @@ constexpr PartReader kReaders[]{{identity, "identity", &read_identity},
 
 bool PostgresSaid::hides(std::string_view part) const {
   return std::ranges::find(hidden, part) != hidden.end();
-}
-
-std::vector<std::string> postgres_second_look(int server_version) {
-  return statements(server_version, true);
-}
-
-std::vector<std::string> postgres_statements(int server_version) {
-  return statements(server_version, false);
 }
 
 Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExchange& exchange) {

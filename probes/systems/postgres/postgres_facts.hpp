@@ -3,7 +3,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "daemon/model/facts.hpp"
@@ -94,12 +93,7 @@ struct PostgresSaid {
   bool hides(std::string_view part) const;
 };
 
-/// The statements of a look; the first ones are those of postgres_second_look.
-std::vector<std::string> postgres_statements(int server_version);
-/// Only the role, the log, the identity and the receiver.
-std::vector<std::string> postgres_second_look(int server_version);
-
-/// The answers to either list. Errors: what the server must tell and does not.
+/// The answers to postgres::statements(). Errors: what the server must tell and does not.
 Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExchange& exchange);
 
 }  // namespace qw::probes

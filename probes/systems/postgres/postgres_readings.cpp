@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "daemon/model/metric_names.hpp"
+#include "probes/common/readings.hpp"
 
 namespace qw::probes {
 
@@ -87,28 +88,22 @@ std::optional<double> count_hanging_commits(const PostgresSaid& server,
 
 void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
                            std::vector<PostgresCommit>& waiting_commits, Facts& into) {
-  using Label = std::pair<std::string, std::string>;
-  const auto add = [&](const MetricFamily& family, double value, const std::optional<Label>& label = {}) {
-    Reading reading{.family = &family, .labels = {{"member", server.member}}, .value = value};
-    if (label) reading.labels.push_back(*label);
-    into.readings.push_back(std::move(reading));
-  };
-  if (!server.in_recovery) add(kPostgresReadOnly, server.read_only ? 1 : 0);
-  if (server.replay_paused) add(kPostgresReplayPaused, *server.replay_paused ? 1 : 0);
+  const auto out = Readings(into).of("member", server.member);
+  if (!server.in_recovery) out.add(kPostgresReadOnly, server.read_only);
+  out.add(kPostgresReplayPaused, server.replay_paused);
   if (!server.told_all) return;
   if (!server.in_recovery && server.synchronous_wanted && !server.hides("senders")) {
-    add(kPostgresSynchronous, count_synchronous(server));
+    out.add(kPostgresSynchronous, count_synchronous(server));
   }
-  if (const auto hanging = count_hanging_commits(server, waiting_commits))
-    add(kPostgresCommitsHanging, *hanging);
+  out.add(kPostgresCommitsHanging, count_hanging_commits(server, waiting_commits));
   for (const auto& slot : server.slots) {
-    const Label label{"slot", slot.name};
-    if (slot.active) add(kPostgresSlotActive, *slot.active ? 1 : 0, label);
-    if (slot.lost) add(kPostgresSlotLost, *slot.lost ? 1 : 0, label);
-    if (slot.retained) add(kPostgresSlotRetained, static_cast<double>(*slot.retained), label);
+    const auto of_slot = out.of("slot", slot.name);
+    of_slot.add(kPostgresSlotActive, slot.active);
+    of_slot.add(kPostgresSlotLost, slot.lost);
+    of_slot.add(kPostgresSlotRetained, slot.retained);
   }
-  for (const auto part : server.hidden) add(kPostgresHidden, 1, Label{"part", part});
-  if (history_hidden) add(kPostgresHidden, 1, Label{"part", "history"});
+  for (const auto part : server.hidden) out.of("part", part).add(kPostgresHidden, 1);
+  if (history_hidden) out.of("part", "history").add(kPostgresHidden, 1);
 }
 
 }  // namespace qw::probes

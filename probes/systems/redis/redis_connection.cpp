@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <boost/asio/ip/address.hpp>
 
+#include "daemon/base/letters.hpp"
 #include "daemon/base/masking.hpp"
 #include "daemon/net/resolver.hpp"
 #include "probes/common/login/sigv4.hpp"
@@ -20,14 +20,6 @@ constexpr std::size_t kReadAtOnce = 4096;
 constexpr std::size_t kTellingPiece = 5;
 // Of a connection to a name.
 constexpr Nanoseconds kLongestKept = std::chrono::minutes(1);
-
-std::string lower(std::string_view word) {
-  std::string out(word);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
 
 /// The code comes from the masked text, so that it cannot reveal the password either.
 Error masked_rejection(std::string_view prefix, const wire::RespValue& reply, const Secret& password) {
@@ -51,7 +43,7 @@ void RedisPipeline::add(std::initializer_list<std::string_view> words) {
   bytes_ += wire::encode_command(std::span(words.begin(), words.size()));
   const std::string_view* const command = words.begin();
   const bool container = *command == "SENTINEL";  // each of its subcommands has a right of its own
-  rights_.push_back("+" + lower(*command) + (container ? "|" + lower(*std::next(command)) : ""));
+  rights_.push_back("+" + lower_case(*command) + (container ? "|" + lower_case(*std::next(command)) : ""));
 }
 
 void RedisPipeline::append(const RedisPipeline& other) {

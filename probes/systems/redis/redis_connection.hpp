@@ -1,7 +1,6 @@
 #pragma once
 #include <initializer_list>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>

@@ -1,10 +1,9 @@
 #include "probes/systems/redis/redis_facts.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "daemon/model/metric_names.hpp"
+#include "probes/common/readings.hpp"
 #include "probes/systems/redis/redis_following.hpp"
 
 namespace qw::probes {
@@ -63,7 +62,6 @@ class FactWriter {
  private:
   void add_claim(const RedisNodeState& node);
   void add_own_position(const RedisNodeState& node);
-  void add_link(const RedisNodeState& replica);
   void add_positions_of_replicas(const RedisNodeState& master);
   void add_claim(const RedisSentinelState& sentinel);
   void add_membership(const RedisSentinelState& sentinel);
@@ -120,33 +118,23 @@ void FactWriter::add_own_position(const RedisNodeState& node) {
   const auto position = node.leads() || !info.replica_offset ? info.repl_offset : info.replica_offset;
   // Dragonfly tells an offset only while the replica is in sync, and an active replica is in no history but
   // its own.
-  if (!position || info.replid.empty() || node.role == RedisRole::active_replica) return add_link(node);
-  ReplicaPosition own;
+  const bool has_position = position && !info.replid.empty() && node.role != RedisRole::active_replica;
+  const bool has_link = !node.leads() && info.link_up.has_value();
+  if (!has_position && !has_link) return;
+  auto& own = into_.positions.emplace_back();
   own.member = node.member;
   own.reported_by = node.member;
   own.asked = node.informed;
   own.role = node.leads() ? Role::leader : Role::replica;
+  if (has_link) own.link = *info.link_up ? Link::up : Link::down;
+  if (!has_position) return;
   own.lineage = info.replid;
   own.position = *position;
   if (node.leads()) own.data_until = node.data_until;
-  if (!node.leads() && info.link_up) own.link = *info.link_up ? Link::up : Link::down;
   // second_repl_offset is the first byte of the new history, so the old one is shared up to the byte before.
   if (!info.replid2.empty() && info.second_offset && *info.second_offset > 0) {
     own.forked_from = Fork{info.replid2, *info.second_offset - 1};
   }
-  into_.positions.push_back(std::move(own));
-}
-
-/// Of a replica that does not tell where it stands.
-void FactWriter::add_link(const RedisNodeState& replica) {
-  if (replica.leads() || !replica.info.link_up) return;
-  ReplicaPosition own;
-  own.member = replica.member;
-  own.reported_by = replica.member;
-  own.asked = replica.informed;
-  own.role = Role::replica;
-  own.link = *replica.info.link_up ? Link::up : Link::down;
-  into_.positions.push_back(std::move(own));
 }
 
 /// What the master was last acknowledged. A replica that still loads has acknowledged nothing that would be a
@@ -208,17 +196,13 @@ void FactWriter::add_membership(const RedisSentinelState& sentinel) {
 }
 
 void FactWriter::add_readings(const RedisSentinelState& sentinel) {
-  const auto add = [&](const MetricFamily& family, double value, std::string_view kind = {}) {
-    Reading reading{.family = &family, .labels = {{"member", sentinel.member}}, .value = value};
-    if (!kind.empty()) reading.labels.emplace_back("kind", kind);
-    into_.readings.push_back(std::move(reading));
-  };
-  if (sentinel.info.tilt) add(kSentinelTilt, *sentinel.info.tilt ? 1 : 0);
-  if (sentinel.quorum) add(kSentinelQuorumReachable, sentinel.quorum->reachable ? 1 : 0);
+  const auto out = Readings(into_).of("member", sentinel.member);
+  out.add(kSentinelTilt, sentinel.info.tilt);
+  if (sentinel.quorum) out.add(kSentinelQuorumReachable, sentinel.quorum->reachable);
   if (!sentinel.master) return;
-  if (sentinel.master->quorum) add(kSentinelQuorum, static_cast<double>(*sentinel.master->quorum));
-  add(kSentinelMasterDown, sentinel.master->subjectively_down ? 1 : 0, "subjective");
-  add(kSentinelMasterDown, sentinel.master->objectively_down ? 1 : 0, "objective");
+  out.add(kSentinelQuorum, sentinel.master->quorum);
+  out.of("kind", "subjective").add(kSentinelMasterDown, sentinel.master->subjectively_down);
+  out.of("kind", "objective").add(kSentinelMasterDown, sentinel.master->objectively_down);
 }
 
 void FactWriter::add_times(const std::string& member, RequestTimes pinged,

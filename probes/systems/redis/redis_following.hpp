@@ -2,7 +2,6 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <vector>
 
 #include "probes/systems/redis/redis_answers.hpp"
 #include "probes/systems/redis/redis_names.hpp"

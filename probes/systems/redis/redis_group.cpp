@@ -1,7 +1,5 @@
 #include "probes/systems/redis/redis_group.hpp"
 
-#include <algorithm>
-
 #include "probes/systems/redis/redis_facts.hpp"
 #include "probes/systems/redis/redis_following.hpp"
 #include "probes/systems/redis/redis_warnings.hpp"

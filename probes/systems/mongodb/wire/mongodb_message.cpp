@@ -26,16 +26,10 @@ Code classify_code(std::uint64_t code) {
     case 13:    // Unauthorized
     case 8000:  // AtlasError
       return Code::unauthorized;
-    case 18:   // AuthenticationFailed
-    case 334:  // MechanismUnavailable
-      return Code::authentication_failed;
     case 59:   // CommandNotFound
     case 115:  // CommandNotSupported
     case 303:  // Amazon DocumentDB's "Feature not supported"
       return Code::unsupported;
-    case 93:  // InvalidReplicaSetConfig
-    case 94:  // NotYetInitialized
-      return Code::not_in_set;
     case 91:     // ShutdownInProgress
     case 11600:  // InterruptedAtShutdown
       return Code::shutting_down;

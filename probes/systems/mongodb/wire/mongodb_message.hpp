@@ -25,9 +25,7 @@ Result<bson::Document> read_body(std::string_view body);
 enum class Code : std::uint8_t {
   other,
   unauthorized,
-  authentication_failed,
   unsupported,  ///< the server does not have the command
-  not_in_set,   ///< it has no replica set configuration, or is not part of it
   shutting_down,
 };
 

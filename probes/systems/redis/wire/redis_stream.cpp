@@ -1,7 +1,6 @@
 #include "probes/systems/redis/wire/redis_stream.hpp"
 
 #include <fmt/format.h>
-#include <limits>
 #include "daemon/base/shown_name.hpp"
 #include "daemon/base/text.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"

@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "probes/systems/postgres/postgres_parameters.hpp"
+#include "probes/systems/postgres/postgres_statements.hpp"
 #include "tests/support/cpp/patience.hpp"
 #include "tests/unit/systems/postgres/postgres_fixture.hpp"
 
@@ -19,7 +20,7 @@ using namespace std::string_literals;
 TEST(PostgresStatements, AskEachVersionOnlyForWhatItHas) {
   constexpr std::array kVersions{120018, 130014, 140011, 150004, 160002, 170000, 180001};
   for (const int version : kVersions) {
-    const auto all = postgres_statements(version);
+    const auto all = postgres::statements(version, false);
     const auto names = [&all](std::string_view word) {
       return std::ranges::any_of(all, [word](const std::string& text) { return text.contains(word); });
     };
@@ -28,7 +29,7 @@ TEST(PostgresStatements, AskEachVersionOnlyForWhatItHas) {
     // Of pg_stat_wal_receiver: 12 has received_lsn, 13 and later have written_lsn and flushed_lsn.
     EXPECT_FALSE(names("received_lsn") || names("written_lsn") || names("flushed_lsn"));
     EXPECT_FALSE(names("set_config")) << "what is set for a statement is set with it";
-    const auto second = postgres_second_look(version);
+    const auto second = postgres::statements(version, true);
     EXPECT_EQ(second, std::vector(all.begin(), all.begin() + postgres::senders));
   }
 }
