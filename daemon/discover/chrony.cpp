@@ -135,9 +135,7 @@ std::vector<Finding> find_clocks(const HostView& view, HostFiles& files) {
                     "servers at most once a minute (interval: 1m).",
                     fmt::join(sources, ", ")));
   }
-  std::vector<Finding> all;
-  all.push_back(std::move(out));
-  return all;
+  return {std::move(out)};
 }
 
 }  // namespace qw::discover

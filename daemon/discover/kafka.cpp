@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <optional>
 
 #include "daemon/base/stable_sort.hpp"
@@ -49,11 +50,6 @@ std::vector<std::string> list_of(const Settings& settings, const std::string& na
   return out;
 }
 
-std::string upper(std::string text) {
-  for (auto& c : text) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
-  return text;
-}
-
 bool is_tls(const std::string& protocol) {
   return protocol.ends_with("SSL");
 }
@@ -65,8 +61,8 @@ bool is_sasl(const std::string& protocol) {
 std::string protocol_of(const Settings& settings, const std::string& listener) {
   for (const auto& entry : list_of(settings, "listener.security.protocol.map")) {
     const auto colon = entry.find(':');
-    if (colon != std::string::npos && upper(entry.substr(0, colon)) == listener)
-      return upper(entry.substr(colon + 1));
+    if (colon != std::string::npos && boost::to_upper_copy(entry.substr(0, colon)) == listener)
+      return boost::to_upper_copy(entry.substr(colon + 1));
   }
   return listener;
 }
@@ -76,15 +72,16 @@ void read_listeners(Server& server) {
   const auto& settings = server.settings;
   std::map<std::string, Place> advertised;
   for (const auto& text : list_of(settings, "advertised.listeners")) {
-    if (const auto url = read_url(text)) advertised[upper(url->scheme)] = url->place;
+    if (const auto url = read_url(text)) advertised[boost::to_upper_copy(url->scheme)] = url->place;
   }
   std::vector<std::string> controllers;
-  for (const auto& name : list_of(settings, "controller.listener.names")) controllers.push_back(upper(name));
+  for (const auto& name : list_of(settings, "controller.listener.names"))
+    controllers.push_back(boost::to_upper_copy(name));
   for (const auto& text : list_of(settings, "listeners", "PLAINTEXT://:9092")) {
     const auto url = read_url(text);
     const auto place = url ? url->place : Place();
     if (place.port == 0) continue;
-    const auto name = upper(url->scheme);
+    const auto name = boost::to_upper_copy(url->scheme);
     const auto known = advertised.find(name);
     const auto& told = known == advertised.end() ? place : known->second;
     auto choice = choose(*server.process, told.port ? told.port : place.port, told.host);
@@ -97,7 +94,7 @@ void read_listeners(Server& server) {
       server.clients.push_back(std::move(listener));
   }
   // A listener between the brokers is the last that a client should use.
-  const auto inner = upper(value_of(settings, "inter.broker.listener.name"));
+  const auto inner = boost::to_upper_copy(value_of(settings, "inter.broker.listener.name"));
   sort_stably(server.clients, [&](const auto& one) { return one.name == inner; });
 }
 
@@ -159,7 +156,7 @@ std::string for_listener(const Server& server, const Listener& listener, const s
 
 void add_tls(const Server& server, const Listener& listener, HostFiles& files, Finding& to) {
   const auto store = for_listener(server, listener, "ssl.truststore.location");
-  const bool pem = upper(for_listener(server, listener, "ssl.truststore.type")) == "PEM";
+  const bool pem = boost::to_upper_copy(for_listener(server, listener, "ssl.truststore.type")) == "PEM";
   auto entry = tls_entry(files, *server.process, pem ? store : "", "ssl.truststore.location");
   if (!pem && !store.empty()) {
     entry.notes.push_back(fmt::format(

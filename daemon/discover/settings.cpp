@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
+#include <boost/algorithm/string/case_conv.hpp>
 
 #include "config/document.hpp"
 #include "daemon/base/text.hpp"
@@ -13,9 +13,7 @@ namespace qw::discover {
 namespace {
 
 std::string lower(std::string_view text) {
-  std::string out(text);
-  for (auto& c : out) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return out;
+  return boost::to_lower_copy(std::string(text));
 }
 
 bool is_blank(char c) {

@@ -15,10 +15,6 @@ bool is_operand(ValueType type) {
   return type == ValueType::scalar || type == ValueType::vector;
 }
 
-bool is_blank(char c) {
-  return c == ' ' || c == '\t' || c == '\n' || c == '\r';
-}
-
 /// A regular expression that the parser let pass compiles.
 bool matches_nothing(const store::Matcher& matcher) {
   switch (matcher.type) {

@@ -1,6 +1,7 @@
 #include "daemon/promql/classic_histogram.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
 #include <charconv>
 #include <cmath>
 
@@ -9,14 +10,6 @@ namespace {
 
 constexpr double kNaN = std::numeric_limits<double>::quiet_NaN();
 constexpr double kInfinity = std::numeric_limits<double>::infinity();
-
-char lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
-bool equal_ignoring_case(std::string_view text, std::string_view word) {
-  return std::ranges::equal(text, word, {}, lower);
-}
 
 /// Buckets with the same bound, written in different ways, are one.
 void unite(std::vector<Bucket>& buckets) {
@@ -88,14 +81,15 @@ std::optional<double> bucket_bound(std::string_view text) {
     text.remove_prefix(1);
   }
   const double sign = negative ? -1 : 1;
-  if (equal_ignoring_case(text, "inf") || equal_ignoring_case(text, "infinity")) return sign * kInfinity;
-  if (equal_ignoring_case(text, "nan")) return kNaN;
+  if (boost::iequals(text, "inf") || boost::iequals(text, "infinity")) return sign * kInfinity;
+  if (boost::iequals(text, "nan")) return kNaN;
   auto format = std::chars_format::general;
   if (text.starts_with("0x") || text.starts_with("0X")) {
     format = std::chars_format::hex;
     text.remove_prefix(2);
   }
-  if (text.empty() || text[0] == '-' || lower(text[0]) == 'i' || lower(text[0]) == 'n') return std::nullopt;
+  if (text.empty() || text[0] == '-' || boost::istarts_with(text, "i") || boost::istarts_with(text, "n"))
+    return std::nullopt;
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, format);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;

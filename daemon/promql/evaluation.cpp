@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "daemon/base/text.hpp"
 #include "daemon/base/utf8.hpp"
 #include "daemon/promql/parser.hpp"
 
@@ -260,13 +261,7 @@ std::string go_quoted(std::string_view text) {
 
 bool is_label_name_for(const Evaluation& evaluation, std::string_view name) {
   if (evaluation.legacy()) return is_label_name(name);
-  while (!name.empty()) {
-    const auto next = next_code_point(name);
-    if (!next.valid) return false;
-    name.remove_prefix(next.size);
-    if (name.empty()) return true;
-  }
-  return false;
+  return !name.empty() && is_valid_utf8(name);
 }
 
 const std::string& text_of(const Expr& expr) {

@@ -1,6 +1,5 @@
 #include <set>
 #include <string_view>
-#include <utility>
 
 #include "daemon/promql/evaluation.hpp"
 

@@ -1,40 +1,11 @@
-#include <charconv>
-#include <cmath>
 #include <string>
 #include <utility>
 
 #include "daemon/promql/evaluation.hpp"
 #include "daemon/promql/hash_index.hpp"
+#include "daemon/promql/literals.hpp"
 
 namespace qw::promql {
-namespace {
-
-/// The fewest digits that give the number back, and no exponent: "0.0001", "100000".
-std::string fixed(double value) {
-  if (std::isnan(value)) return "NaN";
-  if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
-  char buffer[40];
-  const auto end =
-      std::to_chars(buffer, buffer + sizeof buffer, std::abs(value), std::chars_format::scientific).ptr;
-  const std::string text(buffer, end);
-  const auto e = text.find('e');
-  std::string digits = text.substr(0, e);
-  int point = 1;
-  std::from_chars(text.data() + e + (text[e + 1] == '+' ? 2 : 1), text.data() + text.size(), point);
-  ++point;  // before how many digits the point stands
-  if (digits.size() > 1) digits.erase(1, 1);
-  if (point <= 0) {
-    digits.insert(0, static_cast<std::size_t>(1 - point), '0');
-    digits.insert(1, ".");
-  } else if (static_cast<std::size_t>(point) < digits.size()) {
-    digits.insert(static_cast<std::size_t>(point), ".");
-  } else {
-    digits.append(static_cast<std::size_t>(point) - digits.size(), '0');
-  }
-  return std::signbit(value) ? "-" + digits : digits;
-}
-
-}  // namespace
 
 Result<Table> count_values(Evaluation& evaluation, const Aggregate& node, Table input) {
   const std::string& label = text_of(*node.parameter);
@@ -51,7 +22,7 @@ Result<Table> count_values(Evaluation& evaluation, const Aggregate& node, Table 
     const auto cells = input.cells_of(row);
     for (std::size_t i = 0; i < cells.size(); ++i) {
       if (is_absent(cells[i])) continue;
-      const Row valued = rows.set(input.rows[row], label, fixed(cells[i]));
+      const Row valued = rows.set(input.rows[row], label, print_shortest_decimal(cells[i]));
       const Row group = node.without ? rows.drop(valued, names) : rows.keep(valued, names);
       const auto number = groups.add(group.hash);
       if (number == out.rows.size()) {

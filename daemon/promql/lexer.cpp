@@ -8,15 +8,11 @@
 #include <utility>
 
 #include "daemon/base/ascii.hpp"
-#include "daemon/base/utf8.hpp"
 #include "daemon/promql/literals.hpp"
 
 namespace qw::promql {
 namespace {
 
-bool is_blank(char c) {
-  return c == ' ' || c == '\t' || c == '\n' || c == '\r';
-}
 bool is_alpha(char c) {
   return is_ascii_letter(c) || c == '_';
 }
@@ -48,6 +44,10 @@ std::optional<TokenKind> single(char c) {
   }
 }
 }  // namespace
+
+bool is_blank(char c) {
+  return c == ' ' || c == '\t' || c == '\n' || c == '\r';
+}
 
 bool is_word_character(char c) {
   return is_alpha(c) || is_digit(c);

@@ -78,6 +78,7 @@ std::string describe(const Token& token);
 TokenKind keyword(std::string_view word, AggregateOp& aggregate);
 /// A letter, a digit or an underscore.
 bool is_word_character(char c);
+bool is_blank(char c);
 
 /// Gives the tokens one by one; which ones there are depends on the brackets around them. The text must
 /// outlive it. After an error or the end it gives that for ever.

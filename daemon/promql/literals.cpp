@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <boost/algorithm/string/predicate.hpp>
 #include <charconv>
 #include <cmath>
 #include <cstdint>
@@ -15,14 +16,6 @@
 
 namespace qw::promql {
 namespace {
-
-bool same_word(std::string_view text, std::string_view lower) {
-  if (text.size() != lower.size()) return false;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if ((text[i] | 0x20) != lower[i]) return false;
-  }
-  return true;
-}
 
 /// Takes the underscores out; nothing where one does not stand between two digits (or behind the prefix).
 std::optional<std::string> without_underscores(std::string_view digits, bool prefixed) {
@@ -113,8 +106,8 @@ bool is_printable(char32_t c) {
 }
 
 Result<double> parse_number(std::string_view text) {
-  if (same_word(text, "inf")) return std::numeric_limits<double>::infinity();
-  if (same_word(text, "nan")) return std::numeric_limits<double>::quiet_NaN();
+  if (boost::iequals(text, "inf")) return std::numeric_limits<double>::infinity();
+  if (boost::iequals(text, "nan")) return std::numeric_limits<double>::quiet_NaN();
   if (const auto whole = parse_whole(text)) return *whole;
   const bool hex = text.size() > 1 && (text[1] | 0x20) == 'x';
   double value = 0;
@@ -136,6 +129,30 @@ std::string print_decimal(double value) {
   const auto written =
       std::to_chars(buffer.data(), buffer.data() + buffer.size(), value, std::chars_format::fixed);
   return {buffer.data(), written.ptr};
+}
+
+std::string print_shortest_decimal(double value) {
+  if (std::isnan(value)) return "NaN";
+  if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
+  char buffer[40];
+  const auto end =
+      std::to_chars(buffer, buffer + sizeof buffer, std::abs(value), std::chars_format::scientific).ptr;
+  const std::string text(buffer, end);
+  const auto e = text.find('e');
+  std::string digits = text.substr(0, e);
+  int point = 1;
+  std::from_chars(text.data() + e + (text[e + 1] == '+' ? 2 : 1), text.data() + text.size(), point);
+  ++point;  // before how many digits the point stands
+  if (digits.size() > 1) digits.erase(1, 1);
+  if (point <= 0) {
+    digits.insert(0, static_cast<std::size_t>(1 - point), '0');
+    digits.insert(1, ".");
+  } else if (static_cast<std::size_t>(point) < digits.size()) {
+    digits.insert(static_cast<std::size_t>(point), ".");
+  } else {
+    digits.append(static_cast<std::size_t>(point) - digits.size(), '0');
+  }
+  return std::signbit(value) ? "-" + digits : digits;
 }
 
 std::string quote(std::string_view text, bool ascii_only) {

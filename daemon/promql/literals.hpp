@@ -13,6 +13,8 @@ Result<double> parse_number(std::string_view text);
 
 /// Never with an exponent ("1000000", "+Inf"), and reads back as the same value: Go's 'f' with precision -1.
 std::string print_decimal(double value);
+/// The same, but a large number has zeros after its shortest digits: 1e23 is a 1 and 23 zeros.
+std::string print_shortest_decimal(double value);
 
 /// In double quotes, with escapes: Go's %q, or its %+q, which escapes all beyond ASCII.
 std::string quote(std::string_view text, bool ascii_only = false);

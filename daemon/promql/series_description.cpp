@@ -15,10 +15,6 @@ namespace {
 /// More values in one line are refused: "1x1000000000" is short.
 constexpr std::size_t kMaxValues = 1 << 22;
 
-bool is_blank(char c) {
-  return c == ' ' || c == '\t' || c == '\n' || c == '\r';
-}
-
 /// Reads the labels through the lexer and the values by hand: their blanks mean something.
 class Description {
  public:

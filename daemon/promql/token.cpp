@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/case_conv.hpp>
 
 #include "daemon/base/utf8.hpp"
 #include "daemon/promql/lexer.hpp"
@@ -86,9 +87,7 @@ std::string describe(const Token& token) {
 }
 
 TokenKind keyword(std::string_view word, AggregateOp& aggregate) {
-  std::string lower(word);
-  std::ranges::transform(lower, lower.begin(),
-                         [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+  const std::string lower = boost::to_lower_copy(std::string(word));
   const auto* const found = std::ranges::lower_bound(kKeywords, lower, {}, &Keyword::word);
   if (found == kKeywords.end() || found->word != lower) return TokenKind::identifier;
   aggregate = found->aggregate;

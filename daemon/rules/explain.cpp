@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "daemon/base/shown_name.hpp"
+#include "daemon/promql/children.hpp"
 #include "daemon/promql/parser.hpp"
 #include "daemon/promql/printer.hpp"
 #include "daemon/rules/template/go_format.hpp"
@@ -16,27 +17,6 @@ using promql::Expr;
 
 /// Results of one node that are shown.
 constexpr std::size_t kMostShown = 10;
-
-std::vector<const Expr*> children(const Expr& expr) {
-  std::vector<const Expr*> out;
-  std::visit(
-      [&out](const auto& node) {
-        using Node = std::decay_t<decltype(node)>;
-        if constexpr (std::is_same_v<Node, promql::Subquery> || std::is_same_v<Node, promql::Paren> ||
-                      std::is_same_v<Node, promql::Unary>) {
-          out.push_back(node.expr.get());
-        } else if constexpr (std::is_same_v<Node, promql::Binary>) {
-          out = {node.left.get(), node.right.get()};
-        } else if constexpr (std::is_same_v<Node, promql::Aggregate>) {
-          if (node.parameter) out.push_back(node.parameter.get());
-          out.push_back(node.expr.get());
-        } else if constexpr (std::is_same_v<Node, promql::Call>) {
-          for (const auto& argument : node.arguments) out.push_back(argument.get());
-        }
-      },
-      expr.node);
-  return out;
-}
 
 bool is_constant(const Expr& expr) {
   return std::holds_alternative<promql::Number>(expr.node) ||
@@ -52,7 +32,7 @@ class Tree {
     const std::string indent(2 * depth, ' ');
     out_ += indent + promql::print(expr) + "\n";
     if (!is_constant(expr)) value(expr, indent + "  = ");
-    for (const auto* child : children(expr)) {
+    for (const auto* child : promql::children(expr)) {
       if (!is_constant(*child)) write(*child, depth + 1);
     }
   }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "daemon/base/text.hpp"
 #include "daemon/promql/parser.hpp"

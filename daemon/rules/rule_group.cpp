@@ -6,7 +6,6 @@
 #include <bit>
 #include <map>
 #include <set>
-#include <unordered_map>
 
 #include "daemon/model/metric_names.hpp"
 #include "daemon/promql/emptiness.hpp"

@@ -1,7 +1,6 @@
 #include "daemon/rules/rule_snapshot.hpp"
 
 #include <functional>
-#include <utility>
 
 namespace qw::rules {
 namespace {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"

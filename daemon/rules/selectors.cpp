@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "daemon/model/metric_names.hpp"
+#include "daemon/promql/children.hpp"
 
 namespace qw::rules {
 namespace {
@@ -14,50 +15,7 @@ using store::MatchType;
 template <class Visit>
 void visit(const Expr& expr, const Visit& on) {
   on(expr);
-  std::visit(
-      [&on](const auto& node) {
-        using Node = std::decay_t<decltype(node)>;
-        if constexpr (std::is_same_v<Node, promql::Subquery> || std::is_same_v<Node, promql::Paren> ||
-                      std::is_same_v<Node, promql::Unary>) {
-          visit(*node.expr, on);
-        } else if constexpr (std::is_same_v<Node, promql::Binary>) {
-          visit(*node.left, on);
-          visit(*node.right, on);
-        } else if constexpr (std::is_same_v<Node, promql::Aggregate>) {
-          if (node.parameter) visit(*node.parameter, on);
-          visit(*node.expr, on);
-        } else if constexpr (std::is_same_v<Node, promql::Call>) {
-          for (const auto& argument : node.arguments) visit(*argument, on);
-        }
-      },
-      expr.node);
-}
-
-Millis range_of(const Expr& expr) {
-  return std::visit(
-      [](const auto& node) -> Millis {
-        using Node = std::decay_t<decltype(node)>;
-        if constexpr (std::is_same_v<Node, promql::VectorSelector>) {
-          return std::max<Millis>(node.offset, 0);
-        } else if constexpr (std::is_same_v<Node, promql::MatrixSelector>) {
-          return node.range + std::max<Millis>(node.selector.offset, 0);
-        } else if constexpr (std::is_same_v<Node, promql::Subquery>) {
-          return node.range + std::max<Millis>(node.offset, 0) + range_of(*node.expr);
-        } else if constexpr (std::is_same_v<Node, promql::Paren> || std::is_same_v<Node, promql::Unary>) {
-          return range_of(*node.expr);
-        } else if constexpr (std::is_same_v<Node, promql::Binary>) {
-          return std::max(range_of(*node.left), range_of(*node.right));
-        } else if constexpr (std::is_same_v<Node, promql::Aggregate>) {
-          return std::max(node.parameter ? range_of(*node.parameter) : 0, range_of(*node.expr));
-        } else if constexpr (std::is_same_v<Node, promql::Call>) {
-          Millis longest = 0;
-          for (const auto& argument : node.arguments) longest = std::max(longest, range_of(*argument));
-          return longest;
-        } else {
-          return 0;
-        }
-      },
-      expr.node);
+  for (const Expr* child : promql::children(expr)) visit(*child, on);
 }
 
 }  // namespace
@@ -140,7 +98,15 @@ bool asks_for_absence(const Expr& expr) {
 }
 
 Millis longest_range(const Expr& expr) {
-  return range_of(expr);
+  if (const auto* vector = std::get_if<promql::VectorSelector>(&expr.node))
+    return std::max<Millis>(vector->offset, 0);
+  if (const auto* matrix = std::get_if<promql::MatrixSelector>(&expr.node))
+    return matrix->range + std::max<Millis>(matrix->selector.offset, 0);
+  Millis longest = 0;
+  for (const Expr* child : promql::children(expr)) longest = std::max(longest, longest_range(*child));
+  if (const auto* subquery = std::get_if<promql::Subquery>(&expr.node))
+    longest += subquery->range + std::max<Millis>(subquery->offset, 0);
+  return longest;
 }
 
 bool is_threshold(std::string_view metric) {

@@ -8,55 +8,19 @@
 #include <cmath>
 #include <cstdio>
 
-#include "daemon/base/ascii.hpp"
+#include "daemon/promql/literals.hpp"
 
 namespace qw::rules {
 namespace {
 
 using std::chrono::floor;
 
-/// Shortest digits and decimal exponent: 1234.5 is "12345" and 3.
-struct Decimal {
-  bool negative = false;
-  std::string digits;
-  int exponent = 0;
-};
-
-Decimal shortest(double value) {
+/// With the fewest digits that read back as the same value: "1.2345e+03".
+std::string scientific(double value) {
   std::array<char, 64> text{};
-  const auto end =
-      std::to_chars(text.data(), text.data() + text.size(), value, std::chars_format::scientific).ptr;
-  const std::string_view all(text.data(), static_cast<std::size_t>(end - text.data()));
-  const auto e = all.find('e');
-  Decimal out;
-  for (const char c : all.substr(0, e)) {
-    if (c == '-') out.negative = true;
-    if (is_digit(c)) out.digits += c;
-  }
-  auto exponent = all.substr(e + 1);
-  if (exponent.starts_with('+')) exponent.remove_prefix(1);
-  std::from_chars(exponent.data(), exponent.data() + exponent.size(), out.exponent);
-  return out;
-}
-
-std::string scientific(const Decimal& decimal) {
-  std::string out = decimal.negative ? "-" : "";
-  out += decimal.digits.front();
-  if (decimal.digits.size() > 1) out += '.' + decimal.digits.substr(1);
-  return out + fmt::format("e{}{:02}", decimal.exponent < 0 ? '-' : '+', std::abs(decimal.exponent));
-}
-
-std::string fixed(const Decimal& decimal) {
-  std::string out = decimal.negative ? "-" : "";
-  const int count = static_cast<int>(decimal.digits.size());
-  if (decimal.exponent < 0) {
-    return out + "0." + std::string(static_cast<std::size_t>(-decimal.exponent - 1), '0') + decimal.digits;
-  }
-  if (count <= decimal.exponent + 1) {
-    return out + decimal.digits + std::string(static_cast<std::size_t>(decimal.exponent + 1 - count), '0');
-  }
-  const auto whole = static_cast<std::size_t>(decimal.exponent + 1);
-  return out + decimal.digits.substr(0, whole) + '.' + decimal.digits.substr(whole);
+  const auto written =
+      std::to_chars(text.data(), text.data() + text.size(), value, std::chars_format::scientific);
+  return {text.data(), written.ptr};
 }
 
 template <class... Args>
@@ -90,10 +54,9 @@ std::string go_float(double value, char verb, int precision) {
   if (std::isnan(value)) return "NaN";
   if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
   if (precision < 0) {
-    const auto decimal = shortest(value);
-    if (verb == 'e') return scientific(decimal);
-    if (verb == 'f') return fixed(decimal);
-    return decimal.exponent < -4 || decimal.exponent >= 6 ? scientific(decimal) : fixed(decimal);
+    const bool extreme = value != 0 && (std::abs(value) < 1e-4 || std::abs(value) >= 1e6);
+    if (verb == 'e' || (verb != 'f' && extreme)) return scientific(value);
+    return promql::print_shortest_decimal(value);
   }
   switch (verb) {
     case 'e':

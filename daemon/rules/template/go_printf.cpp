@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <charconv>
 #include <cmath>
 #include <cstdio>
@@ -31,27 +32,11 @@ std::size_t count_characters(std::string_view text) {
   return count;
 }
 
+/// As UTF-8; U+FFFD if `code` is not a character.
 std::string encode(char32_t code) {
+  const bool invalid = code > 0x10ffff || (code >= 0xd800 && code < 0xe000);
   std::string out;
-  const auto c = static_cast<std::uint32_t>(code);
-  const auto add = [&out](std::uint32_t byte) { out += static_cast<char>(byte); };
-  if (c < 0x80) {
-    add(c);
-  } else if (c < 0x800) {
-    add(0xc0 | (c >> 6));
-    add(0x80 | (c & 0x3f));
-  } else if (c > 0x10ffff || (c >= 0xd800 && c < 0xe000)) {
-    return "\xef\xbf\xbd";
-  } else if (c < 0x10000) {
-    add(0xe0 | (c >> 12));
-    add(0x80 | ((c >> 6) & 0x3f));
-    add(0x80 | (c & 0x3f));
-  } else {
-    add(0xf0 | (c >> 18));
-    add(0x80 | ((c >> 12) & 0x3f));
-    add(0x80 | ((c >> 6) & 0x3f));
-    add(0x80 | (c & 0x3f));
-  }
+  append_utf8(out, invalid ? U'\uFFFD' : code);
   return out;
 }
 
@@ -66,20 +51,13 @@ std::string pad(const Spec& spec, std::string text) {
   return pad(spec, std::move(text), spec.zero);
 }
 
-std::string upper(std::string text) {
-  for (auto& c : text) {
-    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  }
-  return text;
-}
-
 std::string format_integer(const Spec& spec, std::int64_t value, int base, bool capitals) {
   const bool negative = value < 0;
   const auto magnitude = negative ? 0 - static_cast<std::uint64_t>(value) : static_cast<std::uint64_t>(value);
   std::string digits(64, '\0');
   const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), magnitude, base).ptr;
   digits.resize(static_cast<std::size_t>(end - digits.data()));
-  if (capitals) digits = upper(std::move(digits));
+  if (capitals) boost::to_upper(digits);
   std::string sign = negative ? "-" : spec.plus ? "+" : spec.space ? " " : "";
   if (spec.sharp && base == 16) sign += capitals ? "0X" : "0x";
   if (spec.sharp && base == 8) sign += "0";
@@ -138,7 +116,7 @@ std::string hex_of(const Spec& spec, std::string_view text, bool capitals) {
     if (spec.sharp && (out.empty() || spec.space)) out += "0x";
     out += fmt::format("{:02x}", static_cast<unsigned char>(c));
   }
-  return pad(spec, capitals ? upper(std::move(out)) : out);
+  return pad(spec, capitals ? boost::to_upper_copy(out) : out);
 }
 
 std::string cut(const Spec& spec, std::string_view text) {
@@ -255,7 +233,7 @@ class Formatter {
   }
   std::string upper_float(double value, char verb, int precision) const {
     if (!std::isfinite(value)) return format_float(spec_, value, verb, precision);
-    return upper(format_float(spec_, value, verb, precision));
+    return boost::to_upper_copy(format_float(spec_, value, verb, precision));
   }
   const Spec& spec_;
 };

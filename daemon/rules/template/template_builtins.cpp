@@ -202,20 +202,14 @@ TemplateResult printf(Arguments arguments, const TemplateCall& /*call*/) {
   return go_printf(*format, arguments.subspan(1));
 }
 
-/// What the escaping functions take: fmt.Sprint of all arguments.
-std::string text_of(Arguments arguments) {
-  if (arguments.size() == 1) return go_print(arguments[0]);
-  return go_print(arguments);
-}
-
 TemplateResult html(Arguments arguments, const TemplateCall& /*call*/) {
   std::string out;
-  append_html(out, text_of(arguments));
+  append_html(out, go_print(arguments));
   return out;
 }
 
 TemplateResult js(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto text = text_of(arguments);
+  const auto text = go_print(arguments);
   std::string out;
   for (std::string_view rest = text; !rest.empty();) {
     const auto point = next_code_point(rest);
@@ -236,7 +230,7 @@ TemplateResult js(Arguments arguments, const TemplateCall& /*call*/) {
 }
 
 TemplateResult urlquery(Arguments arguments, const TemplateCall& /*call*/) {
-  return query_escape(text_of(arguments));
+  return query_escape(go_print(arguments));
 }
 
 TemplateResult call_value(Arguments arguments, const TemplateCall& /*call*/) {

@@ -9,19 +9,12 @@
 namespace qw::rules {
 namespace {
 
-/// How many arguments a function takes; `most` -1: any number.
-struct Known {
-  TemplateFunction call;
-  int least;
-  int most;
-};
-
-const std::map<std::string_view, Known>& table() {
-  static const std::map<std::string_view, Known> kTable = [] {
-    std::map<std::string_view, Known> all;
-    for (const auto& one : go_functions()) all[one.name] = {one.call, one.least, one.most};
-    for (const auto& one : prometheus_functions()) all[one.name] = {one.call, one.least, one.most};
-    for (const auto& one : humanize_functions()) all[one.name] = {one.call, one.least, one.most};
+const std::map<std::string_view, TemplateFunctionEntry>& table() {
+  static const std::map<std::string_view, TemplateFunctionEntry> kTable = [] {
+    std::map<std::string_view, TemplateFunctionEntry> all;
+    for (const auto& one : go_functions()) all[one.name] = one;
+    for (const auto& one : prometheus_functions()) all[one.name] = one;
+    for (const auto& one : humanize_functions()) all[one.name] = one;
     return all;
   }();
   return kTable;

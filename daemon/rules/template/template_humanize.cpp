@@ -44,28 +44,29 @@ std::pair<double, std::string_view> scale_down(double value, double step,
   return {value, prefix};
 }
 
-TemplateResult humanize(Arguments arguments, const TemplateCall& /*call*/) {
+/// Adapts a function of one number to the signature of template functions.
+template <TemplateResult (*kFunction)(double)>
+TemplateResult with_number(Arguments arguments, const TemplateCall& /*call*/) {
   const auto value = want_number(arguments[0]);
   if (!value) return std::unexpected(value.error());
-  if (*value == 0 || !std::isfinite(*value)) return short_float(*value);
+  return kFunction(*value);
+}
+
+TemplateResult humanize(double value) {
+  if (value == 0 || !std::isfinite(value)) return short_float(value);
   constexpr std::array<std::string_view, 8> kLarge{"k", "M", "G", "T", "P", "E", "Z", "Y"};
-  const auto [scaled, prefix] = std::fabs(*value) >= 1 ? scale_down(*value, 1000, kLarge) : scale_up(*value);
+  const auto [scaled, prefix] = std::fabs(value) >= 1 ? scale_down(value, 1000, kLarge) : scale_up(value);
   return short_float(scaled) + std::string(prefix);
 }
 
-TemplateResult humanize1024(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto value = want_number(arguments[0]);
-  if (!value) return std::unexpected(value.error());
-  if (std::fabs(*value) <= 1 || !std::isfinite(*value)) return short_float(*value);
+TemplateResult humanize1024(double value) {
+  if (std::fabs(value) <= 1 || !std::isfinite(value)) return short_float(value);
   constexpr std::array<std::string_view, 8> kLarge{"ki", "Mi", "Gi", "Ti", "Pi", "Ei", "Zi", "Yi"};
-  const auto [scaled, prefix] = scale_down(*value, 1024, kLarge);
+  const auto [scaled, prefix] = scale_down(value, 1024, kLarge);
   return short_float(scaled) + std::string(prefix);
 }
 
-TemplateResult humanize_duration(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto number = want_number(arguments[0]);
-  if (!number) return std::unexpected(number.error());
-  double value = *number;
+TemplateResult humanize_duration(double value) {
   if (!std::isfinite(value)) return short_float(value);
   if (value == 0) return short_float(value) + "s";
   if (std::fabs(value) < 1) {
@@ -83,10 +84,8 @@ TemplateResult humanize_duration(Arguments arguments, const TemplateCall& /*call
   return fmt::format("{}{}s", sign, short_float(value));
 }
 
-TemplateResult humanize_percentage(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto value = want_number(arguments[0]);
-  if (!value) return std::unexpected(value.error());
-  return short_float(*value * 100) + "%";
+TemplateResult humanize_percentage(double value) {
+  return short_float(value * 100) + "%";
 }
 
 std::expected<TemplateTime, TemplateCallError> time_of(double value) {
@@ -100,28 +99,22 @@ std::expected<TemplateTime, TemplateCallError> time_of(double value) {
   return TemplateTime{static_cast<std::int64_t>(nanoseconds) / 1'000'000};
 }
 
-TemplateResult humanize_timestamp(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto value = want_number(arguments[0]);
-  if (!value) return std::unexpected(value.error());
-  if (!std::isfinite(*value)) return short_float(*value);
-  const auto time = time_of(*value);
+TemplateResult humanize_timestamp(double value) {
+  if (!std::isfinite(value)) return short_float(value);
+  const auto time = time_of(value);
   if (!time) return std::unexpected(time.error());
   return go_time(*time);
 }
 
-TemplateResult to_time(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto value = want_number(arguments[0]);
-  if (!value) return std::unexpected(value.error());
-  if (!std::isfinite(*value)) return call_failure("value is NaN or Inf");
-  const auto time = time_of(*value);
+TemplateResult to_time(double value) {
+  if (!std::isfinite(value)) return call_failure("value is NaN or Inf");
+  const auto time = time_of(value);
   if (!time) return std::unexpected(time.error());
   return *time;
 }
 
-TemplateResult to_duration(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto value = want_number(arguments[0]);
-  if (!value) return std::unexpected(value.error());
-  const double nanoseconds = *value * 1e9;
+TemplateResult to_duration(double value) {
+  const double nanoseconds = value * 1e9;
   if (!(std::fabs(nanoseconds) < 9.2e18))
     return call_failure("value is NaN, Inf or too large for a duration");
   return TemplateDuration{static_cast<std::int64_t>(nanoseconds)};
@@ -160,15 +153,15 @@ std::expected<double, TemplateCallError> want_number(const TemplateValue& value)
 
 std::span<const TemplateFunctionEntry> humanize_functions() {
   static constexpr std::array<TemplateFunctionEntry, 9> kAll{{
-      {"humanize", humanize, 1, 1},
-      {"humanize1024", humanize1024, 1, 1},
-      {"humanizeDuration", humanize_duration, 1, 1},
-      {"humanizePercentage", humanize_percentage, 1, 1},
-      {"humanizeTimestamp", humanize_timestamp, 1, 1},
+      {"humanize", with_number<humanize>, 1, 1},
+      {"humanize1024", with_number<humanize1024>, 1, 1},
+      {"humanizeDuration", with_number<humanize_duration>, 1, 1},
+      {"humanizePercentage", with_number<humanize_percentage>, 1, 1},
+      {"humanizeTimestamp", with_number<humanize_timestamp>, 1, 1},
       {"now", now, 0, 0},
       {"parseDuration", parse_duration, 1, 1},
-      {"toDuration", to_duration, 1, 1},
-      {"toTime", to_time, 1, 1},
+      {"toDuration", with_number<to_duration>, 1, 1},
+      {"toTime", with_number<to_time>, 1, 1},
   }};
   return kAll;
 }

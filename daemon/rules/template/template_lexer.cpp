@@ -107,9 +107,9 @@ class Lexer {
   void token() {
     const auto begin = at_;
     const char c = peek();
-    if (c == '"') return quoted();
+    if (c == '"') return quoted(Kind::string, "unterminated quoted string");
     if (c == '`') return raw();
-    if (c == '\'') return character();
+    if (c == '\'') return quoted(Kind::character, "unterminated character constant");
     if (c == '.' && !is_digit(peek(1))) return field();
     if (c == '$') {
       ++at_;
@@ -174,15 +174,16 @@ class Lexer {
     add(Kind::number, begin, at_);
   }
 
-  void quoted() {
+  void quoted(Kind kind, const char* unterminated) {
+    const char quote = peek();
     const auto begin = at_++;
-    while (peek() != '"') {
+    while (peek() != quote) {
       if (peek() == '\\') ++at_;
-      if (at_ >= text_.size() || peek() == '\n') refuse(begin, "unterminated quoted string");
+      if (at_ >= text_.size() || peek() == '\n') refuse(begin, unterminated);
       ++at_;
     }
     ++at_;
-    add(Kind::string, begin, at_);
+    add(kind, begin, at_);
   }
   void raw() {
     const auto begin = at_;
@@ -190,16 +191,6 @@ class Lexer {
     if (close == std::string_view::npos) refuse(begin, "unterminated raw quoted string");
     at_ = close + 1;
     add(Kind::raw_string, begin, at_);
-  }
-  void character() {
-    const auto begin = at_++;
-    while (peek() != '\'') {
-      if (peek() == '\\') ++at_;
-      if (at_ >= text_.size() || peek() == '\n') refuse(begin, "unterminated character constant");
-      ++at_;
-    }
-    ++at_;
-    add(Kind::character, begin, at_);
   }
 
   std::string_view text_;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -154,13 +155,6 @@ class Parser {
     refuse(token.position, fmt::format("unexpected {} in {}", quoted_value(token), where));
   }
 
-  static bool is_end(std::string_view word, std::span<const std::string_view> ends) {
-    for (const auto end : ends) {
-      if (word == end) return true;
-    }
-    return false;
-  }
-
   /// Nodes up to an action that is one of `ends`, which becomes `end_word_` with the cursor behind the word;
   /// without `ends` up to the end of the text.
   TemplateNodes list(std::span<const std::string_view> ends, std::string_view of) {
@@ -182,7 +176,7 @@ class Parser {
       }
       skip_space();
       const auto& word = peek();
-      if (word.kind == Kind::word && is_end(word.text, ends)) {
+      if (word.kind == Kind::word && std::ranges::find(ends, word.text) != ends.end()) {
         end_word_ = word.text;
         next();
         return nodes;
@@ -410,9 +404,7 @@ class Parser {
   }
 
   void use_variable(const std::string& name, std::size_t at) const {
-    for (const auto& known : variables_) {
-      if (known == name) return;
-    }
+    if (std::ranges::find(variables_, name) != variables_.end()) return;
     refuse(at, fmt::format("undefined variable \"{}\"", name));
   }
 

@@ -84,10 +84,8 @@ TemplateResult tmpl(Arguments arguments, const TemplateCall& call) {
   return std::move(*text);
 }
 
-TemplateResult same(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto text = want_string(arguments[0]);
-  if (!text) return std::unexpected(text.error());
-  return *text;
+std::string same(std::string_view text) {
+  return std::string(text);
 }
 
 /// In templates, unlike in matchers, a dot does not match a line break.
@@ -123,7 +121,7 @@ TemplateResult changed(Arguments arguments, const TemplateCall& /*call*/) {
 }
 
 /// net.SplitHostPort: false where there is no port to split off.
-bool split_port(const std::string& text, std::string& host, std::string& port) {
+bool split_port(std::string_view text, std::string& host, std::string& port) {
   const auto colon = text.rfind(':');
   if (colon == std::string::npos) return false;
   if (text.starts_with('[')) {
@@ -138,11 +136,9 @@ bool split_port(const std::string& text, std::string& host, std::string& port) {
   return !host.contains('[') && !host.contains(']') && !port.contains('[') && !port.contains(']');
 }
 
-TemplateResult strip_port(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto text = want_string(arguments[0]);
-  if (!text) return std::unexpected(text.error());
+std::string strip_port(std::string_view text) {
   std::string host, port;
-  return split_port(*text, host, port) ? host : *text;
+  return split_port(text, host, port) ? host : std::string(text);
 }
 
 bool is_address(const std::string& host) {
@@ -154,28 +150,22 @@ bool is_address(const std::string& host) {
          });
 }
 
-TemplateResult strip_domain(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto text = want_string(arguments[0]);
-  if (!text) return std::unexpected(text.error());
+std::string strip_domain(std::string_view text) {
   std::string host, port;
-  if (!split_port(*text, host, port)) {
-    host = *text;
+  if (!split_port(text, host, port)) {
+    host = text;
     port.clear();
   }
-  if (is_address(host)) return *text;
+  if (is_address(host)) return std::string(text);
   host = host.substr(0, host.find('.'));
   return port.empty() ? host : host + ":" + port;
 }
 
-TemplateResult graph_link(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto text = want_string(arguments[0]);
-  if (!text) return std::unexpected(text.error());
-  return "/graph?g0.expr=" + query_escape(*text) + "&g0.tab=0";
+std::string graph_link(std::string_view text) {
+  return "/graph?g0.expr=" + query_escape(text) + "&g0.tab=0";
 }
-TemplateResult table_link(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto text = want_string(arguments[0]);
-  if (!text) return std::unexpected(text.error());
-  return "/graph?g0.expr=" + query_escape(*text) + "&g0.tab=1";
+std::string table_link(std::string_view text) {
+  return "/graph?g0.expr=" + query_escape(text) + "&g0.tab=1";
 }
 
 TemplateResult external_url(Arguments /*arguments*/, const TemplateCall& call) {
@@ -186,11 +176,6 @@ TemplateResult path_prefix(Arguments /*arguments*/, const TemplateCall& call) {
   const auto path = call.external_url.find('/', scheme == std::string::npos ? 0 : scheme + 3);
   return path == std::string::npos ? std::string() : call.external_url.substr(path);
 }
-TemplateResult url_query_escape(Arguments arguments, const TemplateCall& /*call*/) {
-  const auto text = want_string(arguments[0]);
-  if (!text) return std::unexpected(text.error());
-  return query_escape(*text);
-}
 
 }  // namespace
 
@@ -199,23 +184,23 @@ std::span<const TemplateFunctionEntry> prometheus_functions() {
       {"args", args, 0, -1},
       {"externalURL", external_url, 0, 0},
       {"first", first, 1, 1},
-      {"graphLink", graph_link, 1, 1},
+      {"graphLink", changed<graph_link>, 1, 1},
       {"label", label, 2, 2},
       {"match", match, 2, 2},
       {"pathPrefix", path_prefix, 0, 0},
       {"query", query, 1, 1},
       {"reReplaceAll", re_replace_all, 3, 3},
-      {"safeHtml", same, 1, 1},
+      {"safeHtml", changed<same>, 1, 1},
       {"sortByLabel", sort_by_label, 2, 2},
-      {"stripDomain", strip_domain, 1, 1},
-      {"stripPort", strip_port, 1, 1},
+      {"stripDomain", changed<strip_domain>, 1, 1},
+      {"stripPort", changed<strip_port>, 1, 1},
       {"strvalue", strvalue, 1, 1},
-      {"tableLink", table_link, 1, 1},
+      {"tableLink", changed<table_link>, 1, 1},
       {"title", changed<title_case>, 1, 1},
       {"tmpl", tmpl, 2, 2},
       {"toLower", changed<lower_case>, 1, 1},
       {"toUpper", changed<upper_case>, 1, 1},
-      {"urlQueryEscape", url_query_escape, 1, 1},
+      {"urlQueryEscape", changed<query_escape>, 1, 1},
       {"value", value, 1, 1},
   }};
   return kAll;
