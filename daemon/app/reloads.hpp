@@ -22,10 +22,6 @@ class Reloads {
   Task<void> run();
 
  private:
-  Task<bool> wait(bool (Reloads::*ready)(std::uint64_t) const, std::uint64_t ticket);
-  bool wanted(std::uint64_t /*unused*/) const { return done_ < wanted_; }
-  bool finished(std::uint64_t ticket) const { return done_ >= ticket; }
-
   Work work_;
   async::ConditionVariable changed_;  ///< one of the counts
   std::uint64_t wanted_ = 0;
