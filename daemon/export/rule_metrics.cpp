@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
+#include <set>
 
 #include "daemon/export/own_registry.hpp"
 
@@ -48,64 +48,40 @@ constexpr std::array kFamilies{kAlerts,   kCorrupt,     kSaveDuration, kSaveErro
 }  // namespace
 
 struct RuleMetrics::Impl {
-  struct Series {
-    prometheus::Counter *failures, *evaluations, *missed, *iterations;
-    prometheus::Gauge *interval, *duration, *last, *rules;
-  };
-  explicit Impl(prometheus::Registry& registry)
-      : alerts(add_gauge(registry, kAlerts)),
-        corrupt(add_counter(registry, kCorrupt).Add({})),
-        save_duration(add_gauge(registry, kSaveDuration).Add({})),
-        save_errors(add_counter(registry, kSaveErrors).Add({})),
-        saved(add_gauge(registry, kSaved).Add({})),
-        failures(add_counter(registry, kFailures)),
-        evaluations(add_counter(registry, kEvaluations)),
-        interval(add_gauge(registry, kInterval)),
-        missed(add_counter(registry, kMissed)),
-        iterations(add_counter(registry, kIterations)),
-        duration(add_gauge(registry, kDuration)),
-        last(add_gauge(registry, kLast)),
-        rules(add_gauge(registry, kRules)),
-        templates(add_counter(registry, kTemplates).Add({})) {}
+  explicit Impl(prometheus::Registry& owner) : registry(owner) {}
 
-  Series& series(const std::string& group) {
-    const auto [found, is_new] = all.try_emplace(group);
-    if (is_new) {
-      const prometheus::Labels labels{{"rule_group", group}};
-      found->second = {.failures = &failures.Add(labels),
-                       .evaluations = &evaluations.Add(labels),
-                       .missed = &missed.Add(labels),
-                       .iterations = &iterations.Add(labels),
-                       .interval = &interval.Add(labels),
-                       .duration = &duration.Add(labels),
-                       .last = &last.Add(labels),
-                       .rules = &rules.Add(labels)};
-    }
-    return found->second;
+  /// Creates the series of a new group, so that they are exported before its first evaluation.
+  prometheus::Labels add(const std::string& group) {
+    prometheus::Labels labels{{"rule_group", group}};
+    if (!groups.insert(group).second) return labels;
+    for (auto* family : {&failures, &evaluations, &missed, &iterations}) family->Add(labels);
+    for (auto* family : {&interval, &duration, &last, &rules}) family->Add(labels);
+    return labels;
   }
 
-  void remove(const Series& gone) {
-    failures.Remove(gone.failures);
-    evaluations.Remove(gone.evaluations);
-    missed.Remove(gone.missed);
-    iterations.Remove(gone.iterations);
-    interval.Remove(gone.interval);
-    duration.Remove(gone.duration);
-    last.Remove(gone.last);
-    rules.Remove(gone.rules);
+  /// Add() returns the existing series.
+  void remove(const std::string& group) {
+    const prometheus::Labels labels{{"rule_group", group}};
+    for (auto* family : {&failures, &evaluations, &missed, &iterations}) family->Remove(&family->Add(labels));
+    for (auto* family : {&interval, &duration, &last, &rules}) family->Remove(&family->Add(labels));
   }
 
-  prometheus::Family<prometheus::Gauge>& alerts;
-  prometheus::Counter& corrupt;
-  prometheus::Gauge& save_duration;
-  prometheus::Counter& save_errors;
-  prometheus::Gauge& saved;
-  prometheus::Family<prometheus::Counter>&failures, &evaluations;
-  prometheus::Family<prometheus::Gauge>& interval;
-  prometheus::Family<prometheus::Counter>&missed, &iterations;
-  prometheus::Family<prometheus::Gauge>&duration, &last, &rules;
-  prometheus::Counter& templates;
-  std::map<std::string, Series> all;
+  prometheus::Registry& registry;
+  GaugeFamily& alerts = add_gauge(registry, kAlerts);
+  prometheus::Counter& corrupt = add_counter(registry, kCorrupt).Add({});
+  prometheus::Gauge& save_duration = add_gauge(registry, kSaveDuration).Add({});
+  prometheus::Counter& save_errors = add_counter(registry, kSaveErrors).Add({});
+  prometheus::Gauge& saved = add_gauge(registry, kSaved).Add({});
+  CounterFamily& failures = add_counter(registry, kFailures);
+  CounterFamily& evaluations = add_counter(registry, kEvaluations);
+  GaugeFamily& interval = add_gauge(registry, kInterval);
+  CounterFamily& missed = add_counter(registry, kMissed);
+  CounterFamily& iterations = add_counter(registry, kIterations);
+  GaugeFamily& duration = add_gauge(registry, kDuration);
+  GaugeFamily& last = add_gauge(registry, kLast);
+  GaugeFamily& rules = add_gauge(registry, kRules);
+  prometheus::Counter& templates = add_counter(registry, kTemplates).Add({});
+  std::set<std::string> groups;
 };
 
 RuleMetrics::RuleMetrics(prometheus::Registry& registry) : impl_(std::make_unique<Impl>(registry)) {
@@ -114,26 +90,26 @@ RuleMetrics::RuleMetrics(prometheus::Registry& registry) : impl_(std::make_uniqu
 RuleMetrics::~RuleMetrics() = default;
 
 void RuleMetrics::set_groups(const std::vector<Group>& groups) {
-  std::erase_if(impl_->all, [&](const auto& one) {
-    if (std::ranges::find(groups, one.first, &Group::name) != groups.end()) return false;
-    impl_->remove(one.second);
+  std::erase_if(impl_->groups, [&](const std::string& known) {
+    if (std::ranges::find(groups, known, &Group::name) != groups.end()) return false;
+    impl_->remove(known);
     return true;
   });
   for (const auto& group : groups) {
-    auto& series = impl_->series(group.name);
-    series.rules->Set(static_cast<double>(group.rules));
-    series.interval->Set(seconds(group.interval));
+    const auto labels = impl_->add(group.name);
+    impl_->rules.Add(labels).Set(static_cast<double>(group.rules));
+    impl_->interval.Add(labels).Set(seconds(group.interval));
   }
 }
 
 void RuleMetrics::evaluated(const std::string& group, const Cycle& cycle) {
-  auto& series = impl_->series(group);
-  series.iterations->Increment();
-  series.missed->Increment(static_cast<double>(cycle.missed));
-  series.evaluations->Increment(static_cast<double>(cycle.evaluations));
-  series.failures->Increment(static_cast<double>(cycle.failures));
-  series.duration->Set(seconds(cycle.took));
-  series.last->Set(seconds(cycle.at));
+  const auto labels = impl_->add(group);
+  impl_->iterations.Add(labels).Increment();
+  impl_->missed.Add(labels).Increment(static_cast<double>(cycle.missed));
+  impl_->evaluations.Add(labels).Increment(static_cast<double>(cycle.evaluations));
+  impl_->failures.Add(labels).Increment(static_cast<double>(cycle.failures));
+  impl_->duration.Add(labels).Set(seconds(cycle.took));
+  impl_->last.Add(labels).Set(seconds(cycle.at));
   impl_->templates.Increment(static_cast<double>(cycle.template_failures));
 }
 
