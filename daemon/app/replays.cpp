@@ -1,7 +1,5 @@
 #include "daemon/app/replays.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "daemon/app/chronicle.hpp"

@@ -5,7 +5,6 @@
 #include <glob.h>
 
 #include <algorithm>
-#include <memory>
 #include <set>
 #include <string_view>
 

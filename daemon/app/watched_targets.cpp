@@ -7,7 +7,6 @@
 #include "daemon/app/handed_absences.hpp"
 #include "daemon/app/target_plan.hpp"
 #include "daemon/base/log.hpp"
-#include "daemon/model/tuning.hpp"
 
 namespace qw {
 namespace {

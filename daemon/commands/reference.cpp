@@ -47,10 +47,8 @@ std::string sentence(std::string_view text) {
 
 std::string code_words(std::string_view words) {
   std::string out;
-  for (std::size_t at = 0; at < words.size();) {
-    const auto end = std::min(words.find(' ', at), words.size());
-    if (end > at) out += fmt::format("{}`{}`", out.empty() ? "" : ", ", words.substr(at, end - at));
-    at = end + 1;
+  for (const auto word : split(words, ' ')) {
+    if (!word.empty()) out += fmt::format("{}`{}`", out.empty() ? "" : ", ", word);
   }
   return out;
 }

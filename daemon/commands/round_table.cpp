@@ -8,7 +8,6 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/base/duration.hpp"
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/commands/scope_table.hpp"

@@ -43,7 +43,6 @@ Form::Form(std::string_view query, std::string_view body) {
 }
 
 void Form::read(std::string_view text) {
-  if (text.empty()) return;
   for (const auto part : split(text, '&')) {
     if (part.empty() || pairs_.size() >= kMaxParameters) continue;
     const auto equal = std::min(part.find('='), part.size());

@@ -22,6 +22,9 @@ json::value number(double value) {
   if (std::fabs(value) <= kExact && std::trunc(value) == value) return static_cast<std::int64_t>(value);
   return value;
 }
+json::value number_or_null(const std::optional<double>& value) {
+  return value ? number(*value) : json::value(nullptr);
+}
 
 /// Epochs and positions need all 64 bits, which a JSON number does not carry safely.
 json::value exact(std::uint64_t value) {
@@ -141,12 +144,12 @@ class FactWriter {
     json::object out;
     out["member"] = text(member);
     if (!scope.empty()) out["scope"] = text(scope);
-    add(out, "", asked);
+    add(out, asked);
     return out;
   }
-  void add(json::object& out, std::string_view prefix, const RequestTimes& asked) const {
-    out[std::string(prefix) + "sent_seconds"] = number(seconds(asked.sent - started_));
-    out[std::string(prefix) + "received_seconds"] = number(seconds(asked.received - started_));
+  void add(json::object& out, const RequestTimes& asked) const {
+    out["sent_seconds"] = number(seconds(asked.sent - started_));
+    out["received_seconds"] = number(seconds(asked.received - started_));
   }
 
   json::object one(const LeadershipClaim& claim) const {
@@ -226,7 +229,7 @@ class FactWriter {
   json::object one(const ConsumerGroup& group) const {
     json::object out;
     out["consumer_group"] = text(group.name);
-    add(out, "", group.asked);
+    add(out, group.asked);
     out["coordinator"] = text(group.coordinator);
     out["state"] = name(group.state);
     out["members"] = group.members ? json::value(*group.members) : json::value(nullptr);
@@ -251,7 +254,7 @@ class FactWriter {
     json::object out;
     out["topic"] = text(topic.topic);
     out["compacted"] = topic.compacted;
-    out["retention_seconds"] = topic.retention ? number(seconds(*topic.retention)) : json::value(nullptr);
+    out["retention_seconds"] = seconds_or_null(topic.retention);
     out["partitions"] = list(topic.partitions);
     return out;
   }
@@ -262,7 +265,7 @@ class FactWriter {
     out["end"] = exact_or_null(log.end);
     out["stable_end"] = exact_or_null(log.stable_end);
     out["start"] = exact_or_null(log.start);
-    add(out, "", log.asked_end);
+    add(out, log.asked_end);
     return out;
   }
   json::object one(const OffsetAt& answer) const {
@@ -270,7 +273,7 @@ class FactWriter {
     out["topic"] = text(answer.question.topic);
     out["partition"] = answer.question.partition;
     out["at"] = format_time(answer.question.at);
-    add(out, "", answer.asked);
+    add(out, answer.asked);
     out["offset"] = exact_or_null(answer.offset);
     return out;
   }
@@ -376,9 +379,9 @@ json::array consumers(const Round& round) {
     one["cause"] = describe(row);
     if (const auto owners = stalled.of(row.group, row.topic); !owners.empty())
       one["stalled_owners"] = owners_json(owners);
-    one["lag_messages"] = row.messages ? number(*row.messages) : json::value(nullptr);
-    one["lag_seconds"] = row.seconds ? number(*row.seconds) : json::value(nullptr);
-    one["lag_error_seconds"] = row.error_seconds ? number(*row.error_seconds) : json::value(nullptr);
+    one["lag_messages"] = number_or_null(row.messages);
+    one["lag_seconds"] = number_or_null(row.seconds);
+    one["lag_error_seconds"] = number_or_null(row.error_seconds);
     out.push_back(std::move(one));
   }
   return out;
@@ -386,9 +389,6 @@ json::array consumers(const Round& round) {
 
 /// The way to each node, those in trouble first. All numbers are in the samples.
 json::array peers(const Round& round) {
-  const auto number_or_null = [](const std::optional<double>& value) {
-    return value ? number(*value) : json::value(nullptr);
-  };
   json::array out;
   for (const auto& row : wires_of(round.samples)) {
     json::object one;

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/base/text.hpp"
 

@@ -4,7 +4,6 @@
 #include <tuple>
 
 #include "daemon/base/name_some.hpp"
-#include "daemon/placement/claims.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/status/words.hpp"

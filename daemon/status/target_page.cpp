@@ -1,7 +1,5 @@
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/journal/details.hpp"
 #include "daemon/model/consumers.hpp"

@@ -1,5 +1,3 @@
-#include <fmt/format.h>
-
 #include "daemon/journal/timeline_entry.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
@@ -9,7 +7,7 @@ namespace qw::status {
 namespace {
 
 void write_event(Html& html, const journal::Event& event, bool with_target, WallTime now) {
-  const auto severity = event.change == journal::Change::ended ? "info" : class_of(event.severity);
+  const auto severity = event.change == journal::Change::ended ? "info" : journal::name(event.severity);
   const auto item = html.in("li", {{"class", severity}});
   write_time(html, event.at, now);
   html.text(" ");

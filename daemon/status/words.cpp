@@ -64,15 +64,11 @@ void write_target(Html& html, const TargetId& target) {
   html.leaf("strong", target.name);
 }
 
-std::string_view class_of(journal::Severity severity) {
-  return journal::name(severity);
-}
-
 void write_severity(Html& html, journal::Severity severity) {
   const std::string_view mark = severity == journal::Severity::critical  ? "\xE2\x97\x86 "   // a diamond
                                 : severity == journal::Severity::warning ? "\xE2\x96\xB2 "   // a triangle
                                                                          : "\xE2\x97\x8B ";  // a circle
-  const auto badge = html.in("span", {{"class", fmt::format("badge {}", class_of(severity))}});
+  const auto badge = html.in("span", {{"class", fmt::format("badge {}", journal::name(severity))}});
   html.leaf("span", {{"aria-hidden", "true"}}, mark);
   html.text(journal::name(severity));
 }

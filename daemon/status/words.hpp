@@ -20,8 +20,6 @@ std::string path_of(const TargetId& target);
 void write_target(Html& html, const TargetId& target);
 /// A mark and the word itself: "critical", "warning".
 void write_severity(Html& html, journal::Severity severity);
-/// "critical", "warning", "info": the class of whatever has this severity.
-std::string_view class_of(journal::Severity severity);
 
 /// "48213", "0.25"; "unknown" where there is none.
 std::string number(const std::optional<double>& value);

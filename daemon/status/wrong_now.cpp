@@ -87,7 +87,7 @@ bool says_more(const AlertView& alert, const Problem& trouble) {
 }
 
 void write_card(Html& html, const Problem& trouble, WallTime now) {
-  const auto item = html.in("li", {{"class", fmt::format("card {}", class_of(trouble.severity))}});
+  const auto item = html.in("li", {{"class", fmt::format("card {}", journal::name(trouble.severity))}});
   {
     const auto heading = html.in("h3");
     write_severity(html, trouble.severity);
@@ -200,7 +200,8 @@ void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, Wall
 /// `in_headline`: the summary of the cause is directly above.
 void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t symptom_bytes, WallTime now) {
   const auto item = html.in(
-      "div", {{"class", in_headline ? "cause" : fmt::format("cause card {}", class_of(fault.severity))}});
+      "div",
+      {{"class", in_headline ? "cause" : fmt::format("cause card {}", journal::name(fault.severity))}});
   if (!in_headline) {
     const auto heading = html.in("h3");
     write_severity(html, fault.severity);
@@ -278,7 +279,7 @@ void write_wrong_now(const View& view, Html& html) {
   const bool fine = worst == Severity::info;
   const auto section = html.in(
       "section",
-      {{"id", "wrong"}, {"class", fine ? "good" : class_of(worst)}, {"aria-labelledby", "wrong-title"}});
+      {{"id", "wrong"}, {"class", fine ? "good" : journal::name(worst)}, {"aria-labelledby", "wrong-title"}});
   {
     // What changes in here is read out; the script leaves it alone while it stays the same.
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
@@ -306,7 +307,7 @@ void write_wrong_now(const View& view, Html& html) {
 void write_conditions_of(const View& view, const TargetId& target, Html& html) {
   const auto troubles = problems_by_target(view);
   const auto found = std::ranges::find(troubles, target, &Problem::target);
-  const auto worst = found == troubles.end() ? "good" : class_of(found->severity);
+  const auto worst = found == troubles.end() ? "good" : journal::name(found->severity);
   const auto section =
       html.in("section", {{"id", "wrong"}, {"class", worst}, {"aria-labelledby", "wrong-title"}});
   const bool fine = found == troubles.end();
