@@ -147,7 +147,7 @@ class Etcd final : public Probe {
   Task<EtcdAnswer> query_member(std::size_t index, bool second_look, SteadyTime deadline) {
     EtcdAnswer answer(index, clock_.steady());
     net::HttpRequest request("GET", "/debug/vars");
-    answer.vars = co_await exchange(index, std::move(request), &wire::parse_etcd_vars, deadline);
+    answer.vars = co_await hear(*clients_[index], std::move(request), &wire::parse_etcd_vars, deadline);
     const bool shown = answer.vars.value.has_value();
     const bool needs_status = shown ? !second_look : may_trust_status(answer);
     const auto status_deadline = shown ? half_way(deadline) : deadline;
@@ -155,7 +155,7 @@ class Etcd final : public Probe {
     if (shown && !second_look && cluster_.wants_peers(*answer.vars.value)) {
       net::HttpRequest metrics("GET", "/metrics");
       answer.peers =
-          co_await exchange(index, std::move(metrics), &wire::parse_etcd_peers, half_way(deadline));
+          co_await hear(*clients_[index], std::move(metrics), &wire::parse_etcd_peers, half_way(deadline));
     }
     answer.asked.received = clock_.steady();
     const bool closed = shown && answer.status.replied && !answer.status.value;
@@ -178,13 +178,14 @@ class Etcd final : public Probe {
 
   Task<void> ask_status(EtcdAnswer& answer, bool second_look, SteadyTime deadline) {
     auto request = post("/v3/maintenance/status", "{}");
-    answer.status = co_await exchange(answer.index, std::move(request), &wire::parse_etcd_status, deadline);
+    answer.status =
+        co_await hear(*clients_[answer.index], std::move(request), &wire::parse_etcd_status, deadline);
     // Where there is no status there is no list either: the gateway is off.
     if (second_look || !answer.status.replied || answer.status.reply.status == 404) co_return;
     // A linearizable list, the default from 3.5 on, would hang without a quorum.
     auto list = post("/v3/cluster/member/list", R"({"linearizable":false})");
     const auto soon = half_way(deadline);
-    answer.members = co_await exchange(answer.index, std::move(list), &wire::parse_etcd_members, soon);
+    answer.members = co_await hear(*clients_[answer.index], std::move(list), &wire::parse_etcd_members, soon);
   }
 
   /// Its peers may know of what cluster it is, and who else belongs to it, where clients may not.
@@ -236,7 +237,7 @@ class Etcd final : public Probe {
     session_->login_failure.reset();
     session_->next_login = clock_.steady() + kLoginPause;
     auto request = post("/v3/auth/authenticate", wire::make_etcd_login(username_, password_.reveal()));
-    auto heard = co_await exchange(index, std::move(request), &wire::parse_etcd_token, deadline);
+    auto heard = co_await hear(*clients_[index], std::move(request), &wire::parse_etcd_token, deadline);
     if (heard.value) {
       session_->token = std::move(*heard.value);
       co_return Result<void>();
@@ -271,12 +272,6 @@ class Etcd final : public Probe {
       if (reply->status == 200 && reply->body.contains(R"("health":"true")")) co_return health.alarms;
     }
     co_return std::nullopt;
-  }
-
-  template <class T>
-  Task<Heard<T>> exchange(std::size_t index, net::HttpRequest request, Parser<T> parse, SteadyTime deadline) {
-    auto heard = co_await hear(*clients_[index], std::move(request), parse, deadline);
-    co_return heard;
   }
 
   template <class T>

@@ -1,13 +1,13 @@
 #include "probes/systems/etcd/etcd_facts.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
 #include "daemon/base/http_date.hpp"
+#include "daemon/base/name_some.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/warnings.hpp"
@@ -60,24 +60,8 @@ std::optional<net::HostPort> address_of(std::string_view url) {
 }
 
 Link link_of(wire::EtcdSending sending) {
-  switch (sending) {
-    case wire::EtcdSending::replicate:
-    case wire::EtcdSending::snapshot:
-      return Link::up;
-    case wire::EtcdSending::probe:
-    case wire::EtcdSending::unknown:
-      break;
-  }
-  return Link::unknown;
-}
-
-/// Every exchange of the look that got an HTTP reply.
-std::vector<const net::HttpReply*> replies_of(const EtcdAnswer& answer) {
-  std::vector<const net::HttpReply*> replies;
-  if (answer.vars.replied) replies.push_back(&answer.vars.reply);
-  if (answer.status.replied) replies.push_back(&answer.status.reply);
-  if (answer.members.replied) replies.push_back(&answer.members.reply);
-  return replies;
+  const bool up = sending == wire::EtcdSending::replicate || sending == wire::EtcdSending::snapshot;
+  return up ? Link::up : Link::unknown;
 }
 
 }  // namespace
@@ -290,10 +274,14 @@ void EtcdCluster::add_timing(const EtcdAnswer& answer, Facts& facts) const {
   const auto shorter = [](const net::HttpReply& a, const net::HttpReply* b) {
     return b == nullptr || a.received - a.sent < b->received - b->sent;
   };
-  for (const auto* reply : replies_of(answer)) {
-    if (shorter(*reply, shortest)) shortest = reply;
-    if (parse_http_date(reply->date) && shorter(*reply, dated)) dated = reply;
-  }
+  const auto consider = [&](const auto& exchange) {
+    if (!exchange.replied) return;
+    if (shorter(exchange.reply, shortest)) shortest = &exchange.reply;
+    if (parse_http_date(exchange.reply.date) && shorter(exchange.reply, dated)) dated = &exchange.reply;
+  };
+  consider(answer.vars);
+  consider(answer.status);
+  consider(answer.members);
   facts.round_trips.push_back(round_trip_of(name(answer.index), *shortest));
   if (answer.clock.value) {
     const auto& reply = answer.clock.reply;
@@ -452,14 +440,9 @@ void EtcdCluster::warn_of_members(const wire::EtcdMembers& list, std::span<const
   }
   if (not_asked.size() <= strangers) return;
   constexpr std::size_t kMostNamed = 10;
-  const auto more = not_asked.size() > kMostNamed ? not_asked.size() - kMostNamed : 0;
-  not_asked.resize(not_asked.size() - more);
-  not_asked_ =
-      fmt::format("{}{}", fmt::join(not_asked, ", "), more > 0 ? fmt::format(" and {} more", more) : "");
+  not_asked_ = name_some(not_asked, kMostNamed);
   facts.warnings.push_back(
-      hint(fmt::format("the cluster lists members that are not configured: {}; add them "
-                       "to 'members'",
-                       not_asked_)));
+      hint("the cluster lists members that are not configured: " + not_asked_ + "; add them to 'members'"));
 }
 
 /// As configured, or of the slowest member.

@@ -69,23 +69,20 @@ std::optional<std::string> KafkaCanaryNews::take(const KafkaCanarySaid& said, St
 std::vector<Reading> KafkaCanary::readings() const {
   const KafkaCanarySaid said = this->said();
   std::vector<Reading> readings;
-  const auto add = [&readings](const MetricFamily& family, double value) {
-    readings.push_back({.family = &family, .labels = {}, .value = value});
-  };
-  const auto count = [&add](const MetricFamily& family, std::uint64_t value) {
-    add(family, static_cast<double>(value));
+  const auto add = [&readings](const MetricFamily& family, auto value) {
+    readings.push_back({.family = &family, .labels = {}, .value = static_cast<double>(value)});
   };
   add(kUp, said.partitions > 0 && said.problem.empty() ? 1 : 0);
-  count(kSent, said.counts.sent);
-  count(kAcknowledged, said.counts.acknowledged);
-  count(kFailed, said.counts.failed);
-  count(kReceived, said.counts.received);
-  count(kLost, said.counts.lost);
-  count(kLate, said.counts.late);
-  count(kDuplicated, said.counts.duplicated);
-  count(kReordered, said.counts.reordered);
-  count(kErrors, said.errors);
-  count(kWaiting, said.waiting);
+  add(kSent, said.counts.sent);
+  add(kAcknowledged, said.counts.acknowledged);
+  add(kFailed, said.counts.failed);
+  add(kReceived, said.counts.received);
+  add(kLost, said.counts.lost);
+  add(kLate, said.counts.late);
+  add(kDuplicated, said.counts.duplicated);
+  add(kReordered, said.counts.reordered);
+  add(kErrors, said.errors);
+  add(kWaiting, said.waiting);
   if (said.latency) add(kLatency, seconds(*said.latency));
   if (said.latency_max) add(kLatencyMax, seconds(*said.latency_max));
   return readings;

@@ -1,7 +1,5 @@
 #include "probes/systems/kafka/kafka_cluster.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <limits>

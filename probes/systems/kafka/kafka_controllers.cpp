@@ -148,9 +148,9 @@ void KafkaControllers::add_facts(const Said& said, Facts& into) const {
   const std::string& name = said.controller->name;
   LeadershipClaim claim;
   claim.member = name;
+  claim.asked = said.quorum_asked;
   claim.tenure.lineage = said.controller->cluster_id;
   if (said.quorum->error == kafka::ErrorCode::none) {
-    claim.asked = said.quorum_asked;
     claim.claim = Claim::leader;
     claim.follows = name;
     if (said.quorum->leader_epoch >= 0)
@@ -164,12 +164,10 @@ void KafkaControllers::add_facts(const Said& said, Facts& into) const {
                             said.view->error != kafka::ErrorCode::not_leader_or_follower &&
                             said.view->error != kafka::ErrorCode::fenced_leader_epoch)) {
     // It does not lead, and does not say who does: that takes ClusterAction.
-    claim.asked = said.quorum_asked;
     claim.claim = Claim::not_leader;
     claim.names_leader = false;
   } else {
     // That it does not lead is of the first answer: it may have been elected before the second one.
-    claim.asked = said.quorum_asked;
     claim.claim = Claim::not_leader;
     // One that has resigned names itself until somebody else is elected (3.9.2), and leads no more.
     const bool itself = said.view->leader && name_of(*said.view->leader) == name;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
 
 #include "probes/systems/kafka/wire/kafka_configs.hpp"
 

@@ -2,6 +2,7 @@
 // mirrors. Queries the monitoring port of every server, which has no login. A stream is visible only if one
 // of its servers is a member of the target.
 #include <set>
+#include "daemon/base/name_some.hpp"
 #include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
@@ -11,7 +12,6 @@
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/members/same_server.hpp"
-#include "probes/common/readings.hpp"
 #include "probes/systems/nats/nats_alarms.hpp"
 #include "probes/systems/nats/nats_listing.hpp"
 

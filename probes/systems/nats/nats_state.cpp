@@ -1,6 +1,5 @@
 #include "probes/systems/nats/nats_state.hpp"
 
-#include <algorithm>
 #include <map>
 
 namespace qw::probes {

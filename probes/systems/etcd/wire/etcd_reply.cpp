@@ -18,15 +18,10 @@ constexpr std::size_t kMaxToken = 8 << 10;  // a JWT of etcd has about 400 bytes
 constexpr std::uint64_t kMaxElectionMilliseconds = 50'000;
 
 std::optional<EtcdState> parse_state(std::string_view word) {
-  static constexpr std::array<std::pair<std::string_view, EtcdState>, 4> kWords{{
-      {"StateFollower", EtcdState::follower},
-      {"StatePreCandidate", EtcdState::pre_candidate},
-      {"StateCandidate", EtcdState::candidate},
-      {"StateLeader", EtcdState::leader},
-  }};
-  for (const auto& [text, state] : kWords) {
-    if (text == word) return state;
-  }
+  if (word == "StateFollower") return EtcdState::follower;
+  if (word == "StatePreCandidate") return EtcdState::pre_candidate;
+  if (word == "StateCandidate") return EtcdState::candidate;
+  if (word == "StateLeader") return EtcdState::leader;
   return std::nullopt;
 }
 
@@ -153,10 +148,7 @@ Result<EtcdVars> parse_etcd_vars(std::string_view body) {
   auto root = parse_json_object(without_memstats(body));
   if (!root) return std::unexpected(root.error());
   JsonReader outer(*root, "");
-  const auto* raft = outer.object("raft.status");
-  if (raft == nullptr) return outer.error();
-
-  JsonReader reader(*raft, "raft.status");
+  auto reader = outer.inner("raft.status");
   EtcdVars vars;
   vars.id = reader.hex("id");
   vars.term = reader.plain("term");
@@ -185,15 +177,12 @@ Result<EtcdStatus> parse_etcd_status(std::string_view body) {
   auto root = parse_json_object(body);
   if (!root) return std::unexpected(root.error());
   JsonReader reader(*root, "");
-  const auto* header = reader.object("header");
-  if (header == nullptr) return reader.error();
-  JsonReader from(*header, "header");
+  auto from = reader.inner("header");
   EtcdStatus status;
   status.cluster_id = from.decimal("cluster_id");
   status.member_id = from.decimal("member_id");
   if (status.cluster_id == 0) from.complain("cluster_id", "a cluster ID");
   if (status.member_id == 0) from.complain("member_id", "a member ID");
-  if (!from.good()) return from.error();
 
   status.version = sanitize(reader.text("version"), 32);
   status.leader = reader.decimal("leader");
@@ -215,10 +204,8 @@ Result<EtcdMembers> parse_etcd_members(std::string_view body) {
   auto root = parse_json_object(body);
   if (!root) return std::unexpected(root.error());
   JsonReader reader(*root, "");
-  const auto* header = reader.object("header");
+  auto from = reader.inner("header");
   const auto* list = reader.array("members");
-  if (!reader.good()) return reader.error();
-  JsonReader from(*header, "header");
   EtcdMembers members;
   members.cluster_id = from.decimal("cluster_id");
   members.member_id = from.decimal("member_id");

@@ -31,9 +31,7 @@ Result<ApiVersionsReply> ApiVersionsReply::read(std::string_view body, std::int1
   }
   if (version >= 1) in.int32();  // throttle time
   in.skip_tags();
-  const auto end = in.end(print(Api::api_versions, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::api_versions, version, std::move(reply));
 }
 
 std::optional<VersionRange> ApiVersionsReply::versions_of(Api api) const {

@@ -30,9 +30,7 @@ Result<DescribeClusterReply> DescribeClusterReply::read(std::string_view body, s
   }
   in.int32();  // authorized operations
   in.skip_tags();
-  const auto end = in.end(print(Api::describe_cluster, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::describe_cluster, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

@@ -86,9 +86,7 @@ Result<DescribeConfigsReply> DescribeConfigsReply::read(std::string_view body, s
     in.skip_tags();
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::describe_configs, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::describe_configs, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

@@ -83,9 +83,7 @@ Result<Reply> Reply::read(std::string_view body, std::int16_t version, std::size
     reply.groups.push_back(read_group(in, version, reply));
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::consumer_group_describe, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::consumer_group_describe, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

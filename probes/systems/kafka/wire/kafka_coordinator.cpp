@@ -48,9 +48,7 @@ Result<FindCoordinatorReply> FindCoordinatorReply::read(std::string_view body, s
     }
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::find_coordinator, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::find_coordinator, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

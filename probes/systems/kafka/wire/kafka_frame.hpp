@@ -87,6 +87,12 @@ struct ReplyHead {
 Result<ReplyHead> read_reply_head(Api api, std::int16_t version, std::string_view frame);
 /// For how long the broker reads nothing more from this connection, since we are beyond a quota.
 std::int32_t read_throttle_ms(Api api, std::int16_t version, std::string_view body);
+/// Returns `reply` if `in` has read the whole body without an error.
+template <class Reply>
+Result<Reply> finish_reply(const Reader& in, Api api, std::int16_t version, Reply reply) {
+  if (const auto end = in.end(print(api, version)); !end) return std::unexpected(end.error());
+  return reply;
+}
 
 /// A run of elements in a vector that holds those of many owners: a reply of 50,000 offsets is three vectors
 /// rather than thousands.

@@ -82,9 +82,7 @@ Result<ListGroupsReply> ListGroupsReply::read(std::string_view body, std::int16_
     reply.groups.push_back(group);
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::list_groups, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::list_groups, version, std::move(reply));
 }
 
 void DescribeGroupsRequest::write(Writer& out, std::int16_t version) const {
@@ -102,9 +100,7 @@ Result<DescribeGroupsReply> DescribeGroupsReply::read(std::string_view body, std
     reply.groups.push_back(read_group(in, version, reply.all_members));
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::describe_groups, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::describe_groups, version, std::move(reply));
 }
 
 Result<Assignment> read_assignment(std::string_view bytes, std::size_t max_elements) {

@@ -56,9 +56,7 @@ Result<ListOffsetsReply> ListOffsetsReply::read(std::string_view body, std::int1
     reply.topics.push_back(topic);
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::list_offsets, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::list_offsets, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

@@ -98,9 +98,7 @@ Result<MetadataReply> MetadataReply::read(std::string_view body, std::int16_t ve
   }
   if (version >= 8 && version <= 10) in.int32();  // authorized operations
   in.skip_tags();
-  const auto end = in.end(print(Api::metadata, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::metadata, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

@@ -92,9 +92,7 @@ Result<OffsetFetchReply> OffsetFetchReply::read(std::string_view body, std::int1
     }
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::offset_fetch, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::offset_fetch, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

@@ -164,9 +164,7 @@ Result<QuorumView> QuorumView::read(std::string_view body, std::int16_t version)
   if (partitions > 1 || (partitions == 0 && error == ErrorCode::none)) {
     in.refuse("expected exactly one partition");
   }
-  const auto end = in.end(print(Api::fetch, version));
-  if (!end) return std::unexpected(end.error());
-  return view;
+  return finish_reply(in, Api::fetch, version, view);
 }
 
 }  // namespace qw::wire::kafka

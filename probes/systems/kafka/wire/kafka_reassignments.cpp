@@ -33,9 +33,7 @@ Result<ListPartitionReassignmentsReply> ListPartitionReassignmentsReply::read(st
     reply.topics.push_back(topic);
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::list_partition_reassignments, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::list_partition_reassignments, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

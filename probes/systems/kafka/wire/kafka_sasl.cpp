@@ -13,9 +13,7 @@ Result<SaslHandshakeReply> SaslHandshakeReply::read(std::string_view body, std::
   SaslHandshakeReply reply;
   reply.error = static_cast<ErrorCode>(in.int16());
   for (std::size_t count = in.array(2); count > 0 && in.ok(); --count) reply.mechanisms.push_back(in.text());
-  const auto end = in.end(print(Api::sasl_handshake, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::sasl_handshake, version, std::move(reply));
 }
 
 void SaslAuthenticateRequest::write(Writer& out, std::int16_t /*version*/) const {
@@ -31,9 +29,7 @@ Result<SaslAuthenticateReply> SaslAuthenticateReply::read(std::string_view body,
   reply.token = in.bytes();
   if (version >= 1) reply.session_lifetime_ms = in.int64();
   in.skip_tags();
-  const auto end = in.end(print(Api::sasl_authenticate, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::sasl_authenticate, version, std::move(reply));
 }
 
 Secret make_plain_token(std::string_view username, const Secret& password) {

@@ -53,9 +53,7 @@ Result<Reply> Reply::read(std::string_view body, std::int16_t version, std::size
     reply.groups.push_back(group);
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::describe_share_group_offsets, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::describe_share_group_offsets, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka

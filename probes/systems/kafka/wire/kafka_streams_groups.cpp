@@ -147,9 +147,7 @@ Result<Reply> Reply::read(std::string_view body, std::int16_t version, std::size
     reply.groups.push_back(read_group(in, reply));
   }
   in.skip_tags();
-  const auto end = in.end(print(Api::streams_group_describe, version));
-  if (!end) return std::unexpected(end.error());
-  return reply;
+  return finish_reply(in, Api::streams_group_describe, version, std::move(reply));
 }
 
 }  // namespace qw::wire::kafka
