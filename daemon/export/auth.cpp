@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "daemon/base/secret.hpp"
+#include "daemon/net/base64.hpp"
 #include "daemon/net/digest.hpp"
 
 namespace qw::exporting {
@@ -25,36 +26,13 @@ struct Credentials {
   Secret password;
 };
 
-std::optional<std::string> base64_decoded(std::string_view text) {
-  static constexpr std::string_view kAlphabet =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  if (text.size() % 4 != 0) return std::nullopt;
-  const auto padding = text.size() - text.substr(0, text.find('=')).size();
-  if (padding > 2) return std::nullopt;
-  text.remove_suffix(padding);
-  std::string out;
-  std::uint32_t bits = 0;
-  int count = 0;
-  for (const char c : text) {
-    const auto value = kAlphabet.find(c);
-    if (value == std::string_view::npos) return std::nullopt;
-    bits = bits << 6 | static_cast<std::uint32_t>(value);
-    count += 6;
-    if (count >= 8) {
-      count -= 8;
-      out += static_cast<char>(bits >> count & 0xff);
-    }
-  }
-  return out;
-}
-
 std::optional<Credentials> parse_credentials(std::string_view authorization) {
   constexpr std::string_view kScheme = "basic ";
   if (authorization.size() < kScheme.size()) return std::nullopt;
   const auto scheme = authorization.substr(0, kScheme.size());
   const bool is_basic = std::ranges::equal(scheme, kScheme, [](char a, char b) { return (a | 0x20) == b; });
   if (!is_basic) return std::nullopt;
-  auto decoded = base64_decoded(authorization.substr(kScheme.size()));
+  auto decoded = net::from_base64(authorization.substr(kScheme.size()));
   if (!decoded) return std::nullopt;
   const auto colon = decoded->find(':');
   if (colon == std::string::npos) return std::nullopt;
