@@ -73,7 +73,7 @@ std::string YamlFields::path_of(std::string_view key) const {
 }
 
 const Node* YamlFields::node(std::string_view key) {
-  const auto* entry = keys_.ask(key);
+  const auto* entry = keys_.declare(key);
   return !entry || entry->value->kind == Node::Kind::nothing ? nullptr : entry->value;
 }
 
