@@ -18,7 +18,8 @@ struct Workers {
   /// Queries occupy at most two threads, which leaves one for /metrics, pages and password checks.
   async::WorkerPool http{3, std::chrono::seconds(30)};
 
-  /// The names are the values of the `pool` label.
+  /// The names are the values of the `kind` label, since a new label name would break targets that already
+  /// use it.
   std::array<std::pair<std::string_view, const async::WorkerPool*>, 4> by_name() const {
     return {{{"disk", &disk}, {"rules", &rules}, {"probes", &probes}, {"http", &http}}};
   }

@@ -81,7 +81,7 @@ constexpr MetricFamily kRecordingDropped{
 constexpr MetricFamily kOldestJob{"quorumwatch_worker_oldest_job_seconds", gauge,
                                   "Age of the oldest queued or running job of a worker pool (disk, rules, "
                                   "probes or http). 0 if the pool is idle.",
-                                  "pool"};
+                                  "kind"};
 
 constexpr std::array kFamilies{kBuildInfo,          kConfigSuccessful,
                                kConfigTimestamp,    kTaskFailures,
@@ -317,7 +317,7 @@ void SelfMetrics::set_recording_dropped(std::uint64_t rounds) {
 }
 
 void SelfMetrics::set_oldest_job(std::string_view pool, Nanoseconds age) {
-  const prometheus::Labels labels{{"pool", std::string(pool)}};
+  const prometheus::Labels labels{{"kind", std::string(pool)}};
   impl_->oldest_jobs.Add(labels).Set(seconds(age));
 }
 

@@ -112,7 +112,7 @@ TEST_F(SelfMetricsTest, TotalsThatOthersCountAreShownAsTheyAre) {
   EXPECT_EQ(page.value("quorumwatch_series_dropped_total", {}), 7);
   EXPECT_EQ(page.value("quorumwatch_log_dropped_total", {}), 9);
   EXPECT_EQ(page.value("quorumwatch_recording_rounds_dropped_total", {}), 6);
-  EXPECT_EQ(page.value("quorumwatch_worker_oldest_job_seconds", {{"pool", "disk"}}), 40);
+  EXPECT_EQ(page.value("quorumwatch_worker_oldest_job_seconds", {{"kind", "disk"}}), 40);
   EXPECT_EQ(page.value("quorumwatch_dns_in_flight", {}), 2);
   EXPECT_EQ(page.value("quorumwatch_dns_cache_age_seconds", {}), 30);
   EXPECT_EQ(page.value("quorumwatch_live_coroutines", {}), 17);

@@ -126,7 +126,7 @@ TEST(ServiceManager, KeepsNotifyingAndStopsCleanlyWhileASaveHangs) {
   Child daemon(arguments);
   for (int i = 0; i < 8; ++i) ASSERT_NE(manager.until("WATCHDOG=1"), "") << daemon.output();
   const auto metrics = test::http(daemon.address(), "GET", "/metrics").body;
-  const std::string series = "quorumwatch_worker_oldest_job_seconds{pool=\"disk\"} ";
+  const std::string series = "quorumwatch_worker_oldest_job_seconds{kind=\"disk\"} ";
   ASSERT_THAT(metrics, HasSubstr(series));
   EXPECT_GT(std::stod(metrics.substr(metrics.find(series) + series.size())), 1);
   daemon.signal(SIGTERM);
