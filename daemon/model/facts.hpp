@@ -1,4 +1,5 @@
 #pragma once
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -408,12 +409,11 @@ inline constexpr auto kFactLists = std::make_tuple(
 /// The position of a list in kFactLists: `fact_list_index(&Facts::warnings)`.
 template <class Fact>
 constexpr std::size_t fact_list_index(std::vector<Fact> Facts::* /*list*/) {
-  std::size_t index = 0;
-  std::apply(
-      [&index](auto... list) {
-        ((std::is_same_v<decltype(list), std::vector<Fact> Facts::*> || (++index, false)) || ...);
-      },
+  const auto matches = std::apply(
+      [](auto... list) { return std::array{std::is_same_v<decltype(list), std::vector<Fact> Facts::*>...}; },
       kFactLists);
+  std::size_t index = 0;
+  while (!matches.at(index)) ++index;
   return index;
 }
 

@@ -155,6 +155,7 @@ TEST_F(TargetTest, TheHostOfAPodIsItsNodeAndAnOverduePodIsDown) {
 
 Facts two_queues(SteadyTime now) {
   Facts facts;
+  facts.responded = {{"a"}};
   facts.readings = {{.family = &kAlarms, .labels = {{"member", "a"}}, .value = 0}};
   for (const auto* group : {"nightly", "payments"})
     facts.backlogs.push_back({.topic = "jobs", .group = group, .asked = {now, now}, .consumers = 1});
@@ -373,6 +374,7 @@ TEST_F(TargetTest, AReadingThatComesTwiceIsOneSample) {
     facts.readings.push_back(
         {.family = &kAlarms, .labels = {{"member", "a"}, {"alarm", "nospace"}}, .value = value});
   }
+  facts.responded = {{"a"}};
   script.answers.push_back(facts);
   const auto round = measure();
   int found = 0;
