@@ -89,18 +89,26 @@ class Group:
         self.size += len(text_of(path))
 
 
+def system_of(path: str) -> str:
+    """Each system has its own groups, so that a new file does not regroup and recompile the other systems."""
+    found = re.search(r"/systems/(\w+)/", path)
+    return found[1] if found else ""
+
+
 def main(paths: list[str]) -> None:
-    groups: list[Group] = []
+    by_system: dict[str, list[Group]] = {}
     for path in sorted(os.path.relpath(path) for path in paths):
         # <linux/tcp.h> and <netinet/tcp.h> conflict.
         if "#include <linux/" in text_of(path):
             continue
+        groups = by_system.setdefault(system_of(path), [])
         group = next((one for one in groups if one.takes(path)), None)
         if not group:
             group = Group()
             groups.append(group)
         group.add(path)
-    print(";".join(f"{os.path.abspath(path)};{number}" for number, group in enumerate(groups) for path in group.paths), end="")
+    print(";".join(f"{os.path.abspath(path)};{system}{number}" for system, groups in by_system.items()
+                   for number, group in enumerate(groups) for path in group.paths), end="")
 
 
 if __name__ == "__main__":
