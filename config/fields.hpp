@@ -56,6 +56,11 @@ class Fields {
   /// `fields` is called with nothing to read, so that defaults hold. Returns whether the key was there.
   virtual bool object(std::string_view key, std::string_view doc,
                       const std::function<void(Fields&)>& fields) = 0;
+  /// As object(), where `true` stands for an empty mapping and `false` for an absent key.
+  virtual bool optional_object(std::string_view key, std::string_view doc,
+                               const std::function<void(Fields&)>& fields) {
+    return object(key, doc, fields);
+  }
   /// A list of mappings; `fields` is called once an element (by the describer once).
   virtual void list(std::string_view key, std::string_view doc,
                     const std::function<void(Fields&)>& fields) = 0;

@@ -33,6 +33,17 @@ bool Reader::object(std::string_view key, std::string_view, const std::function<
   return inner != nullptr;
 }
 
+bool Reader::optional_object(std::string_view key, std::string_view doc,
+                             const std::function<void(Fields&)>& fields) {
+  const Node* given = value(key);
+  if (given == nullptr || given->kind == Node::Kind::mapping) return object(key, doc, fields);
+  bool enabled = false;
+  read(key, &enabled);
+  Reader defaults(reading_, nullptr, join_path(path_, key));
+  fields(defaults);
+  return enabled;
+}
+
 void Reader::list(std::string_view key, std::string_view, const std::function<void(Fields&)>& fields) {
   const auto before = reading_.problems.count();
   const Node* list = value(key);

@@ -52,6 +52,8 @@ class Reader final : public Fields {
   std::string where(std::string_view key) const override;
   bool object(std::string_view key, std::string_view doc,
               const std::function<void(Fields&)>& fields) override;
+  bool optional_object(std::string_view key, std::string_view doc,
+                       const std::function<void(Fields&)>& fields) override;
   void list(std::string_view key, std::string_view doc, const std::function<void(Fields&)>& fields) override;
   void named(std::string_view key, std::string_view doc, std::string_view entry_doc,
              const std::function<void(const Name&, Fields&)>& fields) override;

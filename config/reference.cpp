@@ -89,6 +89,15 @@ class Describer final : public Fields {
     fields(inner);
     return false;
   }
+  bool optional_object(std::string_view key, std::string_view doc,
+                       const std::function<void(Fields&)>& fields) override {
+    std::string keys;
+    Describer inner(keys, fmt::format("{}{}.", prefix_, key), with_tls_);
+    fields(inner);
+    row(key, keys.empty() ? "boolean" : "boolean or mapping", "`false`", doc);
+    out_ += keys;
+    return false;
+  }
   void list(std::string_view key, std::string_view doc, const std::function<void(Fields&)>& fields) override {
     row(key, "list of mappings", "", doc);
     Describer inner(out_, fmt::format("{}{}[].", prefix_, key), with_tls_);
