@@ -40,6 +40,7 @@ def _parser(arguments):
 
     start_cluster = verb("up", "start a cluster and wait until it works")
     start_cluster.add_argument("--share", metavar="HOST,...", help="run the servers on these existing hosts, one on each")
+    start_cluster.add_argument("--disk", type=int, metavar="MB", help="give each server's data directory a file system of this size")
     up = start_cluster.add_subparsers(dest="system", required=True)
     for system in systems.NAMES:
         options = up.add_parser(system)
@@ -62,7 +63,10 @@ def _parser(arguments):
     link.add_argument("to", nargs="?")
     link.add_argument("--one-way", action="store_true", help="only what goes from the first to the second")
     nodes.add_settings(link)
-    verb("heal", "undo cuts and links: of these nodes or of all").add_argument("nodes", nargs="*")
+    disk = verb("disk", "fill or freeze the file systems of servers that were started with --disk")
+    disk.add_argument("fault", choices=("fill", "freeze"))
+    disk.add_argument("nodes", nargs="+")
+    verb("heal", "undo cuts, links and disk faults: of these nodes or of all").add_argument("nodes", nargs="*")
     kill = verb("kill", "kill -9, and wait for the end")
     kill.add_argument("nodes", nargs="+")
     kill.add_argument("--in-order", action="store_true", help="SIGINT: it ends in its own way (PostgreSQL: a fast shutdown)")

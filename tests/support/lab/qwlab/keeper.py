@@ -9,7 +9,7 @@ import socket
 import time
 import traceback
 
-from . import ask, certificates, registry, verbs
+from . import ask, certificates, disks, registry, verbs
 from .errors import LabError
 from .network import Network
 from .process import Process
@@ -25,6 +25,7 @@ class Keeper:
         self.processes = {}
         self.certificates = None
         self.line = None  # between the nodes of `up nodes`
+        self.disk_megabytes = None  # of the servers that are starting
         self.ending = False
         self._started_now = []
         self._temporary = temporary
@@ -43,7 +44,10 @@ class Keeper:
 
     def data_folder(self, name):
         path = os.path.join(self.folder, "data", name)
-        os.makedirs(path, exist_ok=True)
+        if not os.path.isdir(path):
+            os.makedirs(path)
+            if self.disk_megabytes:
+                disks.create(path, self.disk_megabytes)
         return path
 
     def make_certificates(self):
@@ -106,6 +110,7 @@ class Keeper:
     def tear_down(self):
         """Leaves logs, and nothing else that anybody could notice."""
         self.ending = True
+        disks.remove_all(self.folder)
         for process in self.processes.values():
             try:
                 process.kill()

@@ -3,7 +3,7 @@ import json
 import os
 import random
 
-from . import network
+from . import disks, network
 from .errors import LabError
 
 _FOLDER = "/run/quorumwatch-lab"
@@ -59,8 +59,9 @@ def labs():
 
 def sweep():
     """Removes what labs left whose keepers were killed. Their servers died with them; namespaces and bridges did not."""
-    for lab_id, _, alive in labs():
+    for lab_id, folder, alive in labs():
         if not alive:
+            disks.remove_all(folder)
             network.remove_by_name("qw" + lab_id)
             forget(lab_id)
 

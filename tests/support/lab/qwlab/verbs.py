@@ -1,8 +1,9 @@
 """What can be asked of a lab: one function a verb, carried out by the keeper."""
 import argparse
+import os
 import signal
 
-from . import chrony, nodes, postgres, systems
+from . import chrony, disks, nodes, postgres, systems
 from .errors import LabError
 from .network import NODES, WATCHERS
 
@@ -14,6 +15,7 @@ def carry_out(keeper, request):
 
 def _up(keeper, options):
     keeper.network.to_share = [_host_of(keeper, host) for host in options.share.split(",")] if options.share else []
+    keeper.disk_megabytes = options.disk
     return {"started": systems.module(options.system).up(keeper, options)}
 
 
@@ -48,8 +50,17 @@ def _heal(keeper, options):
     names = [_host_of(keeper, node) for node in options.nodes] or list(keeper.network.hosts)
     for name in names:
         keeper.network.heal(name)
+    for directory in disks.of_lab(keeper.folder):
+        if not options.nodes or os.path.basename(directory) in options.nodes:
+            disks.heal(directory)
     if keeper.line is not None:
         keeper.line.heal(names)
+    return {}
+
+
+def _disk(keeper, options):
+    for process in _processes(keeper, options.nodes):
+        (disks.fill if options.fault == "fill" else disks.freeze)(keeper.data_folder(process.name))
     return {}
 
 
@@ -111,4 +122,4 @@ def _processes(keeper, names):
 
 
 _VERBS = {"up": _up, "run": _run, "host": _host, "cut": _cut, "link": nodes.link, "heal": _heal, "kill": _kill, "stop": _stop,
-          "cont": _cont, "start": _start, "clock": _clock, "show": _show, "down": _down}
+          "cont": _cont, "disk": _disk, "start": _start, "clock": _clock, "show": _show, "down": _down}
