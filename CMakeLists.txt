@@ -68,7 +68,7 @@ qw_precompile(loop_headers LINK qw_small
 qw_library(qw_async daemon/async LINK qw_base qw_asio)
 qw_library(qw_net daemon/net LINK qw_async PRIVATE_LINK PkgConfig::CARES Boost::url)
 qw_library(qw_members daemon/members LINK qw_config qw_model qw_net PRIVATE_LINK qw_storage qw_wire)
-qw_library(qw_common probes/common LINK qw_storage qw_net qw_model qw_wire qw_config)
+qw_library(qw_common probes/common LINK qw_signals qw_storage qw_net qw_model qw_wire qw_config)
 qw_library(qw_systems probes/systems LINK qw_common qw_net qw_model qw_wire qw_config PRIVATE_LINK PkgConfig::PQ PkgConfig::RDKAFKA PkgConfig::MARIADB)
 qw_library(qw_network probes/network LINK qw_net qw_model qw_wire qw_config)
 qw_library(qw_host probes/host LINK qw_network qw_net qw_model qw_wire qw_config)

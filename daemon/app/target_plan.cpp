@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "config/target_template.hpp"
+#include "probes/common/service/remembered_histories.hpp"
 #include "probes/pod_probe.hpp"
 
 namespace qw {
@@ -31,7 +32,9 @@ Result<std::unique_ptr<probes::Probe>> make_probe(const std::any& plan,
   context.target = id;
   context.memory = memory;
   const auto& make = std::any_cast<const probes::ProbeMaker&>(plan);
-  return pods ? probes::make_pod_probe(make, context, pods) : make(context);
+  auto probe = pods ? probes::make_pod_probe(make, context, pods) : make(context);
+  if (!probe) return probe;
+  return probes::with_remembered_histories(std::move(*probe), context);
 }
 
 }  // namespace

@@ -19,6 +19,7 @@
 #include "daemon/model/queue_facts.hpp"
 #include "daemon/model/request_times.hpp"
 #include "daemon/model/round_facts.hpp"
+#include "daemon/model/service_facts.hpp"
 #include "daemon/model/shard_facts.hpp"
 #include "daemon/model/writer_facts.hpp"
 
@@ -392,6 +393,12 @@ struct Facts {
   std::vector<ShardReplicas> shard_replicas = {};
   std::vector<Responded> responded = {};
   std::vector<PeerTraffic> peer_traffic = {};
+  std::vector<ServiceResult> service = {};
+  std::vector<PendingWork> pending_work = {};
+  std::vector<MemberProcess> processes = {};
+  std::vector<DataHistory> histories = {};
+  std::vector<ReplacedHistory> replaced_histories = {};
+  std::vector<AppliedState> applied_states = {};
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
@@ -404,7 +411,9 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::first_readable, &Facts::round_trips, &Facts::trains, &Facts::clocks, &Facts::clock_states,
     &Facts::local_clocks, &Facts::readings, &Facts::warnings, &Facts::unanswered, &Facts::grants,
     &Facts::lock_claims, &Facts::backlogs, &Facts::views, &Facts::writers, &Facts::names,
-    &Facts::name_answers, &Facts::backends, &Facts::shard_replicas, &Facts::responded, &Facts::peer_traffic);
+    &Facts::name_answers, &Facts::backends, &Facts::shard_replicas, &Facts::responded, &Facts::peer_traffic,
+    &Facts::service, &Facts::pending_work, &Facts::processes, &Facts::histories, &Facts::replaced_histories,
+    &Facts::applied_states);
 
 /// The position of a list in kFactLists: `fact_list_index(&Facts::warnings)`.
 template <class Fact>

@@ -30,6 +30,7 @@ enum class GapPart : std::uint8_t {
   staleness,
   topic_settings,
   workflows,
+  write_check,
 };
 std::string_view name(GapPart part);
 

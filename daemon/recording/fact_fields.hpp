@@ -53,7 +53,14 @@ inline constexpr std::array<std::string_view, 7> kHealth{"unknown", "up",       
                                                          "down",    "disabled", "unresolved"};
 inline constexpr std::array<std::string_view, 4> kExpectation{"automatic", "all_up", "one_up", "ignore"};
 inline constexpr std::array<std::string_view, 4> kBalancing{"unknown", "selections", "sessions", "nothing"};
+inline constexpr std::array<std::string_view, 4> kOutcome{"skipped", "succeeded", "refused", "unavailable"};
 }  // namespace words
+constexpr Words words_of(Operation) {
+  return kOperationNames;
+}
+constexpr Words words_of(ServiceOutcome) {
+  return words::kOutcome;
+}
 constexpr Words words_of(NameRecordType) {
   return words::kNameRecord;
 }
@@ -111,10 +118,10 @@ constexpr Words words_of(Look::About) {
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
-    "claim",       "members", "position",   "group",     "topic",  "offset",  "readable",
-    "trip",        "train",   "clock",      "state",     "clocks", "reading", "warning",
-    "unanswered",  "grant",   "lock_claim", "backlog",   "view",   "writer",  "name",
-    "name_answer", "backend", "shards",     "responded", "traffic"};
+    "claim",      "members", "position", "group",   "topic",   "offset",      "readable",         "trip",
+    "train",      "clock",   "state",    "clocks",  "reading", "warning",     "unanswered",       "grant",
+    "lock_claim", "backlog", "view",     "writer",  "name",    "name_answer", "backend",          "shards",
+    "responded",  "traffic", "service",  "pending", "process", "history",     "replaced_history", "applied"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. A list element begins with a field
 // that is never missing.
@@ -619,6 +626,54 @@ void fields(auto& io, Is<ShardReplicas> auto& x) {
   io.text("member", x.member, Text::member);
   io("asked", x.asked);
   io("behind", x.behind);
+}
+
+void fields(auto& io, Is<ServiceResult> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io("operation", x.operation);
+  io("outcome", x.outcome);
+  io("reported", x.reported);
+  io("essential", x.essential);
+  io.text("reason", x.reason, Text::other);
+}
+
+void fields(auto& io, Is<PendingWork> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io("operation", x.operation);
+  io("essential", x.essential);
+  io.text("what", x.what, Text::word);
+  io("waiting", x.waiting);
+  io.text("progress", x.progress, Text::other);
+}
+
+void fields(auto& io, Is<MemberProcess> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io.text("run", x.run, Text::cluster);
+  io("uptime", x.uptime);
+}
+
+void fields(auto& io, Is<DataHistory> auto& x) {
+  io.text("member", x.member, Text::member);
+  io.text("scope", x.scope, Text::scope);
+  io.text("identity", x.identity, Text::cluster);
+  io("position", x.position);
+}
+
+void fields(auto& io, Is<ReplacedHistory> auto& x) {
+  io("ago", x.ago);
+  io.text("scope", x.scope, Text::scope);
+  io.text("identity", x.identity, Text::cluster);
+  io("position", x.position);
+}
+
+void fields(auto& io, Is<AppliedState> auto& x) {
+  io.text("member", x.member, Text::member);
+  io.text("lineage", x.lineage, Text::cluster);
+  io("position", x.position);
+  io("changes", x.changes);
 }
 
 }  // namespace qw::recording

@@ -1,6 +1,9 @@
 #include "probes/signals/judgement.hpp"
 
 #include <iterator>
+#include <utility>
+
+#include "probes/signals/service/service_metrics.hpp"
 
 namespace qw::signals {
 
@@ -16,6 +19,7 @@ void Judgement::begin() {
   clocks_.begin();
   names_.begin();
   backends_.begin();
+  first_poll_ = true;
 }
 
 void Judgement::derive(Facts& facts) {
@@ -34,6 +38,11 @@ void Judgement::observe(const Facts& facts) {
   clocks_.observe(facts);
   names_.observe(facts);
   backends_.observe(facts);
+  if (!std::exchange(first_poll_, false)) return;
+  service_.observe(facts);
+  restarts_.observe(facts);
+  resets_.observe(facts);
+  divergence_.observe(facts);
 }
 
 void Judgement::keep_only(const MemberNames& members) {
@@ -68,12 +77,16 @@ void Judgement::report(SteadyTime now, Samples& out) {
   safety_margin_.report(round_trips_.tails(), out);
   clocks_.report(now, out);
   names_.report(now);
+  service_.report(out);
+  restarts_.report(now, out);
 }
 
 void Judgement::add_readings(std::vector<Reading>& into) const {
   into.insert(into.end(), views_.readings().begin(), views_.readings().end());
   into.insert(into.end(), names_.readings().begin(), names_.readings().end());
   into.insert(into.end(), backends_.readings().begin(), backends_.readings().end());
+  for (const auto* readings : {&service_.readings(), &resets_.readings(), &divergence_.readings()})
+    into.insert(into.end(), readings->begin(), readings->end());
 }
 
 void Judgement::add_gaps(std::vector<Warning>& into) const {
@@ -89,9 +102,10 @@ void Judgement::add_gaps(std::vector<Warning>& into) const {
 std::span<const MetricFamily* const> signal_families() {
   static const auto all = [] {
     std::vector<const MetricFamily*> families;
-    for (const auto part : {Leadership::families(), Scopes::families(), Lock::families(),
-                            LockClaims::families(), Replication::families(), ConsumerLag::families(),
-                            RoundTrips::families(), SafetyMargin::families(), Clocks::families()}) {
+    for (const auto part :
+         {Leadership::families(), Scopes::families(), Lock::families(), LockClaims::families(),
+          Replication::families(), ConsumerLag::families(), RoundTrips::families(), SafetyMargin::families(),
+          Clocks::families(), std::span<const MetricFamily* const>(kServiceFamilies)}) {
       families.insert(families.end(), part.begin(), part.end());
     }
     return families;

@@ -15,6 +15,10 @@
 #include "probes/signals/round_trip/round_trip.hpp"
 #include "probes/signals/round_trip/safety_margin.hpp"
 #include "probes/signals/scopes.hpp"
+#include "probes/signals/service/divergence.hpp"
+#include "probes/signals/service/resets.hpp"
+#include "probes/signals/service/restarts.hpp"
+#include "probes/signals/service/service.hpp"
 #include "probes/signals/writers/writers.hpp"
 
 namespace qw::signals {
@@ -65,6 +69,11 @@ class Judgement {
   Clocks clocks_;
   Names names_;
   Backends backends_;
+  Service service_;
+  Restarts restarts_;
+  Resets resets_;
+  Divergence divergence_;
+  bool first_poll_ = true;
 };
 
 /// Every family that any signal can report, for the metric reference.

@@ -1,0 +1,51 @@
+#include "probes/common/service/check_result.hpp"
+
+#include <utility>
+
+#include "daemon/model/warnings.hpp"
+
+namespace qw::probes {
+
+CheckResult CheckResult::refused(std::string reason) {
+  return {.outcome = ServiceOutcome::refused, .reason = std::move(reason)};
+}
+
+CheckResult CheckResult::unavailable(std::string reason) {
+  return {.outcome = ServiceOutcome::unavailable, .reason = std::move(reason)};
+}
+
+CheckResult CheckResult::skipped(std::string reason) {
+  return {.outcome = ServiceOutcome::skipped, .reason = std::move(reason)};
+}
+
+CheckResult CheckResult::impossible(GapReason gap, std::string reason) {
+  return {.outcome = ServiceOutcome::skipped, .reason = std::move(reason), .gap = gap};
+}
+
+CheckResult CheckResult::from(const Error& error) {
+  const auto kind = error.kind();
+  if (kind == ErrorKind::canceled) return skipped(error.message());
+  const bool is_transport = kind == ErrorKind::timeout || kind == ErrorKind::refused;
+  // The member has just responded to the probe, so a failure before the request concerns only this
+  // connection.
+  const bool is_request = error.step() == ErrorStep::request || error.step() == ErrorStep::unknown;
+  if (is_transport && is_request) return unavailable(error.message());
+  return impossible(gap_reason(error), error.message());
+}
+
+ServiceResult reported_refusal(std::string member, RequestTimes times, Operation operation, bool essential,
+                               std::string reason) {
+  return {.member = std::move(member),
+          .asked = times,
+          .operation = operation,
+          .outcome = ServiceOutcome::refused,
+          .reported = true,
+          .essential = essential,
+          .reason = std::move(reason)};
+}
+
+ServiceResult not_verified(Operation operation, std::string reason, std::string member) {
+  return {.member = std::move(member), .operation = operation, .reason = std::move(reason)};
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,137 @@
+#include "probes/common/service/remembered_histories.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "daemon/base/percent.hpp"
+#include "daemon/base/text.hpp"
+#include "probes/common/bookmarks.hpp"
+#include "probes/signals/service/resets.hpp"
+
+namespace qw::probes {
+namespace {
+
+/// A daemon that has not probed the target for this long may have left the page to another daemon.
+constexpr Nanoseconds kHistoryKept = std::chrono::hours(24);
+/// Limits how often the file is written while nothing changes.
+constexpr Nanoseconds kHistoryRefresh = std::chrono::hours(1);
+constexpr std::size_t kMostHistories = 1024;
+
+/// One bookmark: "IDENTITY,POSITION,TIME", with the time in Unix seconds. Its key is a prefix and the scope.
+struct StoredHistory {
+  std::string identity;
+  std::optional<std::uint64_t> position;
+  WallTime at;
+
+  static std::optional<StoredHistory> parse(std::string_view text) {
+    const auto fields = split(text, ',');
+    const auto at = fields.size() == 3 ? parse_uint64(fields[2]) : std::nullopt;
+    if (!at || *at >= std::uint64_t{1} << 33U) return std::nullopt;
+    return StoredHistory{percent_decode_leniently(fields[0]), parse_uint64(fields[1]),
+                         WallTime(std::chrono::seconds(*at))};
+  }
+  std::string print() const {
+    return fmt::format("{},{},{}", percent_encode(identity), position ? std::to_string(*position) : "",
+                       std::chrono::floor<std::chrono::seconds>(at).time_since_epoch().count());
+  }
+};
+constexpr std::string_view kCurrentPrefix = "current:";
+constexpr std::string_view kReplacedPrefix = "replaced:";
+
+class HistoryProbe final : public Probe {
+ public:
+  HistoryProbe(std::unique_ptr<Probe> probe, const ProbeContext& context)
+      : probe_(std::move(probe)), clock_(context.clock), bookmarks_(context, "histories") {}
+
+  Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
+    const bool is_first_poll = question.about() == Look::About::members && question.only.empty();
+    auto facts = co_await probe_->ask(std::move(question), deadline);
+    if (!facts || !is_first_poll) co_return facts;
+    if (!bookmarks_.is_loaded()) {
+      if (facts->responded.empty()) co_return facts;
+      co_await bookmarks_.load();
+      if (!bookmarks_.is_loaded()) co_return facts;
+    }
+    if (!facts->histories.empty() || !bookmarks_.values().empty()) remember(*facts);
+    co_return facts;
+  }
+
+ private:
+  using Histories = std::vector<const DataHistory*>;
+
+  void remember(Facts& facts) {
+    const auto now = clock_.wall();
+    std::map<std::string, Histories> by_scope;
+    for (const auto& history : facts.histories) by_scope[percent_encode(history.scope)].push_back(&history);
+    std::erase_if(bookmarks_.values(), [now](const auto& entry) {
+      const auto stored = StoredHistory::parse(entry.second);
+      const bool is_current = entry.first.starts_with(kCurrentPrefix);
+      return !stored || now - stored->at > (is_current ? kHistoryKept : signals::Resets::kReportedFor);
+    });
+    for (const auto& [scope, histories] : by_scope) update(scope, histories, now);
+    for (const auto& [key, value] : bookmarks_.values()) {
+      const auto stored = key.starts_with(kReplacedPrefix) ? StoredHistory::parse(value) : std::nullopt;
+      if (!stored) continue;
+      facts.replaced_histories.push_back(
+          {.ago = now - stored->at,
+           .scope = percent_decode_leniently(std::string_view(key).substr(kReplacedPrefix.size())),
+           .identity = stored->identity,
+           .position = stored->position});
+    }
+    bookmarks_.save(facts);
+  }
+
+  void update(const std::string& scope, const Histories& histories, WallTime now) {
+    auto& values = bookmarks_.values();
+    const auto stored = [&values](const std::string& key) {
+      const auto found = values.find(key);
+      return found == values.end() ? std::nullopt : StoredHistory::parse(found->second);
+    };
+    const auto current_key = fmt::format("{}{}", kCurrentPrefix, scope);
+    const auto current = stored(current_key);
+    for (const auto* history : histories) {
+      if (!current || !signals::continues(*history, current->identity, current->position)) continue;
+      const auto before = current->position.value_or(0);
+      const bool has_grown =
+          history->position && *history->position > before && *history->position - before > before / 4;
+      const bool has_identity = current->identity.empty() && !history->identity.empty();
+      if (has_grown || has_identity || now - current->at > kHistoryRefresh) {
+        values[current_key] = StoredHistory{has_identity ? history->identity : current->identity,
+                                            std::max(current->position, history->position), now}
+                                  .print();
+      }
+      return;
+    }
+    // Members that disagree are a split brain, which does not show whose data is the cluster's.
+    const auto& next = *histories.front();
+    const auto differs = [&next](const DataHistory* other) { return other->identity != next.identity; };
+    if (std::ranges::any_of(histories, differs) || (!current && values.size() >= kMostHistories)) return;
+    values[current_key] = StoredHistory{next.identity, next.position, now}.print();
+    if (!current) return;
+
+    const auto replaced_key = fmt::format("{}{}", kReplacedPrefix, scope);
+    const auto earlier = stored(replaced_key);
+    const bool same_identity = signals::continues(next, current->identity, std::nullopt);
+    if (earlier && !same_identity && earlier->identity == next.identity && !earlier->position) {
+      values.erase(replaced_key);  // The original cluster is back.
+      return;
+    }
+    values[replaced_key] =
+        StoredHistory{current->identity, same_identity ? current->position : std::nullopt, now}.print();
+  }
+
+  std::unique_ptr<Probe> probe_;
+  const Clock& clock_;
+  Bookmarks bookmarks_;
+};
+
+}  // namespace
+
+std::unique_ptr<Probe> with_remembered_histories(std::unique_ptr<Probe> probe, const ProbeContext& context) {
+  return std::make_unique<HistoryProbe>(std::move(probe), context);
+}
+
+}  // namespace qw::probes

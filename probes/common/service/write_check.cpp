@@ -1,0 +1,124 @@
+#include "probes/common/service/write_check.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <stdexcept>
+#include <utility>
+
+#include "daemon/model/warnings.hpp"
+#include "probes/signals/service/agreed_leader.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr Nanoseconds kWriteTimeout = std::chrono::minutes(5);
+/// A write that has been outstanding for less than this is neither a success nor a failure.
+constexpr Nanoseconds kSlowWrite = std::chrono::seconds(1);
+
+Task<Result<bool>> join_write(async::TaskGroup* tasks) {
+  co_await tasks->join();
+  co_return true;
+}
+
+}  // namespace
+
+bool write_check_field(config::Fields& fields, std::string_view write,
+                       const std::function<void(config::Fields&)>& keys) {
+  const auto doc = fmt::format("Verifies writes by {} in each probe round.", write);
+  return fields.optional_object("write_check", doc, [&keys](config::Fields& inner) {
+    if (keys) keys(inner);
+  });
+}
+
+struct WriteCheck::Job {
+  RequestTimes times;
+  std::optional<CheckResult> result;
+  std::optional<std::string> bug;
+  std::unique_ptr<async::TaskGroup> tasks;
+};
+
+WriteCheck::WriteCheck(const ProbeContext& context, bool enabled, Path path)
+    : executor_(context.net.executor()), clock_(&context.clock), enabled_(enabled), path_(path) {}
+
+std::shared_ptr<WriteCheck> WriteCheck::make(const ProbeContext& context, bool enabled, Path path) {
+  return context.memory.keep<WriteCheck>(enabled ? "enabled" : "", context, enabled, path);
+}
+
+WriteCheck::~WriteCheck() {
+  for (const auto& [member, job] : jobs_) job->tasks->cancel();
+}
+
+Task<void> WriteCheck::complete(std::shared_ptr<Job> job, Task<CheckResult> write, const Clock* clock) {
+  auto result = co_await std::move(write);
+  job->result = std::move(result);
+  job->times.received = clock->steady();
+}
+
+std::shared_ptr<WriteCheck::Job> WriteCheck::start(const std::string& member, const Write& write) const {
+  auto job = std::make_shared<Job>();
+  job->times.sent = clock_->steady();
+  job->tasks = std::make_unique<async::TaskGroup>(
+      executor_, [weak = std::weak_ptr(job)](std::string_view /*task*/, const std::string& what) {
+        if (const auto failed = weak.lock()) failed->bug = what;
+      });
+  job->tasks->spawn("write check", complete(job, write(member, job->times.sent + kWriteTimeout), clock_));
+  return job;
+}
+
+bool WriteCheck::report(const std::string& member, const Job& job, Facts& into) const {
+  if (job.bug) throw std::runtime_error("write check: " + *job.bug);
+  const RequestTimes times{.sent = job.times.sent,
+                           .received = job.result ? job.times.received : clock_->steady()};
+  if (!job.result && times.received - times.sent < kSlowWrite) return false;
+  const auto result = job.result.value_or(CheckResult::unavailable("the write check gets no response"));
+  if (result.gap != GapReason::none)
+    into.warnings.push_back(gap(GapPart::write_check, result.gap, "write_check: " + result.reason, member));
+  into.service.push_back({.member = member,
+                          .asked = times,
+                          .operation = Operation::write,
+                          .outcome = result.outcome,
+                          .essential = path_ == Path::leader,
+                          .reason = result.reason});
+  return job.result.has_value();
+}
+
+Task<void> WriteCheck::run(std::vector<std::string> members, const Write& write, Facts& into,
+                           SteadyTime deadline) {
+  if (!enabled_) {
+    into.service.push_back(not_verified(Operation::write, "write_check is not enabled"));
+    co_return;
+  }
+  std::erase_if(jobs_, [&members](const auto& entry) {
+    if (std::ranges::find(members, entry.first) != members.end()) return false;
+    entry.second->tasks->cancel();
+    return true;
+  });
+  if (members.empty()) {
+    into.service.push_back(
+        not_verified(Operation::write, "the write check pauses while leadership is in doubt"));
+    co_return;
+  }
+  std::vector<std::shared_ptr<Job>> started;
+  for (const auto& member : members) {
+    // A write that has ended since the last round is reported before the next one starts.
+    auto& job = jobs_[member];
+    if (!job) started.push_back(job = start(member, write));
+  }
+  // The rest of the round is for the caller, which must not miss its deadline.
+  const auto until = deadline - (deadline - clock_->steady()) / 8;
+  for (const auto& job : started) {
+    if (!job->result) co_await async::with_deadline(join_write(job->tasks.get()), until);
+  }
+  std::erase_if(jobs_, [&](const auto& entry) { return report(entry.first, *entry.second, into); });
+}
+
+Task<void> WriteCheck::run_on_leader(const Write& write, Facts& into, SteadyTime deadline) {
+  std::vector<std::string> members;
+  if (auto leader = enabled_ ? signals::agreed_leader(into) : std::nullopt)
+    members.push_back(std::move(*leader));
+  co_await run(std::move(members), write, into, deadline);
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,29 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "daemon/model/facts.hpp"
+
+namespace qw::signals {
+
+/// Whether `history` can be a later state of the history with this identity and position. A failover may lose
+/// the tail of a log, but not half of it.
+bool continues(const DataHistory& history, std::string_view identity, std::optional<std::uint64_t> position);
+
+/// Reports clusters that have come back without their data.
+class Resets {
+ public:
+  /// How long a reset is reported.
+  static constexpr Nanoseconds kReportedFor = std::chrono::minutes(30);
+
+  /// The first poll of a round.
+  void observe(const Facts& facts);
+  const std::vector<Reading>& readings() const { return readings_; }
+
+ private:
+  std::vector<Reading> readings_;
+};
+
+}  // namespace qw::signals

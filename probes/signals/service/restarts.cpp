@@ -1,0 +1,52 @@
+#include "probes/signals/service/restarts.hpp"
+
+#include <algorithm>
+
+#include "probes/signals/service/service_metrics.hpp"
+
+namespace qw::signals {
+namespace {
+
+/// Servers truncate their uptime to seconds, and some cache it.
+constexpr Nanoseconds kUptimeTolerance = std::chrono::seconds(2);
+constexpr std::size_t kRunsKept = 8;
+constexpr std::size_t kMostProcesses = 4096;
+constexpr Nanoseconds kProcessKept = std::chrono::minutes(20);
+
+}  // namespace
+
+/// An address that leads to several servers returns older processes and known runs, which are no restarts.
+bool Restarts::has_restarted(const Member& member, const MemberProcess& process) {
+  const auto& last = member.last;
+  if (process.uptime && *process.uptime > process.asked.received - last.asked.sent + kUptimeTolerance)
+    return false;
+  if (!process.run.empty() && !last.run.empty())
+    return std::ranges::find(member.runs, process.run) == member.runs.end();
+  if (!process.uptime || !last.uptime) return false;
+  return *process.uptime + kUptimeTolerance < *last.uptime + (process.asked.sent - last.asked.received);
+}
+
+void Restarts::observe(const Facts& facts) {
+  for (const auto& process : facts.processes) {
+    const bool is_known = members_.contains(process.member);
+    if (!is_known && members_.size() >= kMostProcesses) continue;
+    auto& member = members_[process.member];
+    if (is_known && has_restarted(member, process)) ++member.restarts;
+    if (std::ranges::find(member.runs, process.run) == member.runs.end()) member.runs.push_back(process.run);
+    if (member.runs.size() > kRunsKept) member.runs.pop_front();
+    member.last = process;
+    member.last_probed = process.asked.received;
+  }
+  for (const auto& one : facts.unanswered) {
+    if (const auto known = members_.find(one.member); known != members_.end())
+      known->second.last_probed = one.asked.received;
+  }
+}
+
+void Restarts::report(SteadyTime now, Samples& out) {
+  std::erase_if(members_, [now](const auto& entry) { return now - entry.second.last_probed > kProcessKept; });
+  for (const auto& [name, member] : members_)
+    out.add(kMemberRestarts, static_cast<double>(member.restarts), {{"member", name}});
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,170 @@
+#include "probes/signals/service/service.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <string_view>
+
+#include "daemon/base/text.hpp"
+#include "probes/signals/service/service_metrics.hpp"
+
+namespace qw::signals {
+namespace {
+
+/// Three failed rounds at the default interval.
+constexpr Nanoseconds kOutageLimit = std::chrono::seconds(8);
+/// A stall is inferred from counters, so it needs more time than a failed request.
+constexpr Nanoseconds kStallLimit = std::chrono::seconds(20);
+/// What a failure adds to its duration after rounds without evidence. A restart is then no outage, but a
+/// server that alternates between crashing and refusing is.
+constexpr Nanoseconds kCreditAfterGap = std::chrono::seconds(3);
+constexpr Nanoseconds kFailureKept = std::chrono::minutes(2);
+/// Checks do not run in every round.
+constexpr Nanoseconds kSuccessKept = std::chrono::minutes(5);
+/// Member names also come from servers.
+constexpr std::size_t kMostServiceStates = 4096;
+
+/// The server's own words explain more than a timeout does.
+enum ReasonRank : std::uint8_t { kByTimeout = 1, kByStall, kByRefusal };
+
+std::string name_of(Operation operation) {
+  return std::string(kOperationNames.at(std::to_underlying(operation)));
+}
+
+}  // namespace
+
+void Service::observe(const Facts& facts) {
+  readings_.clear();
+  const auto stalled = stalls_.observe(facts);
+  for (auto& [key, state] : states_) {
+    if (!state.failure) continue;
+    state.failure->interrupted = !std::exchange(state.failure->current, false);
+  }
+  const auto failover = facts.traits.failover_time.value_or(Nanoseconds{});
+  SteadyTime now;
+  for (const auto& result : facts.service) {
+    now = std::max(now, result.asked.received);
+    if (result.outcome == ServiceOutcome::refused) add_failure(result, kOutageLimit, kByRefusal);
+    if (result.outcome == ServiceOutcome::unavailable)
+      add_failure(result, kOutageLimit + failover, kByTimeout);
+  }
+  for (const auto& result : stalled) add_failure(result, kStallLimit + failover, kByStall);
+  for (const auto& result : facts.service) {
+    if (result.outcome != ServiceOutcome::succeeded || states_.size() >= kMostServiceStates) continue;
+    auto& state = states_[{result.operation, result.member}];
+    // One write can succeed while others are refused, for example in another virtual host.
+    if (state.failure && state.failure->current) continue;
+    state.success = result.asked;
+    state.failure.reset();
+  }
+  for (const auto& trip : facts.round_trips) now = std::max(now, trip.asked.received);
+  forget(facts, now);
+  for (const auto operation : {Operation::read, Operation::write}) judge(operation, facts);
+}
+
+void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int rank) {
+  const Key key(result.operation, result.member);
+  if (states_.size() >= kMostServiceStates && !states_.contains(key)) return;
+  auto& state = states_[key];
+  state.success.reset();
+  if (!state.failure) state.failure.emplace().last = result.asked.sent;
+  auto& failure = *state.failure;
+  if (!std::exchange(failure.current, true)) {
+    const auto step = std::max(result.asked.received - failure.last, Nanoseconds{});
+    failure.lasted += failure.interrupted ? std::min(step, kCreditAfterGap) : step;
+    failure.limit = limit;
+    failure.essential = failure.checked = false;
+  }
+  failure.last = std::max(failure.last, result.asked.received);
+  // The metric is a fault only while it is not 0.
+  failure.lasted = std::max({failure.lasted, result.asked.received - result.asked.sent, Nanoseconds(1)});
+  failure.limit = std::min(failure.limit, limit);
+  failure.essential = failure.essential || result.essential;
+  failure.checked = failure.checked || !result.reported;
+  // The reason is a label value, so it changes only for a better one.
+  if (rank <= failure.rank) return;
+  failure.rank = rank;
+  failure.reason = sanitize(result.reason, 300);
+}
+
+void Service::forget(const Facts& facts, SteadyTime now) {
+  std::set<std::string_view> responded;
+  for (const auto& one : facts.responded) responded.insert(one.member);
+  std::set<Key> with_result;
+  std::set<Key> skipped;
+  for (const auto& result : facts.service) {
+    (result.outcome == ServiceOutcome::skipped ? skipped : with_result)
+        .emplace(result.operation, result.member);
+  }
+  for (auto entry = states_.begin(); entry != states_.end();) {
+    auto& [key, state] = *entry;
+    const auto& [operation, member] = key;
+    const bool is_skipped = skipped.contains(key) || skipped.contains({operation, ""});
+    const bool has_responded = responded.contains(member);
+    if (state.failure && !state.failure->current) {
+      // A statement ends when the member stops making it. A failed check ends when one succeeds.
+      const bool has_ended = has_responded && !state.failure->checked;
+      if (has_ended || now - state.failure->last > kFailureKept) state.failure.reset();
+    }
+    if (state.success && !with_result.contains(key)) {
+      // Every write check reports a result, so a member without one is no longer written to.
+      const bool is_valid = operation == Operation::read && has_responded && !is_skipped &&
+                            now - state.success->received <= kSuccessKept;
+      if (!is_valid) state.success.reset();
+    }
+    entry = state.success || state.failure ? std::next(entry) : states_.erase(entry);
+  }
+}
+
+void Service::judge(Operation operation, const Facts& facts) {
+  std::vector<std::pair<std::string_view, const Failure*>> failing;
+  bool any_succeeds = false;
+  for (const auto& [key, state] : states_) {
+    if (key.first != operation) continue;
+    any_succeeds = any_succeeds || state.success;
+    if (state.failure && state.failure->current) failing.emplace_back(key.second, &*state.failure);
+  }
+  if (failing.empty()) return;
+  const auto name = name_of(operation);
+  for (const auto& [member, failure] : failing) {
+    std::vector<std::pair<std::string, std::string>> labels{{"member", std::string(member)},
+                                                            {"operation", name}};
+    readings_.push_back({&kServiceUp, labels, 0, failure->reason});
+    labels.emplace_back("reason", failure->reason);
+    readings_.push_back({&kServiceFailure, std::move(labels), 1});
+  }
+
+  const auto is_essential = [](const auto& one) { return one.second->essential; };
+  const auto overdue = [](const auto& one) { return one.second->lasted - one.second->limit; };
+  auto decisive = failing.begin();
+  if (std::ranges::any_of(failing, is_essential)) {
+    std::erase_if(failing, std::not_fn(is_essential));
+    decisive = std::ranges::max_element(failing, {}, overdue);
+  } else {
+    // A member that makes no statement may be healthy, and so may an unreachable one.
+    const bool covers_all = failing.size() >= facts.responded.size() ||
+                            std::ranges::all_of(failing, [](const auto& one) { return one.second->checked; });
+    if (any_succeeds || !covers_all || failing.size() <= facts.unanswered.size()) return;
+    decisive = std::ranges::min_element(failing, {}, overdue);
+  }
+  const auto& [member, failure] = *decisive;
+  readings_.push_back({&kServiceOutage,
+                       {{"operation", name}},
+                       seconds(failure->lasted),
+                       fmt::format("{}: {}", member, failure->reason)});
+  readings_.push_back({&kServiceOutageLimit, {{"operation", name}}, seconds(failure->limit)});
+}
+
+void Service::report(Samples& out) const {
+  for (const auto& [key, state] : states_) {
+    if (!state.success) continue;
+    const Samples::Label labels[] = {{"member", key.second},
+                                     {"operation", kOperationNames.at(std::to_underlying(key.first))}};
+    out.add(kServiceUp, 1, labels);
+    out.add(kServiceDuration, seconds(state.success->received - state.success->sent), labels);
+  }
+}
+
+}  // namespace qw::signals

@@ -1,0 +1,49 @@
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/model/facts.hpp"
+#include "probes/signals/service/stalls.hpp"
+
+namespace qw::signals {
+
+/// Whether each member completes reads and writes, and whether clients are still served if it does not.
+class Service {
+ public:
+  /// The first poll of a round.
+  void observe(const Facts& facts);
+  void report(Samples& out) const;
+  /// The failures, with their reasons.
+  const std::vector<Reading>& readings() const { return readings_; }
+
+ private:
+  struct Failure {
+    SteadyTime last;
+    Nanoseconds lasted{};
+    Nanoseconds limit{};
+    bool current = false;  ///< this round has evidence for it
+    bool interrupted = false;
+    bool essential = false;
+    bool checked = false;  ///< the daemon's own request failed
+    int rank = 0;          ///< of the evidence that `reason` comes from
+    std::string reason;
+  };
+  struct State {
+    std::optional<RequestTimes> success;  ///< of the last check
+    std::optional<Failure> failure;
+  };
+  using Key = std::pair<Operation, std::string>;
+
+  void add_failure(const ServiceResult& result, Nanoseconds limit, int rank);
+  void forget(const Facts& facts, SteadyTime now);
+  void judge(Operation operation, const Facts& facts);
+
+  Stalls stalls_;
+  std::map<Key, State> states_;
+  std::vector<Reading> readings_;
+};
+
+}  // namespace qw::signals

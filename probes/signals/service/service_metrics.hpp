@@ -1,0 +1,85 @@
+#pragma once
+#include "daemon/model/metric.hpp"
+
+namespace qw::signals {
+
+inline constexpr MetricFamily kServiceUp{
+    "quorumwatch_service_up",
+    MetricType::gauge,
+    "1 if the member completed the last read or write check, 0 if the check failed or the member reports "
+    "that "
+    "it refuses or stalls such requests. operation is read or write. Absent if unknown.",
+    "member operation",
+    {.when = journal::FaultWhen::zero,
+     .kind = journal::Kind::target,
+     .severity = journal::Severity::warning,
+     .what = "requests_fail",
+     .label = "operation",
+     .text = "requests fail on this member",
+     .flickers = true}};
+inline constexpr MetricFamily kServiceDuration{"quorumwatch_service_duration_seconds", MetricType::gauge,
+                                               "Duration of the last read or write check, if it succeeded.",
+                                               "member operation"};
+inline constexpr MetricFamily kServiceFailure{
+    "quorumwatch_service_failure_info", MetricType::gauge,
+    "1 while quorumwatch_service_up is 0. reason is the server's explanation.", "member operation reason"};
+inline constexpr MetricFamily kServiceOutage{
+    "quorumwatch_service_outage_seconds",
+    MetricType::gauge,
+    "How long the operation has been failing on a primary, or on all members that were checked. Absent "
+    "otherwise.",
+    "operation",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::target,
+     .severity = journal::Severity::critical,
+     .what = "outage",
+     .label = "operation",
+     .text = "the cluster does not serve these requests",
+     .flickers = true}};
+inline constexpr MetricFamily kServiceOutageLimit{
+    "quorumwatch_service_outage_limit_seconds", MetricType::gauge,
+    "How long the outage may last before it pages. Includes the system's failover time if a failover can end "
+    "it.",
+    "operation"};
+inline constexpr MetricFamily kMemberRestarts{"quorumwatch_member_restarts_total",
+                                              MetricType::counter,
+                                              "Restarts of the member's server process. Several restarts "
+                                              "between two probes count as one. Absent if the "
+                                              "server reports neither a start time nor an uptime.",
+                                              "member",
+                                              {.when = journal::FaultWhen::rises,
+                                               .kind = journal::Kind::target,
+                                               .severity = journal::Severity::info,
+                                               .what = "restarted",
+                                               .text = "member has restarted"}};
+inline constexpr MetricFamily kClusterReset{
+    "quorumwatch_cluster_reset",
+    MetricType::gauge,
+    "1 for 30 minutes after the cluster returned with a new identity or lost more than half of its log. "
+    "reason is identity or log. Absent otherwise.",
+    "reason scope",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::replication,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchClusterReset",
+     .what = "reset",
+     .label = "scope",
+     .text = "the cluster has a new identity or has lost its log"}};
+inline constexpr MetricFamily kMemberDiverged{
+    "quorumwatch_member_diverged",
+    MetricType::gauge,
+    "1 if the member holds different data than most other members at the same log position. Absent if the "
+    "system offers no way to compare them.",
+    "member",
+    {.when = journal::FaultWhen::not_zero,
+     .kind = journal::Kind::replication,
+     .severity = journal::Severity::critical,
+     .alert = "QuorumwatchMemberDiverged",
+     .what = "diverged_data",
+     .text = "member holds different data than its peers at the same log position"}};
+
+inline constexpr const MetricFamily* kServiceFamilies[] = {
+    &kServiceUp,          &kServiceDuration, &kServiceFailure, &kServiceOutage,
+    &kServiceOutageLimit, &kMemberRestarts,  &kClusterReset,   &kMemberDiverged};
+
+}  // namespace qw::signals
