@@ -630,9 +630,9 @@ void fields(auto& io, Is<ShardReplicas> auto& x) {
 
 void fields(auto& io, Is<ServiceResult> auto& x) {
   io.text("member", x.member, Text::member);
-  io("asked", x.asked);
   io("operation", x.operation);
   io("outcome", x.outcome);
+  if (x.outcome != ServiceOutcome::skipped) io("asked", x.asked);
   io("reported", x.reported);
   io("essential", x.essential);
   io.text("reason", x.reason, Text::other);

@@ -68,6 +68,7 @@ class Column(Watching):
     permission = None  # a pattern for the message after revoke()
     write_check = None  # the value of the target's key; None if the system stores no data
     needs_write_check = ()  # disk faults that only the write check can see
+    untested = ()  # scenarios that apply, but have not been run on real servers
     disk_megabytes = 512
     failover_seconds = 0  # how long the system may take to replace a leader whose disk has failed
 
@@ -80,6 +81,8 @@ class Column(Watching):
         """Why the scenario does not apply, or None."""
         if SCENARIOS[scenario].storage and not cls.write_check:
             return "The system has no write check."
+        if scenario in cls.untested:
+            return "Not yet tested on real servers."
         if scenario in cls.needs_write_check:
             return "Only the write check sees this fault."
         return cls.skips.get(scenario) or cls.skips.get(scenario.removesuffix(CHECKED))
