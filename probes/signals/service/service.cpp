@@ -69,7 +69,7 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
   if (states_.size() >= kMostServiceStates && !states_.contains(key)) return;
   auto& state = states_[key];
   state.success.reset();
-  if (!state.failure) state.failure.emplace().last = result.asked.sent;
+  if (!state.failure) state.failure = Failure{.last = result.asked.sent};
   auto& failure = *state.failure;
   if (!std::exchange(failure.current, true)) {
     const auto step = std::max(result.asked.received - failure.last, Nanoseconds{});

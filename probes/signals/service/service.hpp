@@ -29,7 +29,7 @@ class Service {
     bool essential = false;
     bool checked = false;  ///< the daemon's own request failed
     int rank = 0;          ///< of the evidence that `reason` comes from
-    std::string reason;
+    std::string reason = {};
   };
   struct State {
     std::optional<RequestTimes> success;  ///< of the last check
