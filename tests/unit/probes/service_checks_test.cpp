@@ -1,0 +1,214 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <boost/asio/io_context.hpp>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/remembered_histories.hpp"
+#include "probes/common/service/write_check.hpp"
+#include "tests/support/cpp/patience.hpp"
+#include "tests/unit/journal/scratch.hpp"
+
+namespace qw::probes {
+namespace {
+
+class ServiceChecks : public ::testing::Test {
+ protected:
+  /// Deadlines are real timers, so this clock only runs ahead of the real one.
+  struct AdvancingClock final : Clock {
+    SteadyTime steady() const override { return SystemClock().steady() + ahead; }
+    WallTime wall() const override { return SystemClock().wall() + ahead; }
+    Nanoseconds ahead{};
+  };
+
+  ProbeContext context() {
+    return {
+        .net = net_, .clock = clock_, .storage = scratch_.path(""), .target = {.system = "x", .name = "t"}};
+  }
+  void run(Task<void> task) {
+    async::TaskGroup tasks(io_.get_executor(),
+                           [](std::string_view, const std::string& what) { ADD_FAILURE() << what; });
+    tasks.spawn("test", std::move(task));
+    run_until([&tasks] { return tasks.size() == 0; });
+  }
+  void run_until(const std::function<bool()>& done) {
+    while (!done()) {
+      io_.restart();
+      io_.run_one();
+    }
+  }
+  Task<CheckResult> request(std::string member, SteadyTime deadline) {
+    requests_.push_back(member);
+    if (member == hanging_) {
+      const bool timed_out = co_await async::sleep_until(deadline);
+      cancelled_ = !timed_out;
+    }
+    co_return member == failing_ ? failure_ : CheckResult::succeeded();
+  }
+  auto requester() { return std::bind_front(&ServiceChecks::request, this); }
+
+  Facts read(ReadCheck& check, Nanoseconds budget = qw::test::kNoHang) {
+    requests_.clear();
+    Facts facts;
+    run(check.run({{"a", true}, {"b"}}, requester(), facts, clock_.steady() + budget));
+    return facts;
+  }
+  /// A hanging write is not waited for.
+  Facts write(WriteCheck& check, const std::vector<std::string>& members) {
+    Facts facts;
+    const WriteCheck::Write action = requester();
+    const auto deadline = hanging_.empty() ? clock_.steady() + qw::test::kNoHang : SteadyTime();
+    run(check.run(members, action, facts, deadline));
+    return facts;
+  }
+
+  struct HistorySource final : Probe {
+    explicit HistorySource(const std::vector<DataHistory>* its_histories) : histories(its_histories) {}
+    Task<Result<Facts>> ask(Question /*question*/, SteadyTime /*deadline*/) override {
+      Facts facts;
+      facts.responded.push_back({"a"});
+      facts.histories = *histories;
+      co_return facts;
+    }
+    const std::vector<DataHistory>* histories;
+  };
+  static Task<void> poll(Probe* probe, Facts* into) {
+    auto facts = co_await probe->ask(Question(), SteadyTime());
+    *into = std::move(*facts);
+  }
+  /// One round of a daemon that has just started, so everything comes from the file.
+  std::vector<ReplacedHistory> replaced_after(const std::vector<DataHistory>& histories) {
+    const auto probe = with_remembered_histories(std::make_unique<HistorySource>(&histories), context());
+    Facts facts;
+    run(poll(probe.get(), &facts));
+    return facts.replaced_histories;
+  }
+
+  journal::Scratch scratch_;
+  asio::io_context io_;
+  net::Resolver resolver_{io_.get_executor(), {}};
+  net::Net net_{io_.get_executor(), resolver_};
+  AdvancingClock clock_;
+  std::vector<std::string> requests_;
+  std::string hanging_, failing_;
+  CheckResult failure_ = CheckResult::unavailable("no leader");
+  bool cancelled_ = false;
+};
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+TEST_F(ServiceChecks, ReadsRarelyWhileAllMembersServe) {
+  ReadCheck check(clock_, true);
+  const auto facts = read(check);
+  ASSERT_EQ(facts.service.size(), 2U);
+  EXPECT_EQ(facts.service[0].outcome, ServiceOutcome::succeeded);
+  EXPECT_TRUE(facts.service[0].essential);
+  EXPECT_THAT(read(check).service, IsEmpty());
+  clock_.ahead = std::chrono::seconds(15);
+  EXPECT_EQ(read(check).service.size(), 2U);
+}
+
+TEST_F(ServiceChecks, ReadsFromAllMembersInEachRoundWhileOneFails) {
+  ReadCheck check(clock_, true);
+  failing_ = "b";
+  read(check);
+  EXPECT_EQ(read(check).service.at(1).reason, "no leader");
+  EXPECT_THAT(requests_, ElementsAre("a", "b"));
+}
+
+TEST_F(ServiceChecks, RepeatsWhyAReadIsSkippedWithoutARequestOrAWarning) {
+  ReadCheck check(clock_, true);
+  failing_ = "b";
+  failure_ = CheckResult::impossible(GapReason::permission, "denied");
+  EXPECT_THAT(read(check).warnings, IsEmpty());
+  EXPECT_EQ(read(check).service.at(0).reason, "denied");
+  EXPECT_THAT(requests_, IsEmpty());
+}
+
+TEST_F(ServiceChecks, AReadWithoutTimeIsNoFailure) {
+  ReadCheck check(clock_, true);
+  failing_ = "b";
+  EXPECT_EQ(read(check, std::chrono::milliseconds(5)).service.at(1).outcome, ServiceOutcome::skipped);
+}
+
+TEST_F(ServiceChecks, DisabledChecksSendNothingAndSaySo) {
+  ReadCheck reads(clock_, false);
+  EXPECT_EQ(read(reads).service.at(0).reason, "read_check is false");
+  EXPECT_EQ(write(*WriteCheck::make(context(), false), {"a"}).service.at(0).reason,
+            "write_check is not enabled");
+  EXPECT_THAT(requests_, IsEmpty());
+}
+
+TEST_F(ServiceChecks, AWriteThatIsNotSetUpIsAGapAndNoOutage) {
+  failing_ = "a";
+  failure_ = CheckResult::impossible(GapReason::missing, "create the table");
+  const auto facts = write(*WriteCheck::make(context(), true), {"a"});
+  EXPECT_EQ(facts.service.at(0).outcome, ServiceOutcome::skipped);
+  EXPECT_EQ(facts.warnings.at(0).part, "write_check");
+}
+
+TEST_F(ServiceChecks, OneWriteIsOutstandingUntilLeadershipIsInDoubt) {
+  auto with_memory = context();
+  with_memory.memory = ProbeMemory::for_new_target();
+  const auto check = WriteCheck::make(with_memory, true);
+  hanging_ = "a";
+  write(*check, {"a"});
+  clock_.ahead = std::chrono::seconds(30);
+  // The probe that replaces this one continues with the same write.
+  const auto result = write(*WriteCheck::make(with_memory, true), {"a"}).service.at(0);
+  EXPECT_EQ(result.outcome, ServiceOutcome::unavailable);
+  EXPECT_TRUE(result.essential);
+  EXPECT_GE(result.asked.received - result.asked.sent, std::chrono::seconds(30));
+  EXPECT_THAT(requests_, ElementsAre("a"));
+
+  EXPECT_EQ(write(*check, {}).service.at(0).outcome, ServiceOutcome::skipped);
+  run_until([this] { return cancelled_; });
+  hanging_.clear();
+  EXPECT_EQ(write(*check, {"b"}).service.at(0).outcome, ServiceOutcome::succeeded);
+}
+
+TEST_F(ServiceChecks, OnlyAFailedRequestCountsAgainstTheServer) {
+  const Error timeout(ErrorKind::timeout, "late");
+  EXPECT_EQ(CheckResult::from(timeout.at(ErrorStep::request)).outcome, ServiceOutcome::unavailable);
+  EXPECT_EQ(CheckResult::from(timeout.at(ErrorStep::connect)).gap, GapReason::timeout);
+  EXPECT_EQ(CheckResult::from(Error(ErrorKind::rejected, "denied")).gap, GapReason::permission);
+}
+
+TEST_F(ServiceChecks, ANewIdentityIsRememberedForHalfAnHour) {
+  const DataHistory first{.member = "a", .scope = "a scope", .identity = "x, 1"};
+  const DataHistory second{.member = "b", .scope = "a scope", .identity = "y"};
+  EXPECT_THAT(replaced_after({first}), IsEmpty());
+  EXPECT_THAT(replaced_after({}), IsEmpty());
+  EXPECT_THAT(replaced_after({second, first}), IsEmpty());
+  EXPECT_EQ(replaced_after({second}).at(0).identity, "x, 1");
+  clock_.ahead = std::chrono::minutes(29);
+  EXPECT_EQ(replaced_after({second}).at(0).scope, "a scope");
+  clock_.ahead = std::chrono::minutes(31);
+  EXPECT_THAT(replaced_after({second}), IsEmpty());
+}
+
+TEST_F(ServiceChecks, TheReturnOfTheOriginalClusterEndsTheReset) {
+  replaced_after({{.member = "a", .identity = "x"}});
+  EXPECT_EQ(replaced_after({{.member = "a", .identity = "y"}}).size(), 1U);
+  EXPECT_THAT(replaced_after({{.member = "a", .identity = "x"}}), IsEmpty());
+}
+
+TEST_F(ServiceChecks, ALostLogStaysReportedWhenTheNewLogHasGrown) {
+  for (const std::uint64_t position : {10U, 1000U, 900U})
+    EXPECT_THAT(replaced_after({{.member = "a", .position = position}}), IsEmpty());
+  EXPECT_EQ(replaced_after({{.member = "a", .position = 8}}).at(0).position, 1000U);
+  EXPECT_EQ(replaced_after({{.member = "a", .position = 5000}}).size(), 1U);
+}
+
+TEST_F(ServiceChecks, AHistoryFromLongAgoIsNoEvidence) {
+  replaced_after({{.member = "a", .identity = "x"}});
+  clock_.ahead = std::chrono::hours(25);
+  EXPECT_THAT(replaced_after({{.member = "a", .identity = "y"}}), IsEmpty());
+}
+
+}  // namespace
+}  // namespace qw::probes

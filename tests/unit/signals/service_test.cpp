@@ -1,0 +1,207 @@
+#include "probes/signals/service/service.hpp"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "probes/signals/service/service_metrics.hpp"
+
+namespace qw::signals {
+namespace {
+
+class ServiceSignal : public ::testing::Test {
+ protected:
+  static constexpr auto kRead = Operation::read;
+  static constexpr auto kWrite = Operation::write;
+
+  /// Starts the next round, 5 s after the last. The members that are not named are unreachable.
+  void next_round(const std::vector<std::string>& responding = {"a", "b", "c"}) {
+    now_ += std::chrono::seconds(5);
+    facts_ = {};
+    facts_.traits.failover_time = failover_;
+    for (const auto* member : {"a", "b", "c"}) {
+      if (std::ranges::find(responding, member) == responding.end()) {
+        facts_.unanswered.push_back({.member = member, .asked = times(), .error = {ErrorKind::timeout, ""}});
+        continue;
+      }
+      facts_.responded.push_back({member});
+      facts_.round_trips.emplace_back().asked = times();
+    }
+  }
+  RequestTimes times() const { return {now_, now_ + std::chrono::milliseconds(10)}; }
+  ServiceResult& add(const std::string& member, Operation operation, ServiceOutcome outcome) {
+    return facts_.service.emplace_back(ServiceResult{
+        .member = member, .asked = times(), .operation = operation, .outcome = outcome, .reason = "why"});
+  }
+  void evaluate() {
+    service_.observe(facts_);
+    Samples out("system", "target");
+    service_.report(out);
+    for (const auto& reading : service_.readings()) {
+      std::vector<Samples::Label> labels;
+      for (const auto& [name, value] : reading.labels) labels.push_back({name, value});
+      out.add(*reading.family, reading.value, labels);
+    }
+    samples_ = out.take();
+  }
+  std::optional<double> value(const MetricFamily& family, std::string_view label = "member",
+                              std::string_view wanted = "") const {
+    for (const auto& [series, number] : samples_) {
+      if (series->family->name == family.name && series->labels.get(label) == wanted) return number;
+    }
+    return std::nullopt;
+  }
+  std::optional<double> up(std::string_view member) const { return value(kServiceUp, "member", member); }
+  bool pages() const { return value(kServiceOutage) > value(kServiceOutageLimit); }
+  /// The number of the first round that pages, or 0.
+  template <class Fill>
+  int rounds_until_page(Fill fill) {
+    for (int round = 1; round <= 30; ++round) {
+      next_round();
+      fill(round);
+      evaluate();
+      if (pages()) return round;
+    }
+    return 0;
+  }
+  void add_waiting(std::uint64_t waiting, const std::string& progress) {
+    facts_.pending_work.push_back({.member = "a",
+                                   .asked = times(),
+                                   .essential = true,
+                                   .what = "commits wait",
+                                   .waiting = waiting,
+                                   .progress = progress});
+  }
+
+  std::optional<Nanoseconds> failover_ = std::chrono::seconds(30);
+  SteadyTime now_{std::chrono::hours(1)};
+  Facts facts_;
+  Service service_;
+  std::vector<Sample> samples_;
+};
+
+TEST_F(ServiceSignal, ReportsNothingWithoutEvidence) {
+  next_round();
+  add("", kWrite, ServiceOutcome::skipped);
+  evaluate();
+  EXPECT_TRUE(samples_.empty());
+}
+
+TEST_F(ServiceSignal, APrimaryThatRefusesDoesNotWaitForAFailover) {
+  EXPECT_EQ(rounds_until_page([&](int) { add("a", kWrite, ServiceOutcome::refused).essential = true; }), 3);
+  EXPECT_EQ(up("a"), 0);
+  EXPECT_EQ(value(kServiceFailure, "reason", "why"), 1);
+}
+
+TEST_F(ServiceSignal, APrimaryThatHangsGetsTheFailoverTime) {
+  EXPECT_EQ(rounds_until_page([&](int) { add("a", kWrite, ServiceOutcome::unavailable).essential = true; }),
+            9);
+}
+
+TEST_F(ServiceSignal, ASuccessEndsTheOutage) {
+  EXPECT_EQ(
+      rounds_until_page([&](int round) {
+        add("a", kWrite, round % 3 == 0 ? ServiceOutcome::succeeded : ServiceOutcome::refused).essential =
+            true;
+      }),
+      0);
+  EXPECT_EQ(up("a"), 1);
+  EXPECT_EQ(value(kServiceDuration, "member", "a"), 0.01);
+}
+
+TEST_F(ServiceSignal, ASuccessfulCheckDoesNotOverruleTheServersStatement) {
+  EXPECT_EQ(rounds_until_page([&](int) {
+              add("a", kWrite, ServiceOutcome::succeeded);
+              auto& statement = add("a", kWrite, ServiceOutcome::refused);
+              statement.reported = statement.essential = true;
+            }),
+            3);
+}
+
+TEST_F(ServiceSignal, AStatementEndsWhenTheMemberStopsMakingIt) {
+  EXPECT_EQ(rounds_until_page([&](int round) {
+              if (round % 3 == 0) return;
+              auto& statement = add("a", kWrite, ServiceOutcome::refused);
+              statement.reported = statement.essential = true;
+            }),
+            0);
+  EXPECT_EQ(up("a"), std::nullopt);
+}
+
+TEST_F(ServiceSignal, ASpareMemberIsNoOutage) {
+  EXPECT_EQ(rounds_until_page([&](int round) {
+              if (round == 1) add("a", kRead, ServiceOutcome::succeeded);
+              add("b", kRead, ServiceOutcome::refused);
+              add("c", kWrite, ServiceOutcome::refused).reported = true;
+            }),
+            0);
+  EXPECT_EQ(up("a"), 1);
+  EXPECT_EQ(up("b"), 0);
+  EXPECT_EQ(up("c"), 0);
+}
+
+TEST_F(ServiceSignal, AllMembersFailingIsAnOutageFromTheLastOneOn) {
+  EXPECT_EQ(rounds_until_page([&](int round) {
+              add("a", kRead, ServiceOutcome::refused);
+              add("b", kRead, ServiceOutcome::refused);
+              add("c", kRead, round < 10 ? ServiceOutcome::succeeded : ServiceOutcome::refused);
+            }),
+            12);
+}
+
+TEST_F(ServiceSignal, AFailingMinorityIsNoOutageWhileTheOthersAreUnreachable) {
+  for (int round = 0; round < 10; ++round) {
+    next_round({"a"});
+    add("a", kRead, ServiceOutcome::refused);
+    evaluate();
+    EXPECT_EQ(value(kServiceOutage), std::nullopt);
+  }
+}
+
+TEST_F(ServiceSignal, TheTimeOfARestartDoesNotCount) {
+  for (int round = 0; round < 8; ++round) {
+    const bool is_down = round != 0 && round != 7;
+    is_down ? next_round({"b", "c"}) : next_round();
+    if (!is_down) add("a", kRead, ServiceOutcome::refused).essential = true;
+    evaluate();
+    EXPECT_FALSE(pages()) << round;
+    EXPECT_EQ(up("a"), is_down ? std::nullopt : std::optional(0.0));
+  }
+}
+
+TEST_F(ServiceSignal, APrimaryThatAlternatesBetweenCrashingAndRefusingPages) {
+  for (int round = 0; round < 7; ++round) {
+    round % 2 == 1 ? next_round({"b", "c"}) : next_round();
+    if (round % 2 == 0) add("a", kWrite, ServiceOutcome::refused).essential = true;
+    evaluate();
+  }
+  EXPECT_TRUE(pages());
+}
+
+TEST_F(ServiceSignal, AReadStaysVerifiedOnlyWhileTheMemberResponds) {
+  next_round();
+  add("a", kRead, ServiceOutcome::succeeded);
+  add("b", kWrite, ServiceOutcome::succeeded);
+  evaluate();
+  next_round();
+  evaluate();
+  EXPECT_EQ(up("a"), 1);
+  EXPECT_EQ(up("b"), std::nullopt);
+  next_round({"b", "c"});
+  evaluate();
+  EXPECT_EQ(up("a"), std::nullopt);
+}
+
+TEST_F(ServiceSignal, WaitingWorkPagesOnlyIfNoneCompletes) {
+  failover_.reset();
+  EXPECT_EQ(rounds_until_page([&](int round) { add_waiting(50, std::to_string(round)); }), 0);
+  EXPECT_EQ(rounds_until_page([&](int) { add_waiting(0, "idle"); }), 0);
+  EXPECT_EQ(rounds_until_page([&](int) { add_waiting(1, "idle"); }), 6);
+  EXPECT_EQ(value(kServiceFailure, "reason", "commits wait, and none completes"), 1);
+}
+
+}  // namespace
+}  // namespace qw::signals
