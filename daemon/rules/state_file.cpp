@@ -14,6 +14,8 @@ namespace {
 constexpr std::string_view kMagic = "quorumwatch-alerts 1\n";
 /// Magic, then CRC32C and length of the body as fixed hexadecimal digits.
 constexpr std::size_t kHeader = kMagic.size() + 8 + 1 + 16 + 1;
+/// The two clocks are read in turn and truncated to milliseconds, so a difference this small is not a step.
+constexpr Millis kClockReadingError = 10;
 
 std::uint32_t crc32c(std::string_view bytes) {
   boost::crc_optimal<32, 0x1EDC6F41, 0xFFFFFFFF, 0xFFFFFFFF, true, true> crc;
@@ -213,7 +215,8 @@ void resume_state(SavedState& state, Millis now, std::string_view boot_id, Milli
   const bool same_boot = !boot_id.empty() && boot_id == state.boot_id;
   const auto elapsed = same_boot ? std::max<Millis>(boot_time - state.boot_time, 0)
                                  : std::clamp<Millis>(now - state.at, 0, kMostDowntime);
-  const auto shift = now - elapsed - state.at;
+  const auto difference = now - elapsed - state.at;
+  const auto shift = std::abs(difference) <= kClockReadingError ? 0 : difference;
   const auto downtime = std::max<Millis>(elapsed - kStateRefresh, 0);
   const auto move = [](std::optional<Millis>& time, Millis by) {
     if (time) *time += by;

@@ -66,6 +66,14 @@ TEST(StateFile, WithinOneBootTheDowntimeIsThatOfTheBootClock) {
   EXPECT_EQ(now - alert(state, 1).active_at, 50'000 + kStateRefresh);
 }
 
+TEST(StateFile, RoundingOfTheClocksDoesNotMoveTheStartOfAnAlert) {
+  for (const Millis rounding : {-1, 1}) {
+    auto state = sample();
+    resume_state(state, state.at + 30'000 + rounding, "boot", 35'000);
+    EXPECT_EQ(alert(state, 0).fired_at, alert(sample(), 0).fired_at) << rounding;
+  }
+}
+
 TEST(StateFile, AcrossABootAStepOfTheClockIsBounded) {
   const struct {
     Millis passed, counted;
