@@ -158,7 +158,11 @@ ConsumerStatus QueueProgress::evaluate_waiting(const Backlog& backlog, Nanosecon
   if (last_.waiting == 0 && (no_consumers || depth() <= last_.consumers.value_or(1))) return ok;
   if (no_consumers && has_stopped(window)) return stopped;
   if (frozen() >= window) return stalled;
-  return grows && age().value >= window ? slow : ok;
+  // A lower bound of the age cannot show that the backlog is young, so its own duration counts instead.
+  const auto oldest = age();
+  const bool old =
+      oldest.value >= window || (!oldest.error && older_.depth > 0 && now() - older_.at >= window);
+  return grows && old ? slow : ok;
 }
 
 bool QueueProgress::has_stopped(Nanoseconds window) const {

@@ -193,6 +193,18 @@ TEST_F(Queue, WithoutCountersAFallingDepthIsProgressAndASteadyOneIsUnknown) {
   EXPECT_EQ(poll(5, [this] { backlog_.waiting += 10; }), "slow");
 }
 
+TEST_F(Queue, AGrowingBacklogOfUnknownAgeIsSlow) {
+  backlog_ = {.topic = "jobs", .waiting = 1, .oldest = 0s, .oldest_exact = false, .floor = 0};
+  const auto grow = [this](std::uint64_t by) {
+    return [this, by] { backlog_.waiting += by, ++*backlog_.floor; };
+  };
+  EXPECT_EQ(poll(12, grow(500)), "ok");
+  for (int i = 0; i < 150; ++i) ASSERT_EQ(poll(1, grow(500)), "slow") << i;
+  EXPECT_EQ(poll(25, grow(0)), "ok");
+  backlog_.oldest_exact = true;
+  EXPECT_EQ(poll(25, grow(500)), "ok") << "the backlog is known to be young";
+}
+
 TEST_F(Queue, WithOnlyAPublishCounterThroughputIsProgress) {
   backlog_.unacknowledged = 10;
   backlog_.added = 0;
