@@ -43,7 +43,14 @@ std::set<std::string> ApplicationLock::members_named(const Grant& grant) const {
     if (names_holder(grant.holder, name) || grant.value_hash == std::to_string(stable_hash(name)))
       out.insert(member);
   }
-  return out;
+  // Instances on one host differ only in their ports.
+  std::set<std::string> with_port;
+  for (const auto& member : out) {
+    const auto port = member.substr(std::min(member.rfind(':'), member.size()));
+    if (names_holder(grant.holder, member) || names_holder(grant.holder, names_.at(member) + port))
+      with_port.insert(member);
+  }
+  return with_port.empty() ? out : with_port;
 }
 
 void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
@@ -72,7 +79,9 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
     if (grant) {
       // A key that has never been seen held may simply be the wrong key.
       const bool free = grant->holder.empty() && grant->seen_held != false;
-      if (naming_->is_comparable || free) one.holds = holders.contains(claim.member);
+      const bool matches = holders.contains(claim.member);
+      const bool ambiguous = matches && holders.size() > 1;
+      if ((naming_->is_comparable || free) && !ambiguous) one.holds = matches;
       one.lock_asked = grant->asked;
       one.holder = holders.size() == 1 ? *holders.begin() : grant->holder;
       one.ttl = grant->ttl ? grant->ttl : grant->left;
