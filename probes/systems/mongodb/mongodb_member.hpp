@@ -21,7 +21,6 @@ class MongoMember {
   const std::string& name() const { return name_; }
   /// Fails only if `hello` does. Any later failure becomes a warning in the report.
   Task<Result<MongoReport>> poll(SteadyTime deadline);
-  const MongoConnection& connection() const { return connection_; }
   void close() { connection_.close(); }
 
  private:
