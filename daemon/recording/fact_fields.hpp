@@ -643,7 +643,7 @@ void fields(auto& io, Is<PendingWork> auto& x) {
   io("asked", x.asked);
   io("operation", x.operation);
   io("essential", x.essential);
-  io.text("what", x.what, Text::word);
+  io.text("what", x.what, Text::other);
   io("waiting", x.waiting);
   io.text("progress", x.progress, Text::other);
 }
