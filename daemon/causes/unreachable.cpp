@@ -220,8 +220,8 @@ void find_unreachable_hosts(const Hosts& hosts, Causes& out) {
 
 void find_unresponsive_processes(const Hosts& hosts, Causes& out) {
   for (const auto& [name, endpoints] : hosts.by_name) {
-    const auto blamed = [&](const Cause& cause) {
-      return cause.kind == Kind::host_unreachable && cause.host == name;
+    const auto blamed = [&host = name](const Cause& cause) {
+      return cause.kind == Kind::host_unreachable && cause.host == host;
     };
     if (std::ranges::any_of(out, blamed)) continue;
     std::set<std::string_view> seen;

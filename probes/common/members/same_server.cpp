@@ -32,7 +32,7 @@ bool of_member(const Reading& reading, std::string_view name) {
 void rename(std::vector<Reading>& readings, const NewNames& names) {
   for (const auto& [from, to] : names) {
     if (to.empty()) {
-      std::erase_if(readings, [&](const Reading& reading) { return of_member(reading, from); });
+      std::erase_if(readings, [&name = from](const Reading& reading) { return of_member(reading, name); });
       continue;
     }
     for (auto& reading : readings) {
