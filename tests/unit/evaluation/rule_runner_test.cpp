@@ -17,7 +17,8 @@ class RuleRunnerRestart : public testing::Test {
 
   static std::string make_directory() {
     std::string pattern = (std::filesystem::temp_directory_path() / "quorumwatch-test-XXXXXX").string();
-    return mkdtemp(pattern.data());
+    EXPECT_NE(mkdtemp(pattern.data()), nullptr);
+    return pattern;
   }
   void SetUp() override {
     auto file = rules::read_rule_file(
