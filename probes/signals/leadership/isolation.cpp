@@ -27,10 +27,11 @@ bool works_in_minority(const ClusterView& view) {
   return view.accepts_writes.value_or(true) && 2 * alive < view.nodes.value_or(0);
 }
 
-/// A majority of the voters has already chosen another leader, which this daemon cannot reach.
+/// A majority of the voters has already chosen another leader, which this daemon cannot reach. Just after a
+/// failover, voters still name the old leader, but they no longer reach it either.
 bool is_outvoted(const Roster& roster, unsigned voters) {
   return count_members(roster, [&roster](const Member& member) {
-           const auto* name = member.votes() ? member.names() : nullptr;
+           const auto* name = member.votes() && member.said.hears_leader ? member.names() : nullptr;
            const auto* named = name != nullptr ? roster.find(*name) : nullptr;
            return named != nullptr && is_cut_off(*named);
          }) >= majority(voters);

@@ -139,8 +139,17 @@ TEST(Isolation, LostSentinelsAloneAreALostQuorum) {
 TEST(Isolation, SentinelsThatNameAnUnreachablePrimaryOutvoteTheOldOne) {
   Story story(redis());
   auto poll = primary_at(0, 100).silent("b:1");
-  story.round({with_sentinels(poll, {"b:2", "c:2"}, 2, "b:1")});
+  for (auto& claim : with_sentinels(poll, {"b:2", "c:2"}, 2, "b:1").facts().claims)
+    claim.hears_leader = claim.follows.has_value();
+  story.round({poll});
   EXPECT_EQ(story.value(kIsolatedA), 1);
+}
+
+TEST(Isolation, APromotedReplicaIsNotOutvotedBySentinelsThatHaveLostTheOldPrimary) {
+  Story story(redis());
+  auto poll = primary_at(0, 100).silent("b:1");
+  story.round({with_sentinels(poll, {"b:2", "c:2"}, 2, "b:1")});
+  EXPECT_FALSE(story.value(kIsolatedA));
 }
 
 TEST(Isolation, AClusterViewDecidesIfThereIsOne) {
