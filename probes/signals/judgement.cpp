@@ -3,6 +3,8 @@
 #include <iterator>
 #include <utility>
 
+#include "probes/signals/service/service_metrics.hpp"
+
 namespace qw::signals {
 
 void Judgement::begin() {
@@ -100,9 +102,10 @@ void Judgement::add_gaps(std::vector<Warning>& into) const {
 std::span<const MetricFamily* const> signal_families() {
   static const auto all = [] {
     std::vector<const MetricFamily*> families;
-    for (const auto part : {Leadership::families(), Scopes::families(), Lock::families(),
-                            LockClaims::families(), Replication::families(), ConsumerLag::families(),
-                            RoundTrips::families(), SafetyMargin::families(), Clocks::families()}) {
+    for (const auto part :
+         {Leadership::families(), Scopes::families(), Lock::families(), LockClaims::families(),
+          Replication::families(), ConsumerLag::families(), RoundTrips::families(), SafetyMargin::families(),
+          Clocks::families(), std::span<const MetricFamily* const>(kServiceFamilies)}) {
       families.insert(families.end(), part.begin(), part.end());
     }
     return families;

@@ -26,6 +26,7 @@ void read_as_mongodb(std::string_view text) {
   static_cast<void>(mongodb::read_status(*reply));
   static_cast<void>(mongodb::read_config(*reply));
   static_cast<void>(mongodb::read_oplog(*reply));
+  static_cast<void>(mongodb::read_write_error(*reply));
   static_cast<void>(mongodb::read_shard_map(*reply));
 }
 

@@ -89,14 +89,15 @@ def alerts():
             folded = re.search(r"expr: >-\n((?: {10}.*\n)+)", rest)
             plain = re.search(r"expr: (.*)\n", rest)
             wait, url = re.search(r"\n +for: (\S+)", rest), re.search(r"runbook_url: (\S+)", rest)
-            found[name.strip()] = {
+            # A second rule of the same name is the warning for a single member.
+            found.setdefault(name.strip(), {
                 "expr": " ".join(folded[1].split()) if folded else plain[1].strip(),
                 "for": wait[1] if wait else "",
                 "severity": re.search(r"severity: (\w+)", rest)[1],
                 "summary": re.search(r"summary: (.*)", rest)[1],
                 "runbook_url": url[1] if url else "",
                 "file": os.path.basename(path),
-            }
+            })
     return found
 
 

@@ -61,6 +61,7 @@ inline constexpr MetricFamily kClusterReset{
     {.when = journal::FaultWhen::not_zero,
      .kind = journal::Kind::replication,
      .severity = journal::Severity::critical,
+     .alert = "QuorumwatchClusterReset",
      .what = "reset",
      .label = "scope",
      .text = "the cluster has a new identity or has lost its log"}};
@@ -73,6 +74,7 @@ inline constexpr MetricFamily kMemberDiverged{
     {.when = journal::FaultWhen::not_zero,
      .kind = journal::Kind::replication,
      .severity = journal::Severity::critical,
+     .alert = "QuorumwatchMemberDiverged",
      .what = "diverged_data",
      .text = "member holds different data than its peers at the same log position"}};
 

@@ -1,5 +1,6 @@
 // Measures the primary, elections, voters, lag and majority commits of MongoDB replica sets and shards.
 // Sends `hello` to every member, and the commands in kMongodb.asks where the user has the privileges.
+// Also reports restarts and the replica set's ID. The optional write check updates one document.
 // Cannot see whether a rollback discarded client data, or the state of chunk migrations.
 #include <algorithm>
 #include <functional>
@@ -14,11 +15,14 @@
 #include "probes/common/members/balancers.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/systems/mongodb/mongodb_facts.hpp"
 #include "probes/systems/mongodb/mongodb_member.hpp"
 #include "probes/systems/mongodb/mongodb_options.hpp"
+#include "probes/systems/mongodb/mongodb_service.hpp"
 #include "probes/systems/mongodb/mongodb_shards.hpp"
 #include "probes/systems/mongodb/mongodb_warnings.hpp"
+#include "probes/systems/mongodb/mongodb_write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -30,7 +34,10 @@ class Mongodb final : public Probe {
         options_(std::move(options)),
         tls_(std::move(tls)),
         kept_(context.memory.keep<Kept>()),
-        same_(options_.access, context.memory) {
+        same_(options_.access, context.memory),
+        primary_writes_(WriteCheck::make(context, options_.write_check)),
+        router_writes_(
+            context.memory.keep<WriteCheck>("routers", context, true, WriteCheck::Path::any_member)) {
     for (const auto& address : options_.access.members) add_server(address).configured = true;
     update_servers();
   }
@@ -65,6 +72,11 @@ class Mongodb final : public Probe {
       add_unlisted_mongo_members(replies.reports, facts.warnings);
     facts.unanswered = std::move(replies.unanswered);
     same_.join(facts);
+    if (first_poll) {
+      add_mongo_service_facts(replies.reports, facts);
+      facts.service.push_back(not_verified(Operation::read, "the monitoring user can read no data"));
+      co_await check_writes(replies.reports, facts, deadline);
+    }
     co_return facts;
   }
 
@@ -76,8 +88,9 @@ class Mongodb final : public Probe {
   };
   struct Server {
     std::unique_ptr<MongoMember> member = nullptr;
-    bool configured = false;  ///< false: found through a router
-    std::string set = {};     ///< its replica set, if the target is a sharded cluster
+    bool configured = false;                        ///< false: found through a router
+    std::string set = {};                           ///< its replica set, if the target is a sharded cluster
+    std::shared_ptr<MongoWriter> writer = nullptr;  ///< only while the write check uses this server
   };
   struct Replies {
     std::set<std::string> polled;
@@ -136,6 +149,24 @@ class Mongodb final : public Probe {
     }
   }
 
+  Task<void> check_writes(const std::vector<MongoReport>& reports, Facts& into, SteadyTime deadline) {
+    auto members = options_.write_check ? mongo_write_members(reports, into) : std::vector<std::string>();
+    std::erase_if(members, [this](const std::string& name) { return !servers_.contains(name); });
+    for (auto& [name, server] : servers_) {
+      if (std::ranges::find(members, name) == members.end()) server.writer.reset();
+    }
+    const WriteCheck::Write write = [this](const std::string& name, SteadyTime until) {
+      auto& server = servers_.at(name);
+      if (!server.writer) {
+        server.writer = std::make_shared<MongoWriter>(server.member->connection().sibling("write check"),
+                                                      options_.account, context_.clock);
+      }
+      return MongoWriter::write(server.writer, until);
+    };
+    auto& check = options_.write_check && kept_->sharded ? *router_writes_ : *primary_writes_;
+    co_await check.run(std::move(members), write, into, deadline);
+  }
+
   /// Adds and removes the servers that are not configured. Does not change kept state.
   std::vector<Warning> update_servers() {
     auto found = kept_->shards.list();
@@ -162,6 +193,7 @@ class Mongodb final : public Probe {
   std::map<std::string, Server> servers_;
   std::shared_ptr<Kept> kept_;
   SameServer same_;
+  std::shared_ptr<WriteCheck> primary_writes_, router_writes_;
   Balancers balancers_;
 };
 
@@ -206,7 +238,8 @@ const ProbeKind kMongodb{
     .summary = "MongoDB 4.2 to 8: a replica set or a sharded cluster",
     .asks =
         "hello (no login). With the actions of the same names: replSetGetStatus in every round, "
-        "replSetGetConfig after a change, serverStatus once a minute, and getShardMap on mongos every 30 s.",
+        "replSetGetConfig after a change, serverStatus once a minute, and getShardMap on mongos every 30 s. "
+        "The write check uses a second connection, and needs insert and update on quorumwatch.write_check.",
     .metrics = kMongoFamilies,
     .read = read_mongodb,
     .programs = kMongoPrograms,

@@ -49,6 +49,13 @@ MongoConnection::MongoConnection(const ProbeContext& context, net::HostPort to,
       uses_tls_(tls != nullptr),
       connector_(context.net, context.clock, std::move(to), std::move(tls)) {}
 
+MongoConnection::MongoConnection(const ProbeContext& context, bool uses_tls, Connector connector)
+    : context_(context), uses_tls_(uses_tls), connector_(std::move(connector)) {}
+
+MongoConnection MongoConnection::sibling(std::string purpose) const {
+  return {context_, uses_tls_, connector_.sibling(std::move(purpose))};
+}
+
 Builder MongoConnection::hello_command() const {
   return Builder().number(has_hello_ ? "hello" : "isMaster", 1);
 }

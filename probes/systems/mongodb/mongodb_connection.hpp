@@ -29,6 +29,8 @@ struct MongoReply {
 class MongoConnection {
  public:
   MongoConnection(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls);
+  /// Another connection to the same server, within the same connection limit.
+  MongoConnection sibling(std::string purpose) const;
 
   /// Connects if necessary. `hello` needs no login. Its failure is returned as an error.
   Task<Result<MongoReply>> hello(SteadyTime deadline);
@@ -45,6 +47,7 @@ class MongoConnection {
   void close() { stream_.reset(); }
 
  private:
+  MongoConnection(const ProbeContext& context, bool uses_tls, Connector connector);
   wire::bson::Builder hello_command() const;
   Task<Result<MongoReply>> run_login_step(wire::bson::Builder command, std::string database,
                                           SteadyTime deadline);

@@ -21,6 +21,7 @@ class MongoMember {
   const std::string& name() const { return name_; }
   /// Fails only if `hello` does. Any later failure becomes a warning in the report.
   Task<Result<MongoReport>> poll(SteadyTime deadline);
+  const MongoConnection& connection() const { return connection_; }
   void close() { connection_.close(); }
 
  private:

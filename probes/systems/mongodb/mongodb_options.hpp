@@ -13,6 +13,8 @@ struct MongoOptions {
   Access access;
   MongoAccount account;
   std::string clock_profile = "default";
+  bool read_check = true;
+  bool write_check = false;
 };
 
 MongoOptions read_mongo_options(config::Fields& fields);

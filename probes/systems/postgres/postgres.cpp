@@ -1,23 +1,35 @@
 // Measures which PostgreSQL server takes writes and on which timeline, how far its standbys are behind and
 // whether their links are up, how far two primaries have diverged, which commits hang, what replication slots
 // retain; round trip and clock of each server from the same answers.
-// Asks seven statements in one pipeline over a kept connection to each member (postgres_statements.cpp;
+// Also reports stalled and refused writes, restarts and the cluster's identity (postgres_service.cpp). The
+// optional write check has its own connection to the primary (postgres_write_check.cpp).
+// Asks eight statements in one pipeline over a kept connection to each member (postgres_statements.cpp;
 // permissions: kPostgres.asks), and once a timeline the primary for that timeline's history.
 // Cannot see where a history left another one without the right to read that (no diverged bytes then), and
 // whether a standby that is cut off has missed anything before two of its status intervals have passed.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <deque>
+#include <utility>
 
+#include "daemon/base/text.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/access.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/probe.hpp"
+#include "probes/signals/service/agreed_leader.hpp"
 #include "probes/systems/postgres/postgres_cluster.hpp"
+#include "probes/systems/postgres/postgres_failover.hpp"
+#include "probes/systems/postgres/postgres_service.hpp"
 #include "probes/systems/postgres/postgres_statements.hpp"
+#include "probes/systems/postgres/postgres_write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -26,6 +38,10 @@ constexpr std::uint16_t kPort = 5432;
 // PostgreSQL itself notices nothing. Those who fail it over wait longer than this (Patroni's ttl is at least
 // 20 s), so what is over within it nobody took for a failure.
 constexpr Nanoseconds kFailureDetection = std::chrono::seconds(10);
+// A query that times out costs the connection, so optional ones need this much of the round.
+constexpr Nanoseconds kShortestExtraQuery = std::chrono::milliseconds(200);
+// Listing pg_wal costs the server one system call for each segment.
+constexpr Nanoseconds kWalListingInterval = std::chrono::seconds(30);
 
 struct Options {
   Access access;
@@ -35,6 +51,9 @@ struct Options {
   std::string database = "postgres";
   std::optional<std::string> sslmode;
   std::string clock_profile = "default";
+  bool read_check = true;
+  bool write_check = false;
+  Nanoseconds failover_time{};  ///< 0: not configured
 };
 
 class PostgresProbe final : public Probe {
@@ -43,7 +62,11 @@ class PostgresProbe final : public Probe {
                 const PostgresLogin& login, const Options& options)
       : context_(context),
         clock_profile_(options.clock_profile),
-        cluster_(members, options.access.found, context.memory) {
+        cluster_(members, options.access.found, context.memory),
+        service_(members, options.read_check, context.memory),
+        write_check_(WriteCheck::make(context, options.write_check)),
+        failover_time_(options.failover_time),
+        failover_(context.memory.keep<PostgresFailover>()) {
     for (const auto& member : members) {
       members_.push_back(
           {member, member.print(), PostgresConnection(context.net, context.clock, turns_, member, login)});
@@ -63,6 +86,16 @@ class PostgresProbe final : public Probe {
     facts.traits = {
         .fencing = Fencing::unfenced, .failure_detection = kFailureDetection, .settling = Nanoseconds{}};
     facts.traits.clock_profile = clock_profile_;
+    if (!second_look) {
+      service_.add_facts(outcomes, facts);
+      co_await find_failover_manager(outcomes, deadline);
+      co_await explain_missing_wal(outcomes, facts, deadline);
+    }
+    if (write_check_->is_enabled()) {
+      facts.traits.failover_time =
+          failover_time_ > Nanoseconds{} ? failover_time_ : failover_->failover_time(members_.size() > 1);
+    }
+    if (!second_look) co_await check_writes(facts, deadline);
     co_return facts;
   }
 
@@ -71,7 +104,68 @@ class PostgresProbe final : public Probe {
     net::HostPort address;
     std::string name;
     PostgresConnection connection;
+    std::shared_ptr<PostgresWriter> writer = nullptr;  ///< only while it is the agreed primary
+    std::optional<std::uint64_t> oldest_wal = std::nullopt;
+    SteadyTime next_wal_listing = {};
   };
+
+  Member& member_named(const std::string& name) { return *std::ranges::find(members_, name, &Member::name); }
+  SteadyTime half_way(SteadyTime deadline) const {
+    return deadline - (deadline - context_.clock.steady()) / 2;
+  }
+
+  /// Any server will do, because a manager configures the standbys like the primary.
+  Task<void> find_failover_manager(const std::vector<PostgresOutcome>& outcomes, SteadyTime deadline) {
+    if (!write_check_->is_enabled() || failover_time_ > Nanoseconds{}) co_return;
+    const bool is_due = failover_->is_due(context_.clock.steady());
+    for (const auto& outcome : outcomes) {
+      if (!outcome.said) continue;
+      failover_->observe(*outcome.said);
+      if (!is_due || deadline - context_.clock.steady() < kShortestExtraQuery) continue;
+      const auto signs = co_await member_named(outcome.member)
+                             .connection.query(std::string(PostgresFailover::kStatement), half_way(deadline));
+      failover_->observe_signs(signs, context_.clock.steady());
+    }
+  }
+
+  Task<void> explain_missing_wal(const std::vector<PostgresOutcome>& outcomes, Facts& into,
+                                 SteadyTime deadline) {
+    const auto primary =
+        std::ranges::find_if(outcomes, [](const auto& one) { return one.said && !one.said->in_recovery; });
+    if (primary == outcomes.end()) co_return;
+    Member& source = member_named(primary->member);
+    for (const auto& standby : outcomes) {
+      const auto awaited = standby.said ? postgres_awaited_wal(*standby.said) : std::nullopt;
+      if (!awaited || standby.said->system != primary->said->system) continue;
+      const auto now = context_.clock.steady();
+      if (now >= source.next_wal_listing && deadline - now >= kShortestExtraQuery) {
+        source.next_wal_listing = now + kWalListingInterval;
+        const auto table =
+            co_await source.connection.query(postgres::oldest_wal_statement(), half_way(deadline));
+        const bool has_value = table && table->size() == 1 && table->front().size() == 1;
+        source.oldest_wal = has_value ? parse_uint64(table->front().front().value_or("")) : std::nullopt;
+      }
+      if (*awaited >= source.oldest_wal.value_or(0)) continue;
+      into.warnings.push_back(
+          hint("the primary has removed the WAL that this standby needs next: restore it from an archive, or "
+               "rebuild the standby with pg_basebackup",
+               standby.member));
+    }
+  }
+
+  Task<void> check_writes(Facts& into, SteadyTime deadline) {
+    const auto primary = write_check_->is_enabled() ? signals::agreed_leader(into) : std::nullopt;
+    // An idle session would delay a smart shutdown.
+    for (Member& member : members_) {
+      if (member.writer && member.name != primary) std::exchange(member.writer, nullptr)->abandon();
+    }
+    const WriteCheck::Write write = [this](const std::string& name, SteadyTime until) {
+      Member& member = member_named(name);
+      if (!member.writer) member.writer = std::make_shared<PostgresWriter>(member.connection, context_.clock);
+      return PostgresWriter::write(member.writer, until);
+    };
+    co_await write_check_->run_on_leader(write, into, deadline);
+  }
 
   Task<PostgresOutcome> query_member(Member& member, bool second_look, SteadyTime deadline) {
     const SteadyTime since = context_.clock.steady();
@@ -80,6 +174,7 @@ class PostgresProbe final : public Probe {
     };
     const auto exchange = co_await member.connection.exchange(statements, deadline);
     auto said = exchange ? read_postgres(member.name, *exchange) : std::unexpected(exchange.error());
+    if (said && said->activity.wal_waiters > 0) member.connection.postpone_renewal();
     co_return PostgresOutcome{.member = member.name,
                               .peer = member.connection.peer(),
                               .asked = said ? said->asked : RequestTimes{since, context_.clock.steady()},
@@ -127,6 +222,10 @@ class PostgresProbe final : public Probe {
   ProbeContext context_;
   std::string clock_profile_;
   PostgresCluster cluster_;
+  PostgresService service_;
+  std::shared_ptr<WriteCheck> write_check_;
+  Nanoseconds failover_time_;
+  std::shared_ptr<PostgresFailover> failover_;
   HandshakeTurns turns_;
   std::deque<Member> members_;
 };
@@ -140,13 +239,22 @@ void declare(config::Fields& fields, Options& options) {
                   "The role's password. Required if the server uses password authentication.");
   aws_iam_fields(fields, options.aws_iam);
   fields.optional("database", &options.database,
-                  "The database to connect to. No data in it is read. If it does not exist, postgres or "
+                  "The database to connect to. Only the write check uses a table in it. If it does not "
+                  "exist, postgres or "
                   "template1 is used, with a warning.");
   fields.optional("sslmode", &options.sslmode,
                   "The libpq TLS mode: disable, require, verify-ca or verify-full. The default is "
                   "verify-full if 'tls' is set (require with insecure_skip_verify), otherwise disable. "
                   "verify-ca and verify-full require tls.ca_file.");
   clock_profile_field(fields, options.clock_profile);
+  options.read_check = read_check_field(fields, "the probe's own queries");
+  options.write_check = write_check_field(
+      fields, "updating the row in quorumwatch.write_check", [&options](config::Fields& inner) {
+        inner.optional(
+            "failover_time", &options.failover_time,
+            "How long the failover manager takes to replace a primary. With 0, the probe looks for "
+            "a manager, and alerts do not wait for a failover if it finds none.");
+      });
 }
 
 std::string sslmode(const Options& options) {
@@ -227,7 +335,9 @@ const ProbeKind kPostgres{
         "pg_stat_replication, pg_stat_wal_receiver, pg_stat_activity, pg_replication_slots and system "
         "functions, over one persistent connection per server (a role in pg_monitor). Measuring how far two "
         "primaries have diverged also requires REPLICATION and a replication line in pg_hba.conf "
-        "(TIMELINE_HISTORY), or EXECUTE on pg_read_file(text) with pg_read_server_files.",
+        "(TIMELINE_HISTORY), or EXECUTE on pg_read_file(text) with pg_read_server_files. The write check "
+        "uses a second connection to the primary, and needs UPDATE on its table and TEMPORARY on the "
+        "database.",
     .metrics = kFamilies,
     .read = &read,
     .threads_ended = &wait_for_handshake_turns,

@@ -108,6 +108,10 @@ Result<void> PostgresCollector::take(const PGresult* result, bool lost) {
       }
       add(read_postgres_table(result));
       break;
+    case PGRES_COMMAND_OK:
+      if (!limited_) return fail(ErrorKind::protocol, "the reply contains neither rows nor an error");
+      add(PostgresTable());
+      break;
     case PGRES_PIPELINE_ABORTED:  // its limits were refused, which is its answer
       return {};
     case PGRES_FATAL_ERROR:

@@ -96,6 +96,26 @@ PostgresConnection PostgresConnection::for_replication() const {
   return other;
 }
 
+PostgresConnection PostgresConnection::for_writes(HandshakeTurns& turns) const {
+  PostgresConnection other(net_, clock_, turns, to_, login_);
+  other.purpose_ = "write check";
+  other.limit_ = limit_;
+  return other;
+}
+
+void PostgresConnection::abandon() {
+  if (!handle_) return;
+  limit_->abandon(duplicate_socket(PQsocket(handle_->conn)), request_name(),
+                  net::deadline_error("reading the reply").at(step_));
+}
+
+Task<Result<PostgresTable>> PostgresConnection::query(std::string statement, SteadyTime deadline) {
+  const PostgresStatements statements = [&statement](int /*version*/) { return std::vector{statement}; };
+  auto done = co_await exchange(statements, deadline);
+  if (!done) co_return std::unexpected(done.error());
+  co_return std::move(done->answers.front().table);
+}
+
 void PostgresConnection::close() {
   handle_.reset();
 }
@@ -103,7 +123,7 @@ void PostgresConnection::close() {
 Task<Result<PostgresExchange>> PostgresConnection::exchange(PostgresStatements statements,
                                                             SteadyTime deadline) {
   ended_in_order_ = false;
-  if (handle_ && clock_.steady() - opened_ > kLongestKept) close();
+  if (!std::exchange(renewal_postponed_, false) && clock_.steady() - opened_ > kLongestKept) close();
   bool told_to_end = false;
   if (handle_ && !is_usable()) {
     told_to_end = handle_->told_to_end;

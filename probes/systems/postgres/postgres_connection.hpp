@@ -65,14 +65,24 @@ class PostgresConnection {
 
   /// A replication connection to the same server, within the same connection limit.
   PostgresConnection for_replication() const;
+  /// The write check's connection to the same server, within the same connection limit.
+  PostgresConnection for_writes(HandshakeTurns& turns) const;
 
   /// Asks all of it in one go. A kept connection that the server has closed meanwhile is replaced once.
   /// Where the login's database is not there, one that every server has is taken. Errors name no secret.
   Task<Result<PostgresExchange>> exchange(PostgresStatements statements, SteadyTime deadline);
+  /// exchange() for one statement.
+  Task<Result<PostgresTable>> query(std::string statement, SteadyTime deadline);
   /// One command, by the simple protocol, as replication connections want it. To be
   /// closed afterwards.
   Task<Result<PostgresTable>> command(std::string text, SteadyTime deadline);
   void close();
+  /// Gives up an exchange in progress. The connection counts towards the limit until the server closes it.
+  void abandon();
+  /// Keeps the session for the next exchange, whatever its age. A stalled disk may block a new login.
+  void postpone_renewal() { renewal_postponed_ = true; }
+  /// When the current session began.
+  SteadyTime opened() const { return opened_; }
 
   /// The address of the last connection, without the port; empty before the first.
   const std::string& peer() const { return peer_; }
@@ -92,7 +102,7 @@ class PostgresConnection {
   Task<Result<void>> flush(SteadyTime deadline);
   Task<Result<void>> wait_for(int socket, asio::posix::stream_descriptor::wait_type what, SteadyTime deadline,
                               std::string_view activity);
-  std::string request_name() const { return login_.replication ? "replication" : "statements"; }
+  std::string request_name() const { return login_.replication ? "replication" : purpose_; }
   Result<void> consume();
   bool is_usable();
   Error failure(std::string_view said, std::string_view otherwise);
@@ -111,6 +121,8 @@ class PostgresConnection {
   std::string peer_;
   ErrorStep step_ = ErrorStep::unknown;  ///< that the newest connection has reached
   bool ended_in_order_ = false;
+  bool renewal_postponed_ = false;
+  const char* purpose_ = "statements";
 };
 
 /// What libpq says when it could not connect, in our words: kind by SQLSTATE or by the system's error, one

@@ -169,6 +169,20 @@ void read_commits(const PostgresTable& table, PostgresSaid& into) {
   }
 }
 
+void read_activity(const PostgresTable& table, PostgresSaid& into) {
+  using Column = ActivityColumn;
+  if (table.size() != 1) return;
+  const Row row(table.front());
+  into.activity = {.checkpointer_started = row.number(Column::checkpointer_started),
+                   .flushed = row.lsn(Column::flushed),
+                   .received = row.lsn(Column::received),
+                   .wal_waiters = row.number(Column::wal_waiters).value_or(0),
+                   .data_waiters = row.number(Column::data_waiters).value_or(0),
+                   .oldest_data_waits = sanitize(row.text(Column::oldest_data_waits).value_or("")),
+                   .xids_exhausted = row.flag(Column::xids_exhausted),
+                   .multixacts_exhausted = row.flag(Column::multixacts_exhausted)};
+}
+
 struct PartReader {
   Part part;
   std::string_view name;  ///< under which it is hidden
@@ -224,6 +238,7 @@ Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExch
       reader(*table, said);
     }
   }
+  if (said.told_all && answers[activity].table) read_activity(*answers[activity].table, said);
   return said;
 }
 

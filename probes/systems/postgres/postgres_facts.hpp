@@ -48,6 +48,16 @@ struct PostgresCommit {
   auto operator<=>(const PostgresCommit&) const = default;
 };
 
+/// The evidence of restarts and of stalled or refused writes. Empty if the server refuses the statement.
+struct PostgresActivity {
+  std::optional<std::uint64_t> checkpointer_started;  ///< in microseconds
+  std::optional<std::uint64_t> flushed;               ///< of a primary
+  std::optional<std::uint64_t> received;              ///< of a standby
+  std::uint64_t wal_waiters = 0, data_waiters = 0;
+  std::string oldest_data_waits;  ///< identifies the two oldest waits for a data file
+  bool xids_exhausted = false, multixacts_exhausted = false;
+};
+
 /// What a server said of itself. Parts that its role may not see are in `hidden`.
 struct PostgresSaid {
   std::string member;
@@ -85,6 +95,7 @@ struct PostgresSaid {
   std::optional<PostgresReceiver> receiver;
   std::vector<PostgresSender> senders;
   std::vector<PostgresSlot> slots;
+  PostgresActivity activity;
   std::vector<PostgresCommit> commits;   ///< those that wait longest
   std::vector<std::string_view> cut;     ///< "senders", "slots": there are more
   std::vector<std::string_view> hidden;  ///< "identity", "receiver", "senders", "slots"

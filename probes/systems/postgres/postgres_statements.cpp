@@ -8,6 +8,7 @@ namespace qw::probes::postgres {
 namespace {
 
 constexpr int kVersion13 = 130000;
+constexpr int kVersion14 = 140000;
 constexpr int kVersion17 = 170000;
 
 // Every compatible server accepts this statement. The subquery reads the clock before the other columns are
@@ -77,6 +78,25 @@ constexpr std::string_view kCommits =
     "''"
     " ORDER BY 2 LIMIT {}";
 
+// Wait events changed their case in versions 13 and 17. The server stops assigning IDs at a fixed distance
+// from the wraparound, and ignores databases whose DROP was interrupted (datconnlimit -2).
+constexpr std::string_view kActivity =
+    "SELECT (extract(epoch FROM max(backend_start) FILTER (WHERE backend_type = 'checkpointer'))"
+    "  * 1000000)::bigint,"
+    " CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END, pg_last_wal_receive_lsn(),"
+    " count(*) FILTER (WHERE lower(wait_event) IN"
+    "  ('walwrite', 'walwritelock', 'walsync', 'walinitwrite', 'walinitsync')),"
+    " count(*) FILTER (WHERE {data_wait}),"
+    " (array_agg(pid || wait_event || query_start ORDER BY query_start, pid) FILTER (WHERE "
+    "{data_wait}))[1:2],"
+    " (SELECT (max(age(datfrozenxid)) >= 2147483647 - {xids})::int FROM pg_database WHERE datconnlimit <> "
+    "-2),"
+    " (SELECT (max(mxid_age(datminmxid)) >= 2147483647 - {multixacts})::int FROM pg_database"
+    "  WHERE datconnlimit <> -2)"
+    " FROM pg_stat_get_activity(NULL)";
+constexpr std::string_view kDataWait =
+    "backend_type = 'client backend' AND wait_event IN ('DataFileWrite', 'DataFileExtend', 'extend')";
+
 }  // namespace
 
 std::vector<std::string> statements(int server_version, bool is_confirmation) {
@@ -89,7 +109,20 @@ std::vector<std::string> statements(int server_version, bool is_confirmation) {
                   fmt::arg("lost", server_version < kVersion13 ? "NULL::boolean" : "(wal_status = 'lost')"),
                   fmt::arg("most", kMostRows + 1)));
   out.push_back(fmt::format(kCommits, kMostRows));
+  const bool is_old = server_version < kVersion14;
+  out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait),
+                            fmt::arg("xids", is_old ? 1'000'000 : 3'000'000),
+                            fmt::arg("multixacts", is_old ? 100 : 3'000'000)));
   return out;
+}
+
+// A segment's name is its timeline, the upper half of its position, and its number within that half.
+std::string oldest_wal_statement() {
+  return "SELECT ('x' || left(oldest, 8))::bit(32)::bigint * 4294967296 + ('x' || right(oldest, "
+         "8))::bit(32)::bigint"
+         " * pg_size_bytes(current_setting('wal_segment_size'))"
+         " FROM (SELECT min(right(name, 16) COLLATE \"C\") AS oldest FROM pg_ls_waldir()"
+         "  WHERE name ~ '^[0-9A-F]{24}$') AS segments";
 }
 
 }  // namespace qw::probes::postgres

@@ -7,7 +7,7 @@
 namespace qw::probes::postgres {
 
 /// The statements in order. A confirmation ends before `senders`.
-enum Part : std::size_t { role, log, identity, receiver, senders, slots, commits, parts };
+enum Part : std::size_t { role, log, identity, receiver, senders, slots, commits, activity, parts };
 
 struct RoleColumn {
   enum : std::size_t {
@@ -47,10 +47,25 @@ struct SlotColumn {
 struct CommitColumn {
   enum : std::size_t { process, began };
 };
+struct ActivityColumn {
+  enum : std::size_t {
+    checkpointer_started,
+    flushed,
+    received,
+    wal_waiters,
+    data_waiters,
+    oldest_data_waits,
+    xids_exhausted,
+    multixacts_exhausted
+  };
+};
 
 /// The limit on the rows that are read of senders and slots.
 inline constexpr std::size_t kMostRows = 64;
 
 std::vector<std::string> statements(int server_version, bool is_confirmation);
+
+/// Selects the position at which the oldest segment in pg_wal begins.
+std::string oldest_wal_statement();
 
 }  // namespace qw::probes::postgres

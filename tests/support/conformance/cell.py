@@ -19,7 +19,9 @@ class Cell:
     message: str = ""  # a pattern for the warning or error that explains the fault
     split_brain: bool = False  # both sides of the partition accept writes
     needs_history: bool = False  # only a daemon that saw the fault begin can prove it
+    failover_seconds: float = 0  # as in Column
     # Unix times.
+    writes_failed: float = 0  # a client's last successful write, if none succeeded during the rest of the fault
     broken: float = 0
     steady: float = 0  # the cluster has finished reacting
     restarted: float = 0  # the daemon is about to be restarted

@@ -10,6 +10,7 @@ import threading
 import time
 from pathlib import Path
 
+from support.conformance.scenarios import CHECKED, SCENARIOS
 from support.lab.qwlab import ask
 from support.pasting import Round
 from support.paths import ROOT
@@ -65,15 +66,41 @@ class Column(Watching):
     secret = None  # the file with the password or token
     named = None  # what delete() deletes
     permission = None  # a pattern for the message after revoke()
+    write_check = None  # the value of the target's key; None if the system stores no data
+    needs_write_check = ()  # disk faults that only the write check can see
+    untested = ()  # scenarios that apply, but have not been run on real servers
+    disk_megabytes = 512
+    failover_seconds = 0  # how long the system may take to replace a leader whose disk has failed
+
+    has_disks = False  # set by the runner for the disk scenarios
 
     # Start.
 
+    @classmethod
+    def skip_reason(cls, scenario):
+        """Why the scenario does not apply, or None."""
+        if SCENARIOS[scenario].storage and not cls.write_check:
+            return "The system has no write check."
+        if scenario in cls.untested:
+            return "Not yet tested on real servers."
+        if scenario in cls.needs_write_check:
+            return "Only the write check sees this fault."
+        return cls.skips.get(scenario) or cls.skips.get(scenario.removesuffix(CHECKED))
+
+    @classmethod
+    def is_rebuilt_after(cls, scenario):
+        return scenario.removesuffix(CHECKED) in cls.rebuilt_after
+
     def start(self):
-        self.names = self.lab("up", *self.up.split(), skip=f"{self.system} is not available")["started"]
+        disk = ["--disk", str(self.disk_megabytes)] if self.has_disks else []
+        self.names = self.lab("up", *disk, *self.up.split(), skip=f"{self.system} is not available")["started"]
         self.prepare()
 
     def prepare(self):
         """Creates the account, and whatever the target names."""
+
+    def prepare_write_check(self):
+        """Creates what the write check needs, as the system's page describes it. It may be called again."""
 
     def keys(self):
         """The target's keys, besides `system` and `name`."""
@@ -135,6 +162,24 @@ class Column(Watching):
 
     def partition(self):
         self.lab("cut", self.leader())
+
+    def failing_disks(self):
+        return [self.leader()]
+
+    def accepts_write(self):
+        """Whether a client that follows the leader can write within a few seconds. The data must be large enough to use up what
+        the server has preallocated on a full disk."""
+        raise NotImplementedError
+
+    def crash(self, name):
+        """Returns when the member responds again."""
+        self.kill(name)
+        self.start_member(name)
+        self.settle()
+
+    def wipe(self):
+        """Restarts all members with empty disks, and creates the account again."""
+        raise NotImplementedError
 
     def heal(self):
         self.lab("heal")

@@ -16,6 +16,8 @@ MAX_CONNECTIONS = 3
 MAX_ABANDONED = 50
 # In simulated time, a fault lasts longer than the five minutes that its warning waits, and routine work is followed by more than any page waits.
 FAULT_SECONDS, AFTERMATH_SECONDS = 360, 140
+# Longer than any page waits.
+PAGE_OBSERVED_SECONDS = 140
 
 
 class Play:
@@ -25,16 +27,22 @@ class Play:
         self.column, self.cell, self.problems = column, Cell(name, scenario, needs_history=scenario in column.needs_history), []
         self.scenario = scenarios.SCENARIOS[scenario]
         self.daemons = {}
+        self.cell.failover_seconds = column.failover_seconds
 
     def play(self):
         """Fills `cell` and `problems`."""
         self.column.settle()
         self.target = self.column.target(self.tls_keys() if self.cell.scenario == "ca" else None)
+        if self.scenario.checks_writes:
+            self.column.prepare_write_check()
+            self.target["write_check"] = self.column.write_check
         try:
             self.watched = self.start_daemon("watched")
             self.watched.rounds(3)
+            if self.scenario.checks_writes:
+                self.await_verified_writes()
             self.cell.broken = time.time()
-            getattr(self, self.cell.scenario)()
+            getattr(self, self.cell.scenario.removesuffix(scenarios.CHECKED))()
         finally:
             for name, daemon in self.daemons.items():
                 daemon.stop()
@@ -67,6 +75,16 @@ class Play:
         if self.column.target() != self.target:
             self.watched.configure(self.column.target())
         self.aftermath()
+
+    def routine(self):
+        with self.column.load():
+            self.watched.rounds(3)
+        if "failover" not in self.column.skips:
+            self.column.fail_over()
+            self.column.settle()
+        self.column.restart(self.column.follower())
+        self.aftermath()
+        self.await_verified_writes()
 
     # Faults.
 
@@ -138,7 +156,66 @@ class Play:
         self.cell.message = "certificate"
         self.is_rejected("trusted.crt", Path(self.column.path("lab/certs/other-ca.crt")).read_text(encoding="ascii"))
 
+    def disk_full(self):
+        self.break_disks("fill")
+
+    def disk_frozen(self):
+        self.break_disks("freeze")
+
+    def crash_loop(self):
+        name = self.choose_member()
+        fresh = self.start_daemon("fresh")
+        fresh.rounds(2)
+        for _ in range(3):
+            self.column.crash(name)
+            self.watched.rounds(2)
+        self.await_alert(fresh)
+        self.restart_daemon(PAGE_OBSERVED_SECONDS)
+
+    def wiped(self):
+        """The second daemon is stopped while the cluster is wiped."""
+        fresh = self.start_daemon("fresh")
+        with self.column.load():
+            fresh.rounds(5)
+        fresh.stop()
+        self.column.wipe()
+        if self.scenario.checks_writes:
+            self.column.prepare_write_check()
+        fresh.start()
+        self.await_alert(fresh)
+        self.restart_daemon(PAGE_OBSERVED_SECONDS)
+
     # Steps.
+
+    def await_verified_writes(self):
+        wait(lambda: self.watched.values('min(q_service_up{operation="write"})') == [1], lambda: "a successful write check: " + self.watched.get("/api/v1/targets"))
+
+    def break_disks(self, fault):
+        """A client decides whether the fault is an outage."""
+        names = self.column.failing_disks()
+        self.cell.subjects = [subject for name in names for subject in (self.column.address(name), name)]
+        wait(self.column.accepts_write, "the first write")
+        written = [time.time()]
+
+        def write():
+            if fault == "fill":
+                self.column.lab("disk", fault, *names)
+            if self.column.accepts_write():
+                written.append(time.time())
+
+        self.column.lab("disk", fault, *names)
+        with repeating(write, 1):
+            # A server notices a full disk only when it has used up the space that it had allocated.
+            wait(lambda: time.time() - written[-1] > scenarios.PAGE_SECONDS + self.column.failover_seconds
+                 or (written[-1] > self.cell.broken + scenarios.PAGE_SECONDS and any(scenarios.has_subject(alert, self.cell) for alert in self.watched.active())),
+                 "the client's writes to fail, or an alert about the member")
+            if time.time() - written[-1] > scenarios.PAGE_SECONDS:
+                self.cell.writes_failed = written[-1]
+            seconds = PAGE_OBSERVED_SECONDS if self.cell.writes_failed else FAULT_SECONDS
+            self.observe(seconds, restart=False)
+            self.restart_daemon(seconds)
+        self.expect(self.cell.writes_failed in (0, written[-1]), "the client's writes succeeded again during the fault")
+        self.repair(self.column.heal)
 
     def expect(self, holds, problem):
         if not holds:
@@ -199,13 +276,16 @@ class Play:
             self.await_steady_state()
         fresh = self.start_daemon("fresh")
         fresh.rounds(self.rounds_for(seconds))
-        self.eventually(lambda: any(self.scenario.reports_fault(alert, self.cell) for alert in self.watched.active("firing"))
-                        and any(scenarios.reports_fault_without_state(alert, self.cell) for alert in fresh.active("firing")),
-                        lambda: f"the expected alert; active: {list(self.watched.active())}, without stored state: {list(fresh.active())}")
+        self.await_alert(fresh)
         if restart:
             self.restart_daemon()
 
-    def restart_daemon(self):
+    def await_alert(self, fresh):
+        self.eventually(lambda: any(self.scenario.reports_fault(alert, self.cell) for alert in self.watched.active("firing"))
+                        and any(scenarios.reports_fault_without_state(alert, self.cell) for alert in fresh.active("firing")),
+                        lambda: f"the expected alert; active: {list(self.watched.active())}, without stored state: {list(fresh.active())}")
+
+    def restart_daemon(self, seconds=FAULT_SECONDS):
         self.watched.rounds(2)
         before = self.watched.active("firing")
         self.cell.restarted = time.time()
@@ -213,7 +293,7 @@ class Play:
         self.watched.stop()
         self.watched.start()
         # A restored alert is kept for its `for:` period, regardless of the data.
-        self.watched.rounds(self.rounds_for(FAULT_SECONDS))
+        self.watched.rounds(self.rounds_for(seconds))
         after = self.watched.active("firing")
         if not (self.cell.needs_history and after):
             self.problems += [f"{alert} resolved after the restart of the daemon" for alert, since in before.items() if abs(after.get(alert, 0) - since) > 1]
@@ -221,7 +301,7 @@ class Play:
 
     def repair(self, action):
         """After the repair, all members answer and every page resolves, unless it reports a past event."""
-        if self.cell.scenario in self.column.rebuilt_after:
+        if self.column.is_rebuilt_after(self.cell.scenario):
             return
         action()
         self.column.settle()

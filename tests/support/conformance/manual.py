@@ -3,7 +3,7 @@ from pathlib import Path
 
 from support.conformance import cell
 from support.conformance.columns import ABSENT, COLUMNS
-from support.conformance.scenarios import SCENARIOS
+from support.conformance.scenarios import CHECKED, SCENARIOS
 from support.paths import ROOT
 
 PAGE = Path(ROOT, "docs/guarantees.md")
@@ -24,7 +24,7 @@ def _generated():
     def mark(name, column, scenario):
         if scenario in column.known_gaps:
             return "**gap**"
-        if reason := column.skips.get(scenario):
+        if reason := column.skip_reason(scenario):
             if reason not in notes:
                 notes.append(reason)
             return f"({notes.index(reason) + 1})"
@@ -33,13 +33,20 @@ def _generated():
         return "✓*" if scenario in column.needs_history else "✓"
 
     columns = sorted(COLUMNS.items(), key=lambda entry: entry[1].system)
-    cells = _table(("Setup", *SCENARIOS), [(f"`{name}`", *(mark(name, column, scenario) for scenario in SCENARIOS)) for name, column in columns])
+
+    def results(storage):
+        names = [name for name, one in SCENARIOS.items() if one.storage == storage]
+        return _table(("Setup", *names), [(f"`{name}`", *(mark(name, column, scenario) for scenario in names))
+                                          for name, column in columns if column.write_check or not storage])
+
+    cells = "\n\n".join([results(False), f"For the systems that store data, a name that ends in `{CHECKED}` is the scenario with `write_check: true`.", results(True)])
+    described = {name: one for name, one in SCENARIOS.items() if not name.endswith(CHECKED) or name.removesuffix(CHECKED) not in SCENARIOS}
     gaps = [(f"`{name}`", f"`{scenario}`", reason) for name, column in columns for scenario, (_, reason) in column.known_gaps.items()]
     return "\n\n".join([
-        "## Scenarios", _table(("Scenario", "What happens", "Expected"), [(f"`{name}`", one.title, one.expected) for name, one in SCENARIOS.items()]),
+        "## Scenarios", _table(("Scenario", "What happens", "Expected"), [(f"`{name}`", one.title, one.expected) for name, one in described.items()]),
         "## Setups", _table(("System", "Setup", "Servers"), [(_link(column.system), f"`{name}`", column.setup) for name, column in columns]
                             + [(_link(system), "none", reason) for system, reason in ABSENT.items()]),
-        "## Results", "✓ passes. ✓* passes, but only history proves the fault, so a restarted or new daemon may only warn. A number explains why the scenario does not apply.",
+        "## Results", "✓ passes. ✓* passes, but only history proves the fault, so a restarted or new daemon may only warn. A number explains why there is no result.",
         cells, "\n".join(f"{number}. {reason}" for number, reason in enumerate(notes, 1)),
         *(["## Known gaps", _table(("Setup", "Scenario", "Gap"), gaps)] if gaps else [])]) + "\n"
 

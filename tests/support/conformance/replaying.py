@@ -13,12 +13,15 @@ import yaml
 
 from support.paths import DAEMON, ROOT
 
-RULES = {rule["alert"]: rule for file in sorted(Path(ROOT).glob("dashboards/alerts/*.rules.yml"))
-         for group in yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader)["groups"] for rule in group["rules"] if "alert" in rule}
+_ALL_RULES = [rule for file in sorted(Path(ROOT).glob("dashboards/alerts/*.rules.yml"))
+              for group in yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader)["groups"] for rule in group["rules"] if "alert" in rule]
+RULES = {rule["alert"]: rule for rule in reversed(_ALL_RULES)}
+# A second rule of the same name is the warning for a single member.
+MEMBER_RULES = {rule["alert"]: rule for rule in _ALL_RULES if rule is not RULES[rule["alert"]]}
 # These report that the machine is busy, which it is when tests run side by side.
 _DISABLED = {f"Quorumwatch{name}": {"enabled": False} for name in ("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow")}
 # Every alert that would be pending fires.
-WITHOUT_DELAYS = {name: {"for": "0s"} for name, rule in RULES.items() if "for" in rule}
+WITHOUT_DELAYS = {name: {"for": "0s"} for name, rule in (RULES | MEMBER_RULES).items() if "for" in rule}
 # Replay takes a gap of a minute for downtime of the daemon.
 _LONGEST_GAP_NS = 50 * 10**9
 
@@ -32,7 +35,8 @@ class Alert:
 
     @property
     def severity(self):
-        return RULES["Quorumwatch" + self.name]["labels"]["severity"]
+        rules = RULES | MEMBER_RULES if "member=" in self.labels else RULES
+        return rules["Quorumwatch" + self.name]["labels"]["severity"]
 
     def __repr__(self):
         return f"{self.name}{{{self.labels}}}"

@@ -1,9 +1,12 @@
 """The rows of the suite, and the check of a cell's alerts. live.py causes the faults."""
+import math
 import re
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from support.conformance import replaying
+
+CHECKED = "_checked"
 
 
 @dataclass(frozen=True)
@@ -14,19 +17,21 @@ class Scenario:
     may_page: bool = False
     no_alerts: bool = False  # not even a warning is pending
     slowdown: int = 10  # of the steady phase, when it is replayed
+    storage: bool = False  # applies only to columns with a `write_check`
+    checks_writes: bool = False  # the target has `write_check`
 
 
-def _has_subject(alert, cell):
+def has_subject(alert, cell):
     return any(re.search(re.escape(subject) + r"(?!\d)", alert.labels) for subject in cell.subjects)
 
 
 def _warns_of_subject(alert, cell):
-    return alert.severity == "warning" and _has_subject(alert, cell)
+    return alert.severity == "warning" and has_subject(alert, cell)
 
 
 def _names_subject(alert, cell):
     # The name of what is missing is in the target's warning, which `cell.message` checks.
-    return alert.name == "MonitoringIncomplete" or _has_subject(alert, cell)
+    return alert.name == "MonitoringIncomplete" or has_subject(alert, cell)
 
 
 def _pages(alert, _):
@@ -41,6 +46,19 @@ def _reports_blindness(alert, _):
     return alert.name in ("TargetDown", "MemberUnanswered", "MonitoringIncomplete", "CertificateInvalid")
 
 
+def _reports_disk_fault(alert, cell):
+    return _pages(alert, cell) if cell.writes_failed else has_subject(alert, cell)
+
+
+def _reports_restarts(alert, cell):
+    return alert.name == "MemberRestarting" and has_subject(alert, cell)
+
+
+def _reports_reset(alert, _):
+    return alert.name == "ClusterReset"
+
+
+_PAGE_IF_WRITES_FAIL = "A page if a client's writes fail. Otherwise, an alert names the member."
 _NO_PAGE = "No page, unless its replication lag reaches the critical threshold (10 minutes)."
 SCENARIOS = {
     "idle": Scenario("The cluster is healthy and idle.", "No alert is pending.", no_alerts=True),
@@ -59,7 +77,19 @@ SCENARIOS = {
     "permission": Scenario("The account loses a permission.", "An alert, and a message that names the permission.", _reports_blindness, may_page=True),
     "password": Scenario("The password or token is wrong.", "An alert, and a message that names the cause. Retries back off.", _reports_blindness, may_page=True),
     "ca": Scenario("The CA is wrong.", "An alert, and a message that names the cause. Retries back off.", _reports_blindness, may_page=True),
+    "disk_full": Scenario("The leader's disk is full.", _PAGE_IF_WRITES_FAIL, _reports_disk_fault, may_page=True, storage=True),
+    "disk_frozen": Scenario("Every write to the leader's disk blocks.", _PAGE_IF_WRITES_FAIL, _reports_disk_fault, may_page=True, storage=True),
+    "crash_loop": Scenario("One member is killed and started again, over and over.", "`QuorumwatchMemberRestarting` names the member. No page.",
+                           _reports_restarts, storage=True),
+    "wiped": Scenario("All members return at once with empty disks.", "`QuorumwatchClusterReset`, also if the daemon was stopped meanwhile.",
+                      _reports_reset, may_page=True, storage=True),
+    "routine": Scenario("Clients write, leadership is handed over, and a member is restarted.", "No page.", storage=True),
 }
+# These scenarios run a second time with the write check. Without it, `routine` is covered by the rows above.
+SCENARIOS |= {name + CHECKED: replace(one, checks_writes=True) for name, one in SCENARIOS.items() if one.storage}
+del SCENARIOS["routine"]
+# With the write check, an outage pages within this time plus the system's failover time.
+PAGE_SECONDS = 20
 # The `for:` of QuorumwatchMemberUnanswered, after the window of its failure ratio has filled.
 ON_TIME_SECONDS = 10 * 60
 # The default of `replication_lag_critical`. Only a fault that QW_HANG_SECONDS extends lasts this long in real time.
@@ -78,6 +108,8 @@ def problems(cell):
     if scenario.no_alerts:
         pending = replaying.in_simulated_time(cell, cell.watched, scenario.slowdown, replaying.WITHOUT_DELAYS)
         found += [f"{alert} is pending" for alert in pending.firing_at(cell.repaired)]
+    if cell.writes_failed and scenario.checks_writes:
+        found += _late_page(cell)
     if scenario.reports_fault:
         fresh = replaying.in_simulated_time(cell, cell.fresh, scenario.slowdown)
         found += _missed_alerts(cell, watched)
@@ -87,8 +119,19 @@ def problems(cell):
     return found
 
 
+def page_delay(cell):
+    """Seconds from a client's last successful write to the first page, in real time."""
+    pages = [alert.start for alert in replaying.in_simulated_time(cell, cell.watched, 1).alerts if alert.severity == "critical"]
+    return min(pages, default=math.inf) - cell.writes_failed
+
+
+def _late_page(cell):
+    delay = page_delay(cell)
+    return [f"the page came {delay:.0f} s after the last write"] if delay > PAGE_SECONDS + cell.failover_seconds else []
+
+
 def _is_true_lag(alert, cell):
-    return alert.name == "ReplicationLagLong" and _has_subject(alert, cell) and cell.repaired - cell.broken > CRITICAL_LAG_SECONDS
+    return alert.name == "ReplicationLagLong" and has_subject(alert, cell) and cell.repaired - cell.broken > CRITICAL_LAG_SECONDS
 
 
 def _false_alerts(cell, alerts):
@@ -110,7 +153,7 @@ def _missed_alerts(cell, watched):
             found.append(f"more than one warning fired: {matching}")
         if (delay := matching[0].start - watched.time_of(cell.broken)) > ON_TIME_SECONDS:
             found.append(f"{matching[0]} fired only after {delay:.0f} s")
-    named = any(_has_subject(alert, cell) for alert in matching)
+    named = any(has_subject(alert, cell) for alert in matching)
     if cell.message and not named and not any(re.search(cell.message, text) for text in cell.messages()):
         found.append(f"no message matches '{cell.message}': {cell.messages()}")
     return found

@@ -191,4 +191,12 @@ Builder& Builder::child(const char* key, const Builder& value) {
   });
 }
 
+Builder& Builder::array_of_one(const char* key, const Builder& element) {
+  const auto array = Builder().child("0", element).bytes();
+  return add([&](bson_t* to) {
+    bson_t nested;
+    if (bson_init_static(&nested, as_octets(array), array.size())) bson_append_array(to, key, -1, &nested);
+  });
+}
+
 }  // namespace qw::wire::bson

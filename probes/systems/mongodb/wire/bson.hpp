@@ -54,6 +54,7 @@ class Builder {
   Builder& text(const char* key, std::string_view value);
   Builder& binary(const char* key, std::string_view value);
   Builder& child(const char* key, const Builder& value);
+  Builder& array_of_one(const char* key, const Builder& element);
 
   const std::string& bytes() const { return bytes_; }
 

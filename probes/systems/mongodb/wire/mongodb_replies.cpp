@@ -74,6 +74,7 @@ Result<Hello> read_hello(const bson::Document& reply) {
   }
   std::ranges::sort(out.listed);
   out.passives = reply.child("passives").texts().size();
+  out.writable = reply.flag("isWritablePrimary") || reply.flag("ismaster");
   out.secondary = reply.flag("secondary");
   out.arbiter = reply.flag("arbiterOnly");
   out.passive = reply.flag("passive") || reply.flag("hidden");
@@ -109,6 +110,7 @@ Result<Status> read_status(const bson::Document& reply) {
                         .applied_term = row.child("optime").count("t")});
     if (!self) continue;
     out.config_term = row.count("configTerm");
+    out.uptime = duration_of(row.count("uptime"), std::chrono::seconds(1));
     out.maintenance = row.flag("maintenanceMode");
   }
   return out;
@@ -144,6 +146,17 @@ Result<Oplog> read_oplog(const bson::Document& reply) {
   const auto last = seconds_at("latestOptime");
   if (first > 0 && last >= first) out.window = duration_of(last - first, std::chrono::seconds(1));
   return out;
+}
+
+std::optional<WriteError> read_write_error(const bson::Document& reply) {
+  auto failure = reply;
+  if (reply.flag("ok")) {
+    const auto writes = reply.child("writeErrors").children();
+    failure = writes.empty() ? reply.child("writeConcernError") : writes.front();
+    if (failure.empty()) return std::nullopt;
+  }
+  const auto code = failure.count("code").value_or(0);
+  return WriteError{code, fmt::format("{} (code {})", sanitize(failure.text("errmsg")), code)};
 }
 
 Result<ShardMap> read_shard_map(const bson::Document& reply) {

@@ -41,6 +41,7 @@ struct Hello {
   /// All members that are not hidden, sorted.
   std::vector<std::string> listed = {};
   std::size_t passives = 0;  ///< listed members with priority 0, which may or may not vote
+  bool writable = true;      ///< false also for a primary that is catching up or stepping down
   bool secondary = false;
   bool arbiter = false;
   bool passive = false;
@@ -85,6 +86,7 @@ struct Status {
   bool maintenance = false;
   std::uint64_t failed_initial_syncs = 0;
   std::vector<Row> rows = {};
+  std::optional<Nanoseconds> uptime = std::nullopt;
 };
 Result<Status> read_status(const bson::Document& reply);
 
@@ -108,6 +110,13 @@ struct Oplog {
   std::optional<Nanoseconds> window = std::nullopt;
 };
 Result<Oplog> read_oplog(const bson::Document& reply);
+
+struct WriteError {
+  std::uint64_t code = 0;
+  std::string message;
+};
+/// The failure of a write command, of its first write, or of its write concern. Nothing on success.
+std::optional<WriteError> read_write_error(const bson::Document& reply);
 
 /// getShardMap: the hosts of the shards and config servers, by the name of their replica set.
 using ShardMap = std::map<std::string, std::vector<std::string>>;

@@ -26,8 +26,8 @@ COLUMNS = dict(sorted(_find()))
 
 def select(patterns):
     """The scenarios to run for each column. Those that cost the cluster come last."""
-    cells = [(name, scenario) for name, column in COLUMNS.items() for scenario in sorted(SCENARIOS, key=lambda one: one in column.rebuilt_after)
-             if scenario not in column.skips]
+    cells = [(name, scenario) for name, column in COLUMNS.items() for scenario in sorted(SCENARIOS, key=column.is_rebuilt_after)
+             if not column.skip_reason(scenario)]
     spellings = {cell: {cell[0], f".{cell[1]}", ".".join(cell)} for cell in cells}
     if unknown := set(patterns).difference(*spellings.values()):
         sys.exit(f"no such cell: {', '.join(sorted(unknown))}\ncolumns: {', '.join(COLUMNS)}\nscenarios: {', '.join(SCENARIOS)}")

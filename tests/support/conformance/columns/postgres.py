@@ -1,5 +1,6 @@
 import glob
 import signal
+import subprocess
 
 from support.conformance.column import Column
 
@@ -8,10 +9,22 @@ class Postgres(Column):
     system, setup, up = "postgres", "a primary and 2 standbys, with TLS", "postgres --standbys 2 --tls --password lab --set wal_sender_timeout=10s"
     secret, permission, stop_signal, split_brain = "postgres.password", "GRANT pg_monitor", signal.SIGINT, True
     skips = {"deleted": "The target names nothing but its members."}
-    rebuilt_after = ("failover", "partition")
+    rebuilt_after = ("failover", "partition", "routine", "wiped", "disk_full")
+    write_check = True
+    untested = ("routine_checked", "disk_frozen_checked", "disk_full_checked", "wiped", "crash_loop", "disk_frozen", "disk_full",
+                "wiped_checked", "crash_loop_checked")
+
+    client = None  # the psql process of accepts_write()
 
     def prepare(self):
         self.write(self.secret, "lab")
+
+    def prepare_write_check(self):
+        primary = self.address(self.leader())
+        self.variables = {"PGHOST": primary, "PGUSER": "postgres", "PGSSLMODE": "disable"}
+        # The page grants the privileges to the role quorumwatch, and the lab's role inherits them.
+        self.shell("psql -Xc 'DO $$ BEGIN CREATE ROLE quorumwatch ROLE monitor; EXCEPTION WHEN duplicate_object THEN END $$'")
+        self.paste("postgres-write-check")
 
     def keys(self):
         return {"members": self.members(), "username": "monitor", "password_file": self.secret, "tls": {"ca_file": "lab/certs/ca.crt"}}
@@ -24,6 +37,19 @@ class Postgres(Column):
 
     def write_once(self, name="postgres-1"):
         self.sql(name, "INSERT INTO lab SELECT generate_series(1, 100)")
+
+    def accepts_write(self):
+        psql = max(glob.glob("/usr/lib/postgresql/*/bin/psql"))
+        # A hanging session stays on the server, which has few connections. So the client waits for the previous one.
+        if self.client is None or self.client.poll() is not None:
+            self.client = subprocess.Popen([psql, "-Xq", f"host={self.address(self.names[0])} user=postgres sslmode=disable",
+                                            "-c", "INSERT INTO lab SELECT generate_series(1, 2000)"], stderr=subprocess.DEVNULL)
+            self.addCleanup(self.client.wait)
+            self.addCleanup(self.client.kill)
+        try:
+            return self.client.wait(3) == 0
+        except subprocess.TimeoutExpired:
+            return False
 
     def fail_over(self):
         old, new, other = self.names

@@ -132,7 +132,7 @@ class ScriptedPostgres {
 
  private:
   static constexpr auto kToken = asio::as_tuple(asio::use_awaitable);
-  static constexpr int kPoints = 8;  // one before the first statement, one after each of seven
+  static constexpr int kPoints = postgres::parts + 1;  // one before the first statement, one after each
 
   static Task<void> accept(StatePtr state) {
     co_await asio::this_coro::throw_if_cancelled(false);
@@ -215,9 +215,10 @@ struct PostgresRows {
   PostgresRow role, log;
   PostgresRow identity{"7710639032056344760", "0", "1"};
   PostgresTable receiver = {}, senders = {}, slots = {}, commits = {};
+  PostgresRow activity{"1700000000100000", "0/3000100", std::nullopt, "0", "0", std::nullopt, "0", "0"};
 
   std::vector<PostgresTable> tables() const {
-    return {{role}, {log}, {identity}, receiver, senders, slots, commits};
+    return {{role}, {log}, {identity}, receiver, senders, slots, commits, {activity}};
   }
   std::string bytes() const {
     std::string out = ready();

@@ -1,0 +1,68 @@
+#include "probes/systems/mongodb/mongodb_service.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "probes/signals/service/agreed_leader.hpp"
+
+namespace qw::probes {
+namespace {
+
+bool is_mongo_standalone(const MongoReport& report) {
+  return report.hello.kind == wire::mongodb::Hello::Kind::standalone;
+}
+
+}  // namespace
+
+void add_mongo_service_facts(std::span<const MongoReport> reports, Facts& into) {
+  for (const auto& report : reports) {
+    const bool has_claim =
+        std::ranges::find(into.claims, report.member, &LeadershipClaim::member) != into.claims.end();
+    // Routers may share an address, so another process ID is no evidence of a restart.
+    if (!has_claim && !is_mongo_standalone(report)) continue;
+    const auto uptime = report.status ? report.status->uptime : std::nullopt;
+    if (!report.hello.process.empty() || uptime) {
+      into.processes.push_back({.member = report.member,
+                                .asked = uptime ? report.status_times : report.hello_times,
+                                .run = report.hello.process,
+                                .uptime = uptime});
+    }
+    if (!report.is_primary()) continue;
+    if (report.config && !report.config->id.empty())
+      into.histories.push_back(
+          {.member = report.member, .scope = report.scope, .identity = report.config->id});
+    // A new primary first catches up, which is no stall while it applies entries.
+    if (report.hello.is_primary() && !report.hello.writable && report.hello.applied) {
+      into.pending_work.push_back({.member = report.member,
+                                   .asked = report.hello_times,
+                                   .essential = true,
+                                   .what = "writes wait for the elected primary to become writable",
+                                   .waiting = 1,
+                                   .progress = std::to_string(report.hello.applied->timestamp)});
+    }
+  }
+}
+
+std::vector<std::string> mongo_write_members(std::span<const MongoReport> reports, const Facts& facts) {
+  std::vector<std::string> members;
+  for (const auto& report : reports) {
+    if (report.is_router()) members.push_back(report.member);
+  }
+  if (!members.empty()) {
+    // A replica set without a primary has its own alert.
+    const auto is_led = [&facts](const auto& one) {
+      return one.scope.empty() || signals::agreed_leader(facts, one.scope).has_value();
+    };
+    if (!std::ranges::all_of(facts.claims, is_led) || !std::ranges::all_of(facts.unanswered, is_led))
+      members.clear();
+  } else if (auto primary = signals::agreed_leader(facts)) {
+    members.push_back(std::move(*primary));
+  } else if (facts.claims.empty() && facts.unanswered.empty() && reports.size() == 1 &&
+             is_mongo_standalone(reports.front())) {
+    // Beside other members, a standalone is a member in maintenance, and a write would make it diverge.
+    members.push_back(reports.front().member);
+  }
+  return members;
+}
+
+}  // namespace qw::probes

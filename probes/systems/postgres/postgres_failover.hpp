@@ -1,0 +1,29 @@
+#pragma once
+#include <optional>
+#include <string_view>
+
+#include "probes/systems/postgres/postgres_facts.hpp"
+
+namespace qw::probes {
+
+/// Whether anything would promote a standby. It remembers the result while the servers are down.
+class PostgresFailover {
+ public:
+  /// One row: whether the role can read all settings, and the signs of a manager and of a managed service.
+  static const std::string_view kStatement;
+
+  bool is_due(SteadyTime now) const { return now >= next_ && !is_service_; }
+  void observe(const PostgresSaid& server);
+  /// Takes the result of kStatement on one server.
+  void observe_signs(const Result<PostgresTable>& signs, SteadyTime now);
+  /// Zero if no failover can come. Nothing if one may.
+  std::optional<Nanoseconds> failover_time(bool has_other_members) const;
+
+ private:
+  SteadyTime next_;
+  bool is_known_ = false;
+  /// Never reset: a manager's own session may be absent for a moment.
+  bool has_manager_ = false, is_service_ = false, has_standby_ = false;
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,122 @@
+#include "probes/systems/postgres/postgres_service.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "probes/common/service/check_result.hpp"
+
+namespace qw::probes {
+namespace {
+
+/// A crash ends all sessions. This many within the window, with little uptime since the last, are an outage.
+constexpr std::size_t kCrashesOfLoop = 3;
+constexpr Nanoseconds kCrashWindow = std::chrono::minutes(5);
+constexpr Nanoseconds kStableAfterCrash = std::chrono::seconds(30);
+
+void add_postgres_process(const PostgresSaid& server, Facts& into) {
+  // After the crash of a backend, the postmaster stays and restarts all other processes.
+  const auto started = server.activity.checkpointer_started.value_or(server.started);
+  if (started == 0) return;
+  MemberProcess process{.member = server.member, .asked = server.asked, .run = std::to_string(started)};
+  if (server.clock) {
+    const auto now = std::chrono::floor<std::chrono::microseconds>(server.clock->time_since_epoch());
+    if (std::cmp_greater_equal(now.count(), started))
+      process.uptime = now - std::chrono::microseconds(static_cast<std::int64_t>(started));
+  }
+  into.processes.push_back(std::move(process));
+}
+
+void add_postgres_write_evidence(const PostgresSaid& primary, Facts& into) {
+  const auto& activity = primary.activity;
+  const auto refuse = [&](std::string reason) {
+    into.service.push_back(
+        reported_refusal(primary.member, primary.asked, Operation::write, true, std::move(reason)));
+  };
+  if (activity.xids_exhausted) {
+    refuse("transaction IDs are exhausted, so all writes fail until the oldest database is vacuumed");
+  } else if (activity.multixacts_exhausted) {
+    refuse("multixact IDs are exhausted, so shared row locks fail until the oldest database is vacuumed");
+  }
+  if (!activity.flushed) return;
+  const auto add_waiting = [&](std::string what, std::uint64_t waiting, std::string progress) {
+    if (waiting == 0) return;
+    into.pending_work.push_back({.member = primary.member,
+                                 .asked = primary.asked,
+                                 .essential = true,
+                                 .what = std::move(what),
+                                 .waiting = waiting,
+                                 .progress = std::move(progress)});
+  };
+  add_waiting("processes wait for a WAL write", activity.wal_waiters, std::to_string(*activity.flushed));
+  // A bulk load of an unlogged table also waits for data files without writing WAL. So it takes two sessions
+  // that stay in the same wait.
+  if (activity.data_waiters >= 2) {
+    add_waiting("sessions wait for a data file write", activity.data_waiters,
+                fmt::format("{} {}", *activity.flushed, activity.oldest_data_waits));
+  }
+}
+
+}  // namespace
+
+PostgresService::PostgresService(std::span<const net::HostPort> members, bool read_check,
+                                 const ProbeMemory& memory)
+    : read_check_(read_check) {
+  for (const auto& member : members) crashes_.emplace(member.print(), memory.keep<Crashes>(member.print()));
+}
+
+void PostgresService::add_facts(const std::vector<PostgresOutcome>& outcomes, Facts& into) {
+  if (!read_check_) into.service.push_back(not_verified(Operation::read, "read_check is false"));
+  for (const auto& outcome : outcomes) {
+    const bool has_claim =
+        std::ranges::find(into.claims, outcome.member, &LeadershipClaim::member) != into.claims.end();
+    if (!outcome.said || !has_claim) continue;
+    const auto& server = *outcome.said;
+    // Each server serves reads on its own, and the probe's statements read its catalogs.
+    if (read_check_) {
+      into.service.push_back({.member = server.member,
+                              .asked = server.asked,
+                              .operation = Operation::read,
+                              .outcome = ServiceOutcome::succeeded});
+    }
+    add_postgres_process(server, into);
+    if (server.in_recovery) continue;
+    if (!server.system.empty())
+      into.histories.push_back(
+          {.member = server.member, .identity = server.system, .position = server.written});
+    add_postgres_write_evidence(server, into);
+    add_crash_loop(server, into);
+  }
+}
+
+void PostgresService::add_crash_loop(const PostgresSaid& server, Facts& into) {
+  const auto checkpointer = server.activity.checkpointer_started;
+  if (!checkpointer) return;
+  auto& crashes = *crashes_.at(server.member);
+  const auto now = server.asked.received;
+  const bool same_postmaster = std::exchange(crashes.postmaster_started, server.started) == server.started;
+  if (std::exchange(crashes.checkpointer_started, *checkpointer) != *checkpointer && same_postmaster)
+    crashes.recent.push_back(now);
+  if (crashes.recent.size() > kCrashesOfLoop) crashes.recent.pop_front();
+  if (crashes.recent.size() < kCrashesOfLoop ||
+      crashes.recent.back() - crashes.recent.front() > kCrashWindow ||
+      now - crashes.recent.back() > kStableAfterCrash)
+    return;
+  into.service.push_back(reported_refusal(
+      server.member, server.asked, Operation::write, true,
+      "the server keeps crashing and recovering, which ends all sessions; its log has the cause"));
+}
+
+std::optional<std::uint64_t> postgres_awaited_wal(const PostgresSaid& standby) {
+  const bool streams = standby.receiver && standby.receiver->status == "streaming";
+  // A paused or delayed standby may hold more WAL than it reports.
+  const bool is_held = standby.replay_paused.value_or(true) || standby.apply_delay > Nanoseconds{};
+  if (!standby.in_recovery || streams || is_held || standby.fed_by_archive.value_or(true) ||
+      !standby.replayed)
+    return std::nullopt;
+  return std::max(*standby.replayed, standby.activity.received.value_or(0));
+}
+
+}  // namespace qw::probes
