@@ -20,7 +20,7 @@ SWITCHES = os.path.join(demo.FOLDER, "kafka-switches")
 TOOLS = os.path.join(demo.FOLDER, "kafka-bin")
 _TOOL = os.path.join(demo.ROOT, "deploy", "demo", "kafka-tool")
 _TOOL_NAMES = ("consumer-groups", "topics", "configs", "get-offsets", "leader-election", "metadata-quorum", "transactions",
-               "console-consumer")
+               "console-consumer", "log-dirs")
 
 
 def start():
