@@ -13,3 +13,4 @@ configMapGenerator:
       - queues.rules.yml
       - replication.rules.yml
       - round_trip.rules.yml
+      - service.rules.yml

@@ -1876,3 +1876,139 @@ spec:
               {{ $value | humanizePercentage }} of the TCP segments to {{ $labels.peer }} ({{ $labels.port_class }}) have been retransmitted
               for 5 minutes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: quorumwatch-service
+  namespace: quorumwatch
+  labels: {app.kubernetes.io/name: quorumwatch}
+spec:
+  # Whether the cluster does its clients' work, and keeps its data.
+  # QuorumwatchWritesFailing and QuorumwatchReadsFailing have two rules each: a page for the target, and a warning for a spare member.
+  groups:
+    - name: quorumwatch-service
+      rules:
+        # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. The last clause keeps
+        # the page while a restarted daemon counts up to the limit again.
+        - alert: QuorumwatchWritesFailing
+          expr: >-
+            max without (instance, node, pod) (
+            quorumwatch_service_outage_seconds{operation="write"} > quorumwatch_service_outage_limit_seconds
+            unless on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0
+            or quorumwatch_quorum_failures_tolerated{scope=""} < 0 or quorumwatch_mysql_primary_components == 0
+            or quorumwatch_slots_unserved > 0 or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
+            or quorumwatch_kafka_partitions_under_min_isr > 0 or quorumwatch_alarm_active == 1 or quorumwatch_commits_hanging > 0
+            or quorumwatch_postgres_commits_hanging > 0 or quorumwatch_mysql_commits_hanging > 0)
+            or quorumwatch_service_outage_seconds{operation="write"}
+            and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
+          keep_firing_for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: The cluster responds, but writes fail.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: writes have been failing for at least {{ $value | humanizeDuration }}.
+              {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='write'}))"
+              $labels.system $labels.target | query | sortByLabel "member" }} {{ .Labels.member }}: {{ .Labels.reason }}.{{ end }}
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
+
+        - alert: QuorumwatchWritesFailing
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_service_up{operation="write"} == 0
+            unless on (instance, system, target) (quorumwatch_service_outage_seconds{operation="write"}
+            or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
+            or quorumwatch_alarm_active == 1)
+            unless on (instance, system, target, member) (quorumwatch_member_serving == 0 or quorumwatch_explained{cause!="clock_skewed"}))
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A member cannot write, but other members serve the clients.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been unable to write for more than 5 minutes
+              {{- with printf "quorumwatch_service_failure_info{system=%q,target=%q,member=%q,operation='write'}"
+              $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
+
+        # An outage of both operations is one page.
+        - alert: QuorumwatchReadsFailing
+          expr: >-
+            max without (instance, node, pod) (
+            quorumwatch_service_outage_seconds{operation="read"} > quorumwatch_service_outage_limit_seconds
+            unless on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0
+            or quorumwatch_quorum_failures_tolerated{scope=""} < 0 or quorumwatch_mysql_primary_components == 0
+            or quorumwatch_slots_unserved > 0 or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
+            or quorumwatch_alarm_active{alarm="CORRUPT"} == 1 or quorumwatch_service_outage_seconds{operation="write"})
+            or quorumwatch_service_outage_seconds{operation="read"}
+            and on (system, target) ALERTS{alertname="QuorumwatchReadsFailing", alertstate="firing", member=""})
+          keep_firing_for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: The cluster responds, but reads fail.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: reads have been failing for at least {{ $value | humanizeDuration }}.
+              {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='read'}))"
+              $labels.system $labels.target | query | sortByLabel "member" }} {{ .Labels.member }}: {{ .Labels.reason }}.{{ end }}
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
+
+        # A member that has lost its leader is already reported as that.
+        - alert: QuorumwatchReadsFailing
+          expr: >-
+            min without (instance, node, pod) (quorumwatch_service_up{operation="read"} == 0
+            unless on (instance, system, target) (quorumwatch_service_outage_seconds
+            or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
+            or quorumwatch_slots_unserved > 0)
+            unless on (instance, system, target, member) (quorumwatch_member_serving == 0 or quorumwatch_replication_link_up == 0
+            or quorumwatch_service_up{operation="write"} == 0 or quorumwatch_explained{cause!="clock_skewed"}))
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A member cannot serve reads, but other members can.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: reads through {{ $labels.member }} have been failing for more than 5 minutes
+              {{- with printf "quorumwatch_service_failure_info{system=%q,target=%q,member=%q,operation='read'}"
+              $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
+
+        # Kubernetes waits up to 5 minutes between restarts, so a crash loop has three in the window, and an upgrade with a rollback has two.
+        # A restarted daemon needs time to count three again.
+        - alert: QuorumwatchMemberRestarting
+          expr: max without (instance, node, pod) (increase(quorumwatch_member_restarts_total[20m])) > 2.9
+          keep_firing_for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: A member keeps restarting.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted about {{ $value | printf "%.0f" }} times within 20 minutes.
+              Its log shows why it stopped.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
+
+        - alert: QuorumwatchClusterReset
+          expr: max without (instance, node, pod) (quorumwatch_cluster_reset) == 1
+          for: 10s
+          labels: {severity: critical}
+          annotations:
+            summary: The cluster has a new identity or has lost its log.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ if eq $labels.reason "identity" }}the members report a different cluster identity than before
+              {{- else }}the cluster's log is less than half as long as before{{ end }}. Unless the cluster was rebuilt or restored on purpose, its
+              data is missing.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
+
+        # The signal needs three rounds, also after a restart of the daemon.
+        - alert: QuorumwatchMemberDiverged
+          expr: max without (instance, node, pod) (quorumwatch_member_diverged) == 1
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: A member holds different data than its peers.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has applied the same log as its peers, but its revision differs
+              from theirs. Clients get different results depending on the member that they use.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
