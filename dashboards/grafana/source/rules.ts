@@ -24,7 +24,9 @@ export function readRules(folder: string): Map<string, Rule> {
     const [, ...texts] = readFileSync(join(folder, file), "utf8").split("- alert: ");
     for (const text of texts) {
       const name = text.split("\n")[0].trim();
-      const expression = /\bexpr: (?:>-)?([^]*?)\n +(?:for|labels):/.exec(text)?.[1] ?? "";
+      // A second rule of the same name is the warning for a single member.
+      if (rules.has(name)) continue;
+      const expression = /\bexpr: (?:>-)?([^]*?)\n +(?:for|keep_firing_for|labels):/.exec(text)?.[1] ?? "";
       // Quotes may hold anything; what is in braces or brackets is no comparison.
       const compared = /([<>]=?|==) *(-?[\d.]+)/.exec(expression.replace(/\{.*?\}/g, ""));
       const severity = /severity: (\w+)/.exec(text)?.[1];

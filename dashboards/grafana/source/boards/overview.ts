@@ -1,6 +1,6 @@
 import type { Board } from "../board";
-import { NO_YES, bars, grid, lines, link, matrix, stat, table, verdict } from "../panels";
-import { ALERT_LABELS, CHOSEN, FIRING, happened, of, worst } from "../query";
+import { NO_YES, bars, grid, lines, link, matrix, stat, states, table, verdict } from "../panels";
+import { ALERT_LABELS, CHOSEN, FIRING, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
 const MEMBERS_UP = `min by (host, system, target) (${of("quorumwatch_member_up", 'host!=""')})`;
@@ -147,6 +147,58 @@ export const overview = (rule: Find): Board => ({
         ).overrideByName("target", [
           { id: "links", value: [link("Status page", "${status_url:raw}/target/${__data.fields.system:percentencode}/${__data.fields.target:percentencode}", "").targetBlank(true).build()] },
         ]),
+      ],
+    },
+    {
+      title: "Reads, writes and data",
+      panels: [
+        states(
+          {
+            title: "Read and write checks", width: 18,
+            is: "Whether each member completes reads and writes. A member is failing if a check fails, or if the server reports that it refuses or stalls requests. The status page shows the reason.",
+            absent: "the operation is not verified on this member, or the member is unreachable. Writes are verified only with write_check.",
+            runbooks: [rule("WritesFailing"), rule("ReadsFailing")],
+          },
+          [[0, "FAILING", "red"], [1, "ok", "green"]],
+          [least(of("quorumwatch_service_up"), "member", "operation"), "{{system}} {{target}} {{member}} {{operation}}"],
+        ),
+        verdict(
+          {
+            title: "Cluster reset", width: 3, height: 8,
+            is: "Whether any target returned with a new identity, or lost more than half of its log, in the last 30 minutes. Not every system can be checked for this.",
+            absent: "no selected target is reachable.",
+            alerts: [rule("ClusterReset")],
+          },
+          [[0, "not detected", "text"], [1, "YES", "red"]],
+          [`max(${of("quorumwatch_cluster_reset")} or 0 * (${of("quorumwatch_probe_success")} == 1))`, "reset"],
+        ),
+        verdict(
+          {
+            title: "Diverged member", width: 3, height: 8,
+            is: "Whether any member holds different data than most of its peers at the same log position.",
+            absent: "no selected target has members that can be compared. Only etcd allows this.",
+            alerts: [rule("MemberDiverged")],
+          },
+          NO_YES,
+          [`max(${of("quorumwatch_member_diverged")})`, "diverged"],
+        ),
+        lines(
+          {
+            title: "Check duration", unit: "s",
+            is: "Duration of the last successful read or write check, on the slowest member of each target.",
+            absent: "the operation is not verified, or no check succeeds.",
+          },
+          [worst(of("quorumwatch_service_duration_seconds"), "operation"), "{{system}} {{target}} {{operation}}"],
+        ),
+        bars(
+          {
+            title: "Restarts", unit: "short",
+            is: "Restarts of each member's server process. Several restarts between two probes count as one.",
+            absent: "the server reports neither a start time nor an uptime.",
+            runbooks: [rule("MemberRestarting")],
+          },
+          [happened("quorumwatch_member_restarts_total", "", "member"), "{{system}} {{target}} {{member}}"],
+        ),
       ],
     },
     {
