@@ -325,10 +325,20 @@ ProbeMaker read_mysql(config::Fields& fields) {
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::mysql});
 }
 
-constexpr const MetricFamily* kMysqlFamilies[] = {
-    &kDivergedTransactions,       &kMysqlStopped,   &kMysqlWritable, &kMemberServing, &kMysqlGroupSize,
-    &signals::kPrimaryComponents, &kGaleraState,    &kGaleraPaused,  &kGaleraQueue,   &kMysqlSemiSync,
-    &kMysqlCommitsHanging,        &kMysqlChannelUp, &kMysqlMissing};
+constexpr const MetricFamily* kMysqlFamilies[] = {&kDivergedTransactions,
+                                                  &kMysqlStopped,
+                                                  &kMysqlWritable,
+                                                  &kMemberServing,
+                                                  &kMysqlGroupSize,
+                                                  &kQuorumExpectedMembers,
+                                                  &signals::kPrimaryComponents,
+                                                  &kGaleraState,
+                                                  &kGaleraPaused,
+                                                  &kGaleraQueue,
+                                                  &kMysqlSemiSync,
+                                                  &kMysqlCommitsHanging,
+                                                  &kMysqlChannelUp,
+                                                  &kMysqlMissing};
 
 constexpr std::string_view kMysqlAdvice = "Add the other servers and a user. See `quorumwatch probes mysql`.";
 constexpr KnownProgram kMysqlPrograms[] = {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include "daemon/base/text.hpp"
+#include "probes/common/members/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -65,7 +66,8 @@ void add_grouped(const MysqlState& server, unsigned expected, ClusterView& view,
   view.reason = online && !majority ? "it is in a minority" : "its state is " + group.state;
   if (!view.needs_majority) return;
   view.accepts_writes = view.serving;
-  view.nodes = online && majority ? group.size : std::max(group.size, expected);
+  // A group expels a failed member. One that has shrunk below three has lost its redundancy.
+  view.nodes = std::max(group.size, online && majority ? std::min(expected, 3U) : expected);
   if (!online || !majority) return;
   const auto id = [](const wire::SqlRow& row) { return row["member_id"]; };
   view.side = sanitize(id(*std::ranges::min_element(*server.group, {}, id)));
@@ -123,6 +125,11 @@ void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members,
     }
     into.views.push_back(std::move(view));
   }
+  // A single-primary group expels failed members too, and its claims then count fewer voters.
+  const auto has_one_primary = [](const MysqlAnswer& one) {
+    return one.state.is_grouped() && !one.state.has_no_leader();
+  };
+  if (std::ranges::any_of(answers, has_one_primary)) Readings(into).add(kQuorumExpectedMembers, expected);
 }
 
 }  // namespace qw::probes

@@ -69,6 +69,24 @@ TEST_F(MysqlGroups, AMultiPrimaryGroupHasAQuorum) {
   EXPECT_EQ(seen_("member_serving"), 0);
 }
 
+TEST_F(MysqlGroups, AMultiPrimaryGroupStaysAtRiskAfterItExpelsAMember) {
+  group_member("ONLINE");
+  for (int left = 2; left > 0; --left) {
+    servers_["a"].group->pop_back();
+    rounds(1);
+    EXPECT_EQ(seen_("quorum_members"), 3) << left;
+    EXPECT_EQ(seen_("quorum_failures_tolerated"), 0) << left;
+  }
+}
+
+TEST_F(MysqlGroups, ASinglePrimaryGroupStillExpectsAnExpelledMember) {
+  group_member("ONLINE");
+  servers_["a"].values.values["group_replication_single_primary_mode"] = "ON";
+  servers_["a"].group->pop_back();
+  rounds(1);
+  EXPECT_EQ(seen_("quorum_expected_members"), 3);
+}
+
 TEST_F(MysqlGroups, TwoPrimaryComponentsAreASplitBrain) {
   galera_node("a", "Primary", "2");
   galera_node("c", "Primary", "1");
