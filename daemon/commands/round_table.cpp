@@ -332,11 +332,11 @@ class Printer {
   }
 
   Cell age_cell(const ConsumerRow& consumer) {
-    if (!consumer.seconds) return {kUnknown, Tone::bad};
-    if (*consumer.seconds == 0) return "0 s";
     const auto error = consumer.error_seconds.value_or(0);
     const bool at_least = std::isinf(error);
-    if (at_least) note(">= behind: the lag began before this probe; the daemon measures it from its history");
+    if (!consumer.seconds) return {kUnknown, at_least ? Tone::plain : Tone::bad};
+    if (*consumer.seconds == 0) return "0 s";
+    if (at_least) note(">= behind: a lower bound, because the age of the oldest message is unknown");
     return fmt::format("{}{}{}", at_least ? ">= " : "", small_time(*consumer.seconds),
                        at_least || error < 0.01 ? "" : fmt::format(" +- {}", small_time(error)));
   }

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 #include <utility>
 
@@ -126,12 +127,22 @@ std::set<std::string> open_names(const Findings& findings) {
   return out;
 }
 
+std::set<Pair> find_lower_bounds(const Picked& samples) {
+  std::set<Pair> out;
+  for (const auto* sample : samples.consumers) {
+    if (sample->series->family->name == metric::kConsumerLagErrorSeconds && std::isinf(sample->value))
+      out.insert(pair_of(*sample));
+  }
+  return out;
+}
+
 /// Only for configured thresholds. Without them, the consumer's status is the event.
 void find_lag_over_threshold(const Picked& samples, Findings& out) {
   constexpr std::string_view kWhat = "consumer_lag";
   // As for replication lag, so that lag near the threshold does not flap.
   constexpr double kEndsBelow = 2.0 / 3;
   const auto open = out.open_subjects(kWhat);
+  std::optional<std::set<Pair>> lower_bounds;
   for (const auto* sample : samples.consumers) {
     if (sample->series->family->name != metric::kConsumerLagSeconds) continue;
     const auto pair = pair_of(*sample);
@@ -141,9 +152,13 @@ void find_lag_over_threshold(const Picked& samples, Findings& out) {
     const bool is_open = !open.empty() && open.contains(name_of(pair));
     if (!is_open && sample->value <= threshold) continue;
     Evidence evidence{{std::string(metric::kConsumerLagSeconds), print_number(sample->value)}};
+    if (!lower_bounds) lower_bounds = find_lower_bounds(samples);
+    const bool at_least = lower_bounds->contains(pair);
     const auto lag = spoken_duration(sample->value);
     if (sample->value <= threshold * kEndsBelow) {
-      out.fine(Kind::consumer, kWhat, name_of(pair), "consumer lag is down to " + lag, std::move(evidence));
+      out.fine(Kind::consumer, kWhat, name_of(pair),
+               fmt::format("{}consumer lag is down to {}", at_least ? "the lower bound of the " : "", lag),
+               std::move(evidence));
       continue;
     }
     const bool pages = sample->value > critical;
@@ -151,7 +166,7 @@ void find_lag_over_threshold(const Picked& samples, Findings& out) {
                .severity = pages ? Severity::critical : Severity::warning,
                .what = std::string(kWhat),
                .subject = name_of(pair),
-               .text = fmt::format("{} behind; the threshold is {}", lag,
+               .text = fmt::format("{}{} behind; the threshold is {}", at_least ? "at least " : "", lag,
                                    spoken_duration(pages ? critical : threshold)),
                .evidence = std::move(evidence),
                .size = sample->value});

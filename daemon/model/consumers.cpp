@@ -47,6 +47,8 @@ std::string waited(const ConsumerRow& row) {
 /// Empty: the words for a log fit.
 std::string describe_queue(const ConsumerRow& row) {
   const auto held = row.unacknowledged.value_or(0);
+  if (row.status == ConsumerStatus::stopped && !row.members)
+    return waiting(row) + ", and no progress is seen; the consumers are dead or stuck";
   if (row.status == ConsumerStatus::stopped) return "no consumer is connected, and " + waiting(row);
   if (row.status == ConsumerStatus::uncommitted) return "no consumer has ever read the queue";
   if (row.status == ConsumerStatus::leaderless)
@@ -178,11 +180,11 @@ std::string describe(const ConsumerRow& row) {
           waited(row));
     case ConsumerStatus::stalled:
       return fmt::format(
-          "{} in the group, {}, and no offsets are committed; a consumer is stuck or keeps failing on one "
+          "{}{}, and no offsets are committed; a consumer is stuck or keeps failing on one "
           "message",
-          row.members ? fmt::format("{:.0f} member{} {}", *row.members, *row.members == 1 ? "" : "s",
-                                    *row.members == 1 ? "is" : "are")
-                      : "members are",
+          row.members ? fmt::format("{:.0f} member{} {} in the group, ", *row.members,
+                                    *row.members == 1 ? "" : "s", *row.members == 1 ? "is" : "are")
+                      : "",
           waiting(row));
     case ConsumerStatus::blocked:
       return fmt::format(

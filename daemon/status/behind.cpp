@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <tuple>
 
@@ -136,6 +137,11 @@ void write_catch_up(Html& html, const std::optional<double>& seconds) {
             seconds ? "about " + duration(seconds) : "not catching up");
 }
 
+std::string describe_lag(const std::optional<double>& seconds, bool lower_bound) {
+  if (!seconds || !lower_bound) return duration(seconds);
+  return *seconds > 0 ? "at least " + duration(seconds) : duration(std::nullopt);
+}
+
 void write_replica(Html& html, const Replica& replica, const View& view) {
   const auto line = html.in("tr");
   {
@@ -143,7 +149,8 @@ void write_replica(Html& html, const Replica& replica, const View& view) {
     write_target(html, replica.round->target);
     html.leaf("div", {{"class", "member"}}, name_in_scope(replica.row.member, replica.row.scope));
   }
-  html.leaf("td", {{"data-n", "lag"}, {"class", "number"}}, duration(replica.row.seconds));
+  html.leaf("td", {{"data-n", "lag"}, {"class", "number"}},
+            describe_lag(replica.row.seconds, replica.row.lower_bound == 1.0));
   const auto* trend = trend_of(view, series_of(replica));
   write_trend(html, trend);
   write_catch_up(html, trend ? seconds_to_zero(*trend) : std::nullopt);
@@ -202,7 +209,7 @@ void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& s
   }
   {
     const auto cell = html.in("td", {{"data-n", "lag"}, {"class", "number"}});
-    html.text(duration(row.seconds));
+    html.text(describe_lag(row.seconds, std::isinf(row.error_seconds.value_or(0))));
     html.leaf("p", {{"class", "soft"}}, number(row.messages) + " messages");
   }
   const auto* trend = trend_of(view, series_of(consumer));

@@ -71,7 +71,8 @@ class QueueWriter {
   void write_times() {
     const auto age = queue_.age();
     const std::string_view method = queue_.last().oldest ? "told" : "history";
-    add(consumer_metrics::kSeconds, seconds(age.value));
+    // A lower bound of 0 carries no information.
+    if (age.error || age.value > Nanoseconds{}) add(consumer_metrics::kSeconds, seconds(age.value));
     add(consumer_metrics::kError, age.error ? seconds(*age.error) : std::numeric_limits<double>::infinity(),
         {"method", age.error ? method : "at_least"});
     const auto pace = queue_.pace();

@@ -12,15 +12,17 @@ inline constexpr MetricFamily kMessages{
     "Messages that the group has not consumed, summed over all partitions. A lower bound if "
     "quorumwatch_consumer_partitions_unknown is not 0.",
     "consumer_group topic"};
-inline constexpr MetricFamily kSeconds{metric::kConsumerLagSeconds, gauge,
-                                       "Age of the group's oldest unconsumed message in any partition. Keeps "
-                                       "growing while a partition leader is unreachable.",
-                                       "consumer_group topic"};
+inline constexpr MetricFamily kSeconds{
+    metric::kConsumerLagSeconds, gauge,
+    "Age of the group's oldest unconsumed message in any partition. Keeps "
+    "growing while a partition leader is unreachable. A lower bound if "
+    "quorumwatch_consumer_lag_error_seconds is +Inf, and absent if that bound is 0.",
+    "consumer_group topic"};
 inline constexpr MetricFamily kError{
     metric::kConsumerLagErrorSeconds, gauge,
     "Error bound of the consumer lag in seconds. method is history (recorded log end offsets), bisection "
-    "(message timestamps), told (reported by the queue) or at_least (the lag predates the recorded history "
-    "and its start is unknown; the bound is +Inf).",
+    "(message timestamps), told (reported by the queue) or at_least (the age of the oldest message is "
+    "unknown, so the lag is a lower bound and the error is +Inf).",
     "consumer_group topic method"};
 inline constexpr MetricFamily kBlocked{
     metric::kConsumerLagBlockedMessages, gauge,

@@ -27,6 +27,11 @@ std::string_view method(DatedBy by) {
   return "at_least";
 }
 
+/// False for a lower bound of 0.
+bool is_informative(const LagSeconds& lag) {
+  return lag.value > 0 || lag.by != DatedBy::at_least;
+}
+
 class Writer {
  public:
   Writer(const ConsumerDetail& detail, std::size_t reports, std::uint32_t round, Samples& out)
@@ -54,7 +59,7 @@ class Writer {
     if (sum.in) add(consumer_metrics::kRate, *sum.in, {"direction", "in"});
     if (sum.out) add(consumer_metrics::kRate, *sum.out, {"direction", "out"});
     if (!sum.seconds) return;
-    add(consumer_metrics::kSeconds, sum.seconds->value);
+    if (is_informative(*sum.seconds)) add(consumer_metrics::kSeconds, sum.seconds->value);
     add(consumer_metrics::kError, std::max(sum.seconds->below, sum.seconds->above),
         {"method", method(sum.seconds->by)});
   }
@@ -75,7 +80,8 @@ class Writer {
     const auto partition = std::to_string(place.partition);
     if (place.lag_known && place.has_commit)
       add(consumer_metrics::kPartitionMessages, static_cast<double>(place.lag), {"partition", partition});
-    if (const auto lag = lag_seconds(*report.group, *report.consumer, place, round_)) {
+    if (const auto lag = lag_seconds(*report.group, *report.consumer, place, round_);
+        lag && is_informative(*lag)) {
       add(consumer_metrics::kPartitionSeconds, lag->value, {"partition", partition});
     }
     if (place.status == ConsumerStatus::ok) return;

@@ -153,6 +153,10 @@ ConsumerStatus QueueProgress::evaluate_waiting(const Backlog& backlog, Nanosecon
     if (last_.waiting == 0) return unknown;
     return grows && !last_.added ? slow : stalled;
   }
+  // A plain list shows no consumers, so dead ones cannot be told from stuck ones. The extra half window is a
+  // margin for a job that only just exceeds its window.
+  const bool hides_consumers = last_.floor && !last_.consumers && !last_.unacknowledged && !last_.done;
+  if (hides_consumers && frozen() >= window * 3 / 2) return stopped;
   const auto held = scheduled_ || abandoned_ || is_within(moved_at_, window) ? Nanoseconds{} : backlog.held;
   if (std::max(frozen(), held) >= kLongJob * window) return no_consumers ? stopped : stalled;
   if (last_.waiting == 0 && (no_consumers || depth() <= last_.consumers.value_or(1))) return ok;

@@ -205,6 +205,34 @@ TEST_F(Queue, AGrowingBacklogOfUnknownAgeIsSlow) {
   EXPECT_EQ(poll(25, grow(500)), "ok") << "the backlog is known to be young";
 }
 
+TEST_F(Queue, ALowerBoundOfZeroIsNotExportedAsTheLag) {
+  backlog_ = {.topic = "jobs", .waiting = 500, .oldest = 0s, .oldest_exact = false, .floor = 0};
+  poll(1);
+  EXPECT_FALSE(seen_("consumer_lag_seconds"));
+  backlog_.oldest = 5s;
+  poll(1);
+  EXPECT_EQ(seen_("consumer_lag_seconds"), 5);
+  EXPECT_TRUE(seen_("consumer_lag_error_seconds", "method", "at_least"));
+  backlog_.waiting = 0;
+  poll(1);
+  EXPECT_EQ(seen_("consumer_lag_seconds"), 0);
+}
+
+TEST_F(Queue, AQueueThatHidesItsConsumersStopsWhenNothingIsTaken) {
+  backlog_ = {.topic = "jobs", .waiting = 1, .floor = 0};
+  const auto push = [this] { ++backlog_.waiting; };
+  EXPECT_EQ(poll(12, push), "ok");
+  EXPECT_EQ(poll(6, push), "stalled");
+  EXPECT_EQ(poll(1, push), "stopped");
+  EXPECT_EQ(poll(200, push), "stopped");
+  EXPECT_THAT(describe(consumers_of(seen_.last().samples).at(0)),
+              ::testing::Not(::testing::HasSubstr("connected")));
+  backlog_.waiting = 1;
+  EXPECT_EQ(poll(1), "ok");
+  backlog_.use = QueueUse::parking;
+  EXPECT_EQ(poll(200), "parked");
+}
+
 TEST_F(Queue, WithOnlyAPublishCounterThroughputIsProgress) {
   backlog_.unacknowledged = 10;
   backlog_.added = 0;

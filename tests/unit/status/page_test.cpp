@@ -359,6 +359,17 @@ TEST(Behind, AConsumerPastItsThresholdIsNotKeepingUp) {
   EXPECT_HAS_NOT(text, "nightly");
 }
 
+TEST(Behind, LabelsALowerBoundOfTheLag) {
+  static constexpr MetricFamily kLagError{"quorumwatch_consumer_lag_error_seconds", gauge, "x",
+                                          "topic method"};
+  Maker redis("redis", "workers");
+  redis.samples.add(kConsumerLag, 61, {{"topic", "jobs"}});
+  redis.samples.add(kLagError, std::numeric_limits<double>::infinity(),
+                    {{"topic", "jobs"}, {"method", "at_least"}});
+  redis.samples.add(kConsumerStatus, 1, {{"topic", "jobs"}, {"status", "slow"}});
+  EXPECT_HAS(text_of(section(view_of({redis.make()}), "part-consumers")), "at least 1 min 1 s");
+}
+
 TEST(Behind, SaysWhyAConsumerIsBehind) {
   Maker kafka("kafka", "events");
   kafka.samples.add(kConsumerLag, 61, {{"consumer_group", "orders"}, {"topic", "paid"}});
