@@ -27,7 +27,19 @@ std::string_view true_holder(const Picked& samples) {
   return "no instance";
 }
 
+std::string describe_missing_lock(const Picked& samples) {
+  for (const auto& sample : samples.leadership) {
+    if (sample.series->family->name == metric::kLockRisk && sample.value == 1 &&
+        sample.series->labels.get("reason") == "lapses")
+      return "instance acts as leader, but its lock keeps expiring between renewals";
+  }
+  return fmt::format("instance acts as leader, but {} holds the lock", true_holder(samples));
+}
+
 std::string risk_of(std::string_view reason) {
+  if (reason == "lapses")
+    return "the lock keeps expiring, and the same holder acquires it again; check that the TTL is longer "
+           "than the renewal interval";
   if (reason == "no_delay")
     return "the lock is released as soon as its session ends, before the holder can notice; set a lock delay "
            "on the session";
@@ -43,8 +55,7 @@ void find_locks(const Picked& samples, Findings& out) {
     const auto family = sample.series->family->name;
     if (family == metric::kLeaderWithoutLock) {
       out.judge(sample.value, finding_of(sample, Kind::split_brain, Severity::critical, "without_lock",
-                                         fmt::format("instance acts as leader, but {} holds the lock",
-                                                     true_holder(samples))));
+                                         describe_missing_lock(samples)));
     } else if (family == metric::kLockRisk) {
       const auto reason = sample.series->labels.get("reason");
       out.judge(sample.value, finding_of(sample, Kind::target, Severity::info, reason, risk_of(reason)));

@@ -30,11 +30,6 @@ constexpr MetricFamily kLockUnrenewed{
     "quorumwatch_lock_unrenewed_seconds", gauge,
     "Observed time since the holder last renewed the lock. Absent if the store does not expose renewals.",
     "scope"};
-constexpr MetricFamily kLockRisk{
-    metric::kLockRisk, gauge,
-    "1 if a setting makes two leaders likely; reason is short_ttl (the TTL is below three round trips plus "
-    "the clock error) or no_delay (the lock is freed as soon as a session ends).",
-    "reason scope"};
 constexpr const MetricFamily* kLockFamilies[] = {&kLockHeld, &kLockHolder,    &kLockInUse, &kLockDelayed,
                                                  &kLockTtl,  &kLockUnrenewed, &kLockRisk};
 
@@ -42,6 +37,8 @@ constexpr const MetricFamily* kLockFamilies[] = {&kLockHeld, &kLockHolder,    &k
 constexpr Nanoseconds kAbandonedAfter = std::chrono::hours(1);
 // The shortest of these measures the network rather than one slow response.
 constexpr std::size_t kRoundTripsKept = 5;
+// The window of QuorumwatchUnplannedElections.
+constexpr Nanoseconds kLapseWindow = std::chrono::minutes(15);
 
 bool shows_use(const Grant& grant) {
   if (grant.seen_held == true) return true;
@@ -60,7 +57,13 @@ void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
   if (!in_use_) first_read_ = grant.asked.sent;
   if (last_) {
     if (const auto changes = count_changes(grant); changes > 0) {
-      elections_.add(explain(grant), 1, grant.asked.received);
+      auto cause = explain(grant);
+      // The holder has not changed. Processes may share a name, so the change still counts.
+      if (cause == ElectionCause::unplanned && changes == 1 && grant.holder == hold_->grant.holder) {
+        lapses_.add(grant.asked.received);
+        cause = ElectionCause::unknown;
+      }
+      elections_.add(cause, 1, grant.asked.received);
       elections_.add(ElectionCause::unknown, changes - 1, grant.asked.received);
       if (hold_) hold_->succeeded = true;
     }
@@ -173,10 +176,12 @@ void Lock::report(SteadyTime now, ScopeSamples& out) {
   if (hold_->grant.delay) out.add(kLockDelayed, is_delayed() ? 1 : 0);
   if (hold_->ttl) out.add(kLockTtl, seconds(*hold_->ttl));
   if (named && (last_->renewed || last_->left)) out.add(kLockUnrenewed, seconds(hold_->unrenewed()));
-  report_risks(out);
+  report_risks(now, out);
 }
 
-void Lock::report_risks(ScopeSamples& out) const {
+void Lock::report_risks(SteadyTime now, ScopeSamples& out) const {
+  if (!lapses_.empty())
+    out.add(kLockRisk, lapses_.are_repeating(now, kLapseWindow) ? 1 : 0, {"reason", "lapses"});
   if (hold_->ttl) {
     const auto needed = 3 * std::ranges::min(round_trips_) + clock_error_;
     out.add(kLockRisk, *hold_->ttl < needed ? 1 : 0, {"reason", "short_ttl"});

@@ -5,6 +5,7 @@
 
 #include "daemon/model/lock_facts.hpp"
 #include "probes/signals/common/succession.hpp"
+#include "probes/signals/locks/lapses.hpp"
 
 namespace qw::signals {
 
@@ -43,7 +44,7 @@ class Lock {
   void follow_hold(const Grant& grant);
   bool is_delayed() const;
   std::optional<Nanoseconds> failover_time() const;
-  void report_risks(ScopeSamples& out) const;
+  void report_risks(SteadyTime now, ScopeSamples& out) const;
 
   std::optional<Grant> last_;
   std::optional<Hold> hold_;
@@ -54,6 +55,7 @@ class Lock {
   std::vector<Nanoseconds> round_trips_;  ///< of the last few requests
   Nanoseconds clock_error_{};
   ElectionTally elections_;
+  LockLapses lapses_;
   Absence absence_;
   std::optional<Nanoseconds> overdue_;  ///< the absence at the last read, if it exceeded its limit
 };

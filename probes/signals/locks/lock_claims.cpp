@@ -9,8 +9,8 @@ namespace {
 
 constexpr MetricFamily kWithoutLock{
     metric::kLeaderWithoutLock, MetricType::gauge,
-    "1 if the member is the leader without holding its lock, either alongside another leader or for longer "
-    "than the lock's TTL. Absent if the holder is unknown.",
+    "1 if the member is the leader without holding its lock, alongside another leader, for longer "
+    "than the lock's TTL, or again and again between renewals. Absent if the holder is unknown.",
     "member scope"};
 constexpr MetricFamily kTrueHolder{
     metric::kLeaderLockHolder, MetricType::gauge,
@@ -20,6 +20,8 @@ constexpr const MetricFamily* kClaimFamilies[] = {&kWithoutLock, &kTrueHolder};
 
 // For a lock without a known TTL: the default of client-go and of Consul's clients.
 constexpr Nanoseconds kUsualTtl = std::chrono::seconds(15);
+// Occasional lapses, as during outages of the lock store, must not add up to a page.
+constexpr Nanoseconds kLeaderLapseWindow = std::chrono::minutes(5);
 
 }  // namespace
 
@@ -48,13 +50,16 @@ void LockClaims::report(Samples& out) {
   follow_claimants();
   const auto leaders =
       std::ranges::count_if(claims_, [this](const auto& claim) { return led_when_lock_was_read(claim); });
+  bool any_proven = false, any_lapses = false;
   for (const auto& claim : claims_) {
     if (!claim.holds) continue;
     ttl_ = std::max(ttl_, claim.ttl);
     if (led_when_lock_was_read(claim)) {
       auto& claimant = claimants_.at(claim.member);
       if (*claim.holds) {
-        claimant = {.since = claimant.since};
+        if (claimant.without_since) claimant.lapses.add(claim.lock_asked.received);
+        claimant.without_since.reset();
+        claimant.proven = false;
       } else {
         if (!claimant.without_since) claimant.without_since = claim.lock_asked.received;
         claimant.proven |=
@@ -62,8 +67,17 @@ void LockClaims::report(Samples& out) {
       }
     }
     const bool proven = claim.leads && claimants_.at(claim.member).proven;
-    out.add(kWithoutLock, proven ? 1 : 0, {{"member", claim.member}, {"scope", claim.scope}});
+    const bool lapses =
+        claim.leads &&
+        claimants_.at(claim.member).lapses.are_repeating(claim.asked.received, kLeaderLapseWindow);
+    out.add(kWithoutLock, proven || lapses ? 1 : 0, {{"member", claim.member}, {"scope", claim.scope}});
+    any_proven = any_proven || proven;
+    any_lapses = any_lapses || lapses;
+    has_lapsed_ = has_lapsed_ || lapses;
   }
+  if (has_lapsed_ && !claims_.empty() && claims_.front().holds)
+    out.add(kLockRisk, any_lapses && !any_proven ? 1 : 0,
+            {{"reason", "lapses"}, {"scope", claims_.front().scope}});
   if (claims_.empty() || claims_.front().holder.empty()) return;
   out.add(kTrueHolder, 1, {{"holder", claims_.front().holder}, {"scope", claims_.front().scope}});
 }

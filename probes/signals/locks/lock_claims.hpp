@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/model/facts.hpp"
+#include "probes/signals/locks/lapses.hpp"
 
 namespace qw::signals {
 
@@ -26,6 +27,7 @@ class LockClaims {
     std::optional<SteadyTime> without_since =
         std::nullopt;     ///< the lock has been free or held by another member
     bool proven = false;  ///< it leads without the lock
+    LockLapses lapses = {};
   };
   void follow_claimants();
   bool led_when_lock_was_read(const LockClaim& claim) const;
@@ -33,6 +35,7 @@ class LockClaims {
   std::vector<LockClaim> claims_;  ///< of this round
   std::map<std::string, Claimant> claimants_;
   std::optional<Nanoseconds> ttl_;  ///< the longest reported; a free lock has none
+  bool has_lapsed_ = false;         ///< lapses were reported in this or an earlier round
 };
 
 }  // namespace qw::signals

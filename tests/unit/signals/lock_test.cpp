@@ -209,6 +209,24 @@ TEST_F(LockTest, ReportsSettingsThatMakeTwoLeadersLikely) {
   EXPECT_EQ(story_.value("lock_risk{reason=short_ttl,scope=l}"), 0) << "one slow answer";
 }
 
+TEST_F(LockTest, AnExpiredLockThatItsHolderAcquiresAgainIsALapse) {
+  const auto hold = [](int number, Nanoseconds left) {
+    auto grant = expiring("a", left);
+    grant.tenure = std::to_string(number);
+    grant.ttl = 5s;
+    return grant;
+  };
+  for (int number = 0; number < 4; ++number) {
+    EXPECT_NE(story_.value("lock_risk{reason=lapses,scope=l}"), 1);
+    see(10 * number, hold(number, 1s));
+    see(10 * number + 5, held_by("", std::nullopt));
+  }
+  EXPECT_EQ(story_.value("lock_risk{reason=lapses,scope=l}"), 1);
+  EXPECT_EQ(causes(), (Causes{0, 0, 3}));
+  for (int second = 40; second <= 100; second += 5) see(second, hold(4, 4s));
+  EXPECT_EQ(story_.value("lock_risk{reason=lapses,scope=l}"), 0);
+}
+
 /// Of the members a and b, those that lead without the lock, which was read a second before.
 std::string without_lock(Story& story, double second, std::string_view leaders, const std::string& holder) {
   const double sent = second * 1000;
@@ -229,6 +247,25 @@ std::string without_lock(Story& story, double second, std::string_view leaders, 
     if (story.value("leader_without_lock{member=" + member + ",scope=l}") == 1) out += member;
   }
   return out;
+}
+
+TEST(LockClaims, ALeaderWhoseLockExpiresBetweenRenewalsIsReportedUntilThatStops) {
+  Story story(redis());
+  const auto lapsing = [&](int second) {
+    return without_lock(story, second, "a", second % 10 == 0 ? "a" : "");
+  };
+  for (int second = 0; second < 30; second += 5) EXPECT_EQ(lapsing(second), "") << second;
+  for (int second = 30; second <= 600; second += 5) ASSERT_EQ(lapsing(second), "a") << second;
+  EXPECT_EQ(story.value("lock_risk{reason=lapses,scope=l}"), 1);
+  EXPECT_EQ(without_lock(story, 605, "a", "a"), "a");
+  EXPECT_EQ(without_lock(story, 665, "a", "a"), "");
+  EXPECT_EQ(story.value("lock_risk{reason=lapses,scope=l}"), 0);
+}
+
+TEST(LockClaims, RareLapsesAreNotReported) {
+  Story story(redis());
+  for (int second = 0; second < 1800; second += 5)
+    ASSERT_EQ(without_lock(story, second, "a", second % 200 == 100 ? "" : "a"), "") << second;
 }
 
 TEST(LockClaims, TheHolderIsNotBlamedForALockThatWasReadBeforeItLed) {
