@@ -95,7 +95,11 @@ unsigned count_voters(const Roster& roster, const Member* leader) {
   const auto presumed = known == 0 || led ? 0 : std::ranges::count_if(members, [](const Member& m) {
     return m.looks > 0 && !m.known;
   });
-  return static_cast<unsigned>(known + presumed);
+  // The last reported configuration limits the guess: a Kafka broker, for example, never reports a role.
+  unsigned configured = 0;
+  for (const auto& member : members) configured = std::max(configured, member.voters);
+  const auto guess = static_cast<unsigned>(known + presumed);
+  return configured == 0 ? guess : std::min(guess, std::max(configured, static_cast<unsigned>(known)));
 }
 
 std::optional<int> failures_tolerated(const Roster& roster, unsigned voters, const std::string* leader,

@@ -9,6 +9,20 @@ namespace {
 
 constexpr auto kNothing = std::nullopt;
 
+TEST(Quorum, UnreachableMembersWithoutARoleDoNotEnlargeAKnownConfiguration) {
+  Story alone(etcd());
+  alone.round({Look(0, 2).leads("controller", 1).counts_voters("controller", 1)});
+  alone.round({Look(5000, 5002).silent("controller").silent("broker")});
+  EXPECT_EQ(alone.value("quorum_members"), 1);
+  EXPECT_EQ(alone.value("quorum_failures_tolerated"), -1);
+
+  Story three(etcd());
+  three.round({Look(0, 2).leads("a", 1).follows("b", "a", 1).follows("c", "a", 1).counts_voters("a", 3)});
+  three.round({Look(5000, 5002).silent("a").silent("broker").has_no_leader("b", 2).has_no_leader("c", 2)});
+  EXPECT_EQ(three.value("quorum_members"), 3);
+  EXPECT_EQ(three.value("quorum_failures_tolerated"), 0);
+}
+
 TEST(Quorum, CountsHowManyVotersMayFail) {
   struct Case {
     std::string_view name;
