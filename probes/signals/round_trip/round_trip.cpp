@@ -167,8 +167,9 @@ void RoundTrips::add_gaps(std::vector<Warning>& into) const {
 /// Routes come in order of member.
 void RoundTrips::State::add_tail(const RouteKey& key, RttRoute& route, SteadyTime now) {
   if (route.recent().count(now) < kLeastOfTail) return;
-  const RecentTail tail{
-      .member = key.member, .method = key.method, .p99 = *route.recent().quantile(now, 0.99)};
+  // At one probe per round the p99 is the maximum, so one slow reply of a busy server would set it.
+  const auto p99 = std::min(*route.recent().quantile(now, 0.99), route.recent().recurring_longest(now));
+  const RecentTail tail{.member = key.member, .method = key.method, .p99 = p99};
   if (tails.empty() || tails.back().member != tail.member) {
     tails.push_back(tail);
   } else if (tail.p99 < tails.back().p99) {

@@ -68,6 +68,20 @@ std::uint64_t RecentRtt::count(SteadyTime now) {
   return count;
 }
 
+Nanoseconds RecentRtt::recurring_longest(SteadyTime now) {
+  std::array<Nanoseconds, 3> longest{};  // in descending order
+  std::size_t used = 0;
+  for (const auto& slice : slices_.window(now)) {
+    if (slice.count == 0) continue;
+    ++used;
+    auto value = slice.longest;
+    for (auto& kept : longest) {
+      if (value > kept) std::swap(value, kept);
+    }
+  }
+  return longest.at(std::clamp<std::size_t>(used, 1, longest.size()) - 1);
+}
+
 std::optional<Nanoseconds> RecentRtt::quantile(SteadyTime now, double q) {
   std::array<std::uint64_t, kBuckets> sums{};
   std::uint64_t count = 0;

@@ -38,6 +38,9 @@ class RecentRtt {
   /// Nothing where the window is empty. `q` in (0, 1].
   std::optional<Nanoseconds> quantile(SteadyTime now, double q);
   std::uint64_t count(SteadyTime now);
+  /// The longest round trip that was reached in three slices, or in all of them if there are fewer. A single
+  /// stall touches at most two. 0 if the window is empty.
+  Nanoseconds recurring_longest(SteadyTime now);
 
  private:
   static constexpr std::size_t kBuckets = 384;

@@ -10,16 +10,20 @@ using enum MetricType;
 constexpr MetricFamily kElectionTimeout{
     "quorumwatch_election_timeout_seconds", gauge,
     "Election timeout, as reported by the target or set in the configuration.", ""};
-constexpr MetricFamily kElectionMargin{"quorumwatch_election_timeout_margin_ratio", gauge,
-                                       "Election timeout divided by (10 * quorumwatch_rtt_p99_seconds). "
-                                       "Below 1, network latency alone can cause elections.",
-                                       "member method"};
+constexpr MetricFamily kElectionMargin{
+    "quorumwatch_election_timeout_margin_ratio", gauge,
+    "Election timeout divided by (10 * quorumwatch_rtt_p99_seconds). "
+    "Below 1, network latency alone can cause elections. Slow round trips count only if "
+    "they recur in three of the last six 50-second periods.",
+    "member method"};
 constexpr MetricFamily kHeartbeat{
     "quorumwatch_heartbeat_interval_seconds", gauge,
     "The leader's heartbeat interval, as reported by the target or set in the configuration.", ""};
-constexpr MetricFamily kHeartbeatMargin{"quorumwatch_heartbeat_margin_ratio", gauge,
-                                        "Heartbeat interval divided by quorumwatch_rtt_p99_seconds.",
-                                        "member method"};
+constexpr MetricFamily kHeartbeatMargin{
+    "quorumwatch_heartbeat_margin_ratio", gauge,
+    "Heartbeat interval divided by quorumwatch_rtt_p99_seconds. Slow round trips count only if "
+    "they recur in three of the last six 50-second periods.",
+    "member method"};
 constexpr const MetricFamily* kFamilies[] = {&kElectionTimeout, &kElectionMargin, &kHeartbeat,
                                              &kHeartbeatMargin};
 

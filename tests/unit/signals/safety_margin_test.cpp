@@ -53,6 +53,21 @@ TEST(SafetyMargin, IsTheTimeOutOverTenRoundTrips) {
       << "it takes no part in elections";
 }
 
+TEST(SafetyMargin, IgnoresOneStallButNotRecurringDelays) {
+  Story story(raft(milliseconds(1000), milliseconds(100)));
+  const auto margin = [&](int second, bool slow) {
+    Look look(second * 1000, second * 1000 + 1);
+    look.leads("a", 7);
+    look.facts().round_trips = {trip("a", "http", second * 1000, milliseconds(slow ? 800 : 1))};
+    story.round({look});
+    return story.value("heartbeat_margin_ratio{member=a,method=http}").value_or(100);
+  };
+  int second = 0;
+  for (; second < 700; second += 5) ASSERT_GT(margin(second, second >= 330 && second < 375), 1) << second;
+  for (; second < 850; second += 5) margin(second, second % 30 == 0);
+  for (; second < 1500; second += 5) ASSERT_LT(margin(second, second % 30 == 0), 1) << second;
+}
+
 TEST(SafetyMargin, IsAbsentWhereTheTimeOutIsNotKnown) {
   const auto nothing = told(raft({}), 5, 200);
   EXPECT_EQ(nothing.value("election_timeout_seconds"), std::nullopt);
