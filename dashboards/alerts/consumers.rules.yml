@@ -10,8 +10,9 @@ groups:
         annotations:
           summary: Consumer group has a backlog and no active members.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no active
-            consumer{{ with $labels.consumer_group }} in group {{ . }}{{ end }}.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog
+            {{- if and (eq $labels.system "redis") (not $labels.consumer_group) }}, and no job is seen to leave it. Its workers are dead or stuck
+            {{- else }} and no active consumer{{ with $labels.consumer_group }} in group {{ . }}{{ end }}{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
       - alert: QuorumwatchConsumerForgotten
@@ -24,16 +25,20 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
             are gone, and the group had unconsumed messages.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
+      # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, unless `causes.explain` is set.
       - alert: QuorumwatchConsumerStalled
-        expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"}) == 1
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"} == 1
+          or label_replace(quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} == 1, "status", "stalled", "", "")
+          unless on (system, target, consumer_group, topic)
+          (ALERTS{alertname="QuorumwatchConsumerStopped", alertstate="firing"} and on () quorumwatch_causes_explain))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Consumer group is connected but not making progress.
+          summary: Consumer group is not making progress.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has active members but has
-            committed{{ else }}consumers are connected but have acknowledged{{ end }} nothing on {{ $labels.topic }} for several minutes,
-            despite a backlog.
+            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has committed nothing
+            {{- else }}consumers have made no progress{{ end }} on {{ $labels.topic }} for several minutes, despite a backlog.
           cause: >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
             $labels.system $labels.target | query | sortByLabel "alertname" }}
@@ -77,7 +82,9 @@ groups:
         annotations:
           summary: Consumer lag exceeds the warning threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
+            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
+            {{ if printf "quorumwatch_consumer_lag_error_seconds{system=%q,target=%q,consumer_group=%q,topic=%q,method='at_least'}"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}at least {{ end }}{{ $value | humanizeDuration }}
             behind on {{ $labels.topic }}.
           cause: >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
@@ -93,7 +100,9 @@ groups:
         annotations:
           summary: Consumer lag exceeds the critical threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
+            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
+            {{ if printf "quorumwatch_consumer_lag_error_seconds{system=%q,target=%q,consumer_group=%q,topic=%q,method='at_least'}"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}at least {{ end }}{{ $value | humanizeDuration }}
             behind on {{ $labels.topic }}.
           cause: >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
@@ -142,7 +151,7 @@ groups:
           or (increase(quorumwatch_consumer_rebalances_total[15m]) > 10 unless last_over_time(quorumwatch_threshold_rebalances[15m])))
         labels: {severity: warning}
         annotations:
-          summary: Consumer group is rebalancing too often.
+          summary: Consumer group rebalanced too often in the last 15 minutes.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} rebalanced about {{ $value | printf "%.0f" }}
             times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.

@@ -72,8 +72,9 @@ groups:
       # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
       # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
       # outage stays in the window for 5 minutes and must not fire the alert.
-      # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert of a
-      # removed member. The reason is not a label, because a change of reason would start a new alert.
+      # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert: for a
+      # removed member, and 30 s after a single outage. A flapping member must respond for 2 minutes.
+      # The reason is not a label, because a change of reason would start a new alert.
       - alert: QuorumwatchMemberUnanswered
         expr: >-
           max without (instance, node, pod) (
@@ -81,6 +82,8 @@ groups:
           / increase(quorumwatch_member_probes_total[5m]) > 0.25
           and last_over_time(quorumwatch_member_up[2m])
           unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0
+          unless (sum without (reason) (increase(quorumwatch_member_probe_failures_total[30s])) == 0
+          and quorumwatch_member_up == 1 and changes(quorumwatch_member_up[10m]) < 3)
           unless on (instance, system, target, member, host) quorumwatch_explained{cause=~"host_unreachable|bad_path"}
           unless on (instance, system, target, member) quorumwatch_explained{cause="monitor_isolated"})
           unless on (system, target) max_over_time(quorumwatch_probe_success[5m]) == 0
@@ -121,7 +124,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The quorumwatch event loop is lagging (CPU starvation).
+          summary: The quorumwatch event loop lagged in the last 5 minutes (CPU starvation).
           description: >-
             The 99th percentile scheduling delay of the event loop is {{ $value | humanizeDuration }}, so measurements are delayed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
@@ -215,7 +218,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: quorumwatch rule evaluation is failing.
+          summary: quorumwatch rule evaluations failed in the last 5 minutes.
           description: >-
             Rules in group {{ $labels.rule_group }} fail to evaluate, so their alerts can neither fire nor resolve. /api/v1/rules shows the
             error.
@@ -225,7 +228,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: quorumwatch cannot save alert state to disk.
+          summary: quorumwatch failed to save alert state to disk in the last 5 minutes.
           description: >-
             Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved

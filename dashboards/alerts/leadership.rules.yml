@@ -102,6 +102,34 @@ groups:
             alongside the new leader for more than 30 seconds. The stale leader cannot commit, but its clients get stale responses or none.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
+      # With `causes.explain`, this alert and QuorumwatchNoLeader page once: the first to fire hides the other, so no page is delayed.
+      # In Redis they are separate faults, because the primary does not need the Sentinels' quorum.
+      - alert: QuorumwatchQuorumLost
+        expr: >-
+          quorumwatch_quorum_failures_tolerated < 0
+          unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
+          unless on (instance, system, target, scope) (ALERTS{alertname="QuorumwatchNoLeader", alertstate="firing", severity="critical", system!="redis"}
+          and on () quorumwatch_causes_explain)
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: Cluster has lost quorum.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+            {{ with printf "quorumwatch_member_up{system=%q,target=%q,instance=%q} == 0" $labels.system $labels.target $labels.instance
+            | query | sortByLabel "member" -}}
+            as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
+            fewer than a majority of the voters are up and can reach each other. No response from
+            {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}. Unless they are running and have a majority,
+            the cluster cannot
+            {{- else }}fewer than a majority of the voters are up and can reach each other. The cluster cannot{{ end }}
+            {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
+
       # The threshold is the expected failover time of this cluster, shard or lock, plus 15 s. Older daemons do not export it; for them, 45
       # s covers the slowest default, Redis Sentinel's 30 s.
       - alert: QuorumwatchNoLeader
@@ -110,6 +138,8 @@ groups:
           or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds))
           unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
           and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
+          unless on (instance, system, target, scope) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", system!="redis"}
+          and on () quorumwatch_causes_explain)
         labels: {severity: critical}
         annotations:
           summary: Cluster has no leader.
@@ -126,6 +156,8 @@ groups:
             {{- else }}Before you promote a member, make sure that the old leader has stopped.{{ end }}
             {{- else }}there has been no known leader for {{ $value | humanizeDuration }}, so
             {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.{{ end }}
+            {{- if printf "quorumwatch_quorum_failures_tolerated{%s,instance=%q} < 0" $cluster $labels.instance | query }}
+            Fewer than a majority of the voters are available.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -149,17 +181,22 @@ groups:
 
       # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
       # also a failed one. Planned elections (leadership transfer, switchover) do not count.
+      # A lock that its own holder keeps losing has no elections. It is reported here unless QuorumwatchLeaderWithoutLock names the holder.
       - alert: QuorumwatchUnplannedElections
         expr: >-
-          sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
+          (sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
           + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
+          or max without (reason) (quorumwatch_lock_risk{reason="lapses"}) == 1
+          unless on (instance, scope) max_over_time(quorumwatch_leader_without_lock[5m]) == 1)
           unless on (instance, system, target) max_over_time(quorumwatch_explained{cause!~"clock_skewed|process_unresponsive", member=""}[15m])
         labels: {severity: warning}
         annotations:
-          summary: Cluster has repeated unplanned leader elections.
+          summary: Cluster has repeated unplanned leader elections, or a lock keeps expiring.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} unplanned
-            leader elections in the last 15 minutes.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+            {{ if gt $value 2.5 }}about {{ $value | printf "%.0f" }} unplanned leader elections in the last 15 minutes.
+            {{- else }}the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the
+            holder keeps pausing or restarting.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -177,30 +214,6 @@ groups:
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch decreased in the last 30 minutes.
             The cause is a restored backup, a wiped disk or a different cluster.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
-
-      - alert: QuorumwatchQuorumLost
-        expr: >-
-          quorumwatch_quorum_failures_tolerated < 0
-          unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
-          and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: Cluster has lost quorum.
-          description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ with printf "quorumwatch_member_up{system=%q,target=%q,instance=%q} == 0" $labels.system $labels.target $labels.instance
-            | query | sortByLabel "member" -}}
-            as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
-            fewer than a majority of the voters are up and can reach each other. No response from
-            {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}. Unless they are running and have a majority,
-            the cluster cannot
-            {{- else }}fewer than a majority of the voters are up and can reach each other. The cluster cannot{{ end }}
-            {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
       # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one,
       # including a Consul datacenter whose dead server was removed by autopilot.
@@ -303,15 +316,18 @@ groups:
             services may not be discoverable, and their locks are lost.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
-      # No `for`, because the signal has already waited for the lock's TTL, unless there are two leaders.
+      # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.
       - alert: QuorumwatchLeaderWithoutLock
         expr: quorumwatch_leader_without_lock == 1
         labels: {severity: critical}
         annotations:
           summary: An instance is acting as leader without holding its lock.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader but does not hold the lock
-            {{ $labels.scope }}. Stop this instance, because its work may be done twice.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader
+            {{- if printf "quorumwatch_lock_risk{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
+            lock {{ $labels.scope }} keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is
+            longer than the renewal interval.
+            {{- else }} but does not hold the lock {{ $labels.scope }}. Stop this instance, because its work may be done twice.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -368,7 +384,7 @@ groups:
           and increase(quorumwatch_lock_canary_failures_total[15m]) > 2.5
         labels: {severity: warning}
         annotations:
-          summary: Lock canary cannot acquire locks in time.
+          summary: Lock canary failed to acquire locks in the last 15 minutes.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
             failed in the last 15 minutes.

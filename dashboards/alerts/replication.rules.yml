@@ -33,6 +33,9 @@ groups:
           summary: Replication lag exceeds the warning threshold.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
+            {{ $member := printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member -}}
+            {{ if printf "max(quorumwatch_member_up{%s}) == 0" $member | query }}unreachable, and is {{ end -}}
+            {{ if printf "quorumwatch_replication_lag_is_lower_bound{%s,scope=%q} == 1" $member $labels.scope | query }}at least {{ end -}}
             {{ $value | humanizeDuration }} behind its leader.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       - alert: QuorumwatchReplicationLagLong
@@ -49,6 +52,9 @@ groups:
           summary: Replication lag exceeds the critical threshold.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
+            {{ $member := printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member -}}
+            {{ if printf "max(quorumwatch_member_up{%s}) == 0" $member | query }}unreachable, and is {{ end -}}
+            {{ if printf "quorumwatch_replication_lag_is_lower_bound{%s,scope=%q} == 1" $member $labels.scope | query }}at least {{ end -}}
             {{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 

@@ -130,7 +130,7 @@ class Alerting(unittest.TestCase):
 
     def test_a_general_alert_inhibits_its_synonyms(self):
         raised = [("SplitBrain", "both"), ("GroupSplit", "both"), ("QuorumLost", "both"), ("NoMajority", "both"), ("ViewsDiffer", "both"),
-                  ("GossipViewsDiffer", "both"), ("GroupSplit", "alone")]
+                  ("GossipViewsDiffer", "both"), ("NoLeader", "both"), ("GroupSplit", "alone")]
         body = json.dumps([{"labels": {"alertname": "Quorumwatch" + name, "system": "mysql", "target": target}} for name, target in raised])
         request = urllib.request.Request(self.alertmanager + "/api/v2/alerts", body.encode(), {"Content-Type": "application/json"})
         urllib.request.urlopen(request, timeout=PATIENCE).close()

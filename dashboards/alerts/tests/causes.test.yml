@@ -226,7 +226,7 @@ tests:
               cause: "The network path to h is slow. "
               description: "etcd a: 50% of the attempts to acquire and release a lock failed in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
-              summary: "Lock canary cannot acquire locks in time."
+              summary: "Lock canary failed to acquire locks in the last 15 minutes."
   - name: a rejected certificate names the wrong clock
     interval: 15s
     input_series:

@@ -45,9 +45,9 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: group shop has active members but has committed nothing on orders for several minutes, despite a backlog."
+              description: "kafka broken: group shop has committed nothing on orders for several minutes, despite a backlog."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
-              summary: "Consumer group is connected but not making progress."
+              summary: "Consumer group is not making progress."
   - name: QuorumwatchConsumerBlocked
     interval: 1m
     input_series:
@@ -158,7 +158,7 @@ tests:
             exp_annotations:
               description: "kafka broken: group shop rebalanced about 15 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
-              summary: "Consumer group is rebalancing too often."
+              summary: "Consumer group rebalanced too often in the last 15 minutes."
   - name: QuorumwatchPartitionsLeaderless
     interval: 1m
     input_series:
@@ -336,7 +336,7 @@ tests:
             exp_annotations:
               description: "kafka strict: group g rebalanced about 6 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
-              summary: "Consumer group is rebalancing too often."
+              summary: "Consumer group rebalanced too often in the last 15 minutes."
   - name: With causes.explain a stopped queue does not also raise QuorumwatchConsumerLagging, and its losses are a lower bound
     interval: 1m
     input_series:
@@ -355,3 +355,62 @@ tests:
               description: "nats bus: in the last 15 minutes, at least 10 messages of jobs were deleted before group workers consumed them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."
+  - name: a Redis list without progress pages, keeps its warning, and claims nothing about connections
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stalled"}', values: "1 1 0x40"}
+      - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stopped"}', values: "0 0 1x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchConsumerStopped
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: redis, target: a, topic: jobs, status: stopped}
+            exp_annotations:
+              description: "redis a: jobs has a backlog, and no job is seen to leave it. Its workers are dead or stuck."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
+              summary: "Consumer group has a backlog and no active members."
+      - alertname: QuorumwatchConsumerStalled
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: redis, target: a, topic: jobs, status: stalled}
+            exp_annotations:
+              cause: ""
+              description: "redis a: consumers have made no progress on jobs for several minutes, despite a backlog."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
+              summary: "Consumer group is not making progress."
+  - name: with causes.explain, a Redis list without progress only pages
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stalled"}', values: "1 1 0x40"}
+      - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stopped"}', values: "0 0 1x40"}
+      - {series: 'quorumwatch_causes_explain', values: "1x42"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertname=~"Quorumwatch(ConsumerSt.*)", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchConsumerStopped",target="a"}', value: 1}
+  - name: a lower bound of the lag alerts, and is named as one
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_consumer_lag_seconds{system="redis",target="a",topic="jobs"}', values: "700x40"}
+      - {series: 'quorumwatch_consumer_lag_error_seconds{system="redis",target="a",topic="jobs",method="at_least"}', values: "Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf"}
+      - {series: 'quorumwatch_threshold_consumer_lag_critical_seconds{system="redis",target="a",topic="jobs"}', values: "650x40"}
+    alert_rule_test:
+      - alertname: QuorumwatchConsumerLagging
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: redis, target: a, topic: jobs}
+            exp_annotations:
+              cause: ""
+              description: "redis a: the consumer is at least 11m 40s behind on jobs."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
+              summary: "Consumer lag exceeds the warning threshold."
+      - alertname: QuorumwatchConsumerLagLong
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: redis, target: a, topic: jobs}
+            exp_annotations:
+              cause: ""
+              description: "redis a: the consumer is at least 11m 40s behind on jobs."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
+              summary: "Consumer lag exceeds the critical threshold."

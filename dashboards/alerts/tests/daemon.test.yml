@@ -238,7 +238,7 @@ tests:
             exp_annotations:
               description: "The 99th percentile scheduling delay of the event loop is 989.2ms, so measurements are delayed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLoopLag"
-              summary: "The quorumwatch event loop is lagging (CPU starvation)."
+              summary: "The quorumwatch event loop lagged in the last 5 minutes (CPU starvation)."
   - name: QuorumwatchRoundsMissed
     interval: 1m
     input_series:
@@ -378,7 +378,7 @@ tests:
             exp_annotations:
               description: "Rules in group broken fail to evaluate, so their alerts can neither fire nor resolve. /api/v1/rules shows the error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRuleFails"
-              summary: "quorumwatch rule evaluation is failing."
+              summary: "quorumwatch rule evaluations failed in the last 5 minutes."
   - name: QuorumwatchAlertStateNotSaved
     interval: 1m
     input_series:
@@ -393,7 +393,7 @@ tests:
             exp_annotations:
               description: "Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved"
-              summary: "quorumwatch cannot save alert state to disk."
+              summary: "quorumwatch failed to save alert state to disk in the last 5 minutes."
   - name: QuorumwatchPeersSilent
     interval: 1m
     input_series:
@@ -419,3 +419,27 @@ tests:
     alert_rule_test:
       - {alertname: QuorumwatchMemberUnanswered, eval_time: 11m, exp_alerts: []}
       - {alertname: QuorumwatchMemberUnanswered, eval_time: 12m, exp_alerts: []}
+  - name: QuorumwatchMemberUnanswered ends soon after one outage, but not between the outages of a flapping member
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="back",member="m:1",reason="refused"}', values: "0x3 3+3x39 120x20"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="back",member="m:1"}', values: "0+3x64"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="back",member="m:1"}', values: "1x3 0x39 1x20"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="flapping",member="m:1",reason="refused"}', values: "3+3x3 12x3 15+3x3 24x3 27+3x3 36x3 39+3x3 48x3 51+3x3 60x3 63+3x3 72x3 75+3x3 84x3 87+3x3 96x3"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="flapping",member="m:1"}', values: "0+3x64"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="flapping",member="m:1"}', values: "0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3"}
+      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="missed by scrapes",member="m:1",reason="refused"}', values: "0+1x64"}
+      - {series: 'quorumwatch_member_probes_total{system="etcd",target="missed by scrapes",member="m:1"}', values: "0+3x64"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="missed by scrapes",member="m:1"}', values: "1x64"}
+    promql_expr_test:
+      - expr: count by (target) (ALERTS{alertname=~"Quorumwatch(MemberUnanswered)", alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{target="back"}', value: 1}
+          - {labels: '{target="flapping"}', value: 1}
+          - {labels: '{target="missed by scrapes"}', value: 1}
+      - expr: count by (target) (ALERTS{alertname=~"Quorumwatch(MemberUnanswered)", alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{target="flapping"}', value: 1}
+          - {labels: '{target="missed by scrapes"}', value: 1}

@@ -101,13 +101,13 @@ tests:
               cause: ""
               description: "etcd broken: about 4 unplanned leader elections in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
-              summary: "Cluster has repeated unplanned leader elections."
+              summary: "Cluster has repeated unplanned leader elections, or a lock keeps expiring."
           - exp_labels: {severity: "warning", system: "nats", target: "flapping"}
             exp_annotations:
               cause: ""
               description: "nats flapping: about 3 unplanned leader elections in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
-              summary: "Cluster has repeated unplanned leader elections."
+              summary: "Cluster has repeated unplanned leader elections, or a lock keeps expiring."
   - name: QuorumwatchEpochRegression
     interval: 1m
     input_series:
@@ -440,7 +440,7 @@ tests:
               cause: ""
               description: "consul broken: 50% of the attempts to acquire and release a lock failed in the last 15 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
-              summary: "Lock canary cannot acquire locks in time."
+              summary: "Lock canary failed to acquire locks in the last 15 minutes."
   - name: QuorumwatchNoLeader goes by the limit of each scope
     interval: 1m
     input_series:
@@ -487,3 +487,87 @@ tests:
               description: "application strict: a1 reports that it is the leader, but its progress value has not changed for 45s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled"
               summary: "Leader is not making progress."
+  - name: with causes.explain, a lost quorum and its missing leader page once
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_causes_explain', values: "1x20"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="zookeeper",target="slow"}', values: "0+15x20"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{system="zookeeper",target="slow"}', values: "39x20"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="zookeeper",target="slow"}', values: "-1x20"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="etcd",target="fast"}', values: "15+15x20"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{system="etcd",target="fast"}', values: "10x20"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="etcd",target="fast"}', values: "-1x20"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="redis",target="sentinels"}', values: "0+15x20"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{system="redis",target="sentinels"}', values: "39x20"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="redis",target="sentinels"}', values: "-1x20"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="zookeeper",target="quorum returns"}', values: "0+15x20"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{system="zookeeper",target="quorum returns"}', values: "39x20"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="zookeeper",target="quorum returns"}', values: "-1x8 0x12"}
+      - {series: 'quorumwatch_leader_absent_seconds{system="nats",target="other scope",scope="s"}', values: "0+15x20"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{system="nats",target="other scope",scope="s"}', values: "39x20"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="nats",target="other scope"}', values: "-1x20"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertname=~"Quorumwatch(NoLeader|QuorumLost)", alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="slow"}', value: 1}
+          - {labels: '{alertname="QuorumwatchNoLeader",target="fast"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="sentinels"}', value: 1}
+          - {labels: '{alertname="QuorumwatchNoLeader",target="sentinels"}', value: 1}
+          - {labels: '{alertname="QuorumwatchNoLeader",target="quorum returns"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="other scope"}', value: 1}
+          - {labels: '{alertname="QuorumwatchNoLeader",target="other scope"}', value: 1}
+  - name: without causes.explain, a lost quorum and its missing leader both page
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_leader_absent_seconds{system="zookeeper",target="a"}', values: "0+15x20"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{system="zookeeper",target="a"}', values: "39x20"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{system="zookeeper",target="a"}', values: "-1x20"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertname=~"Quorumwatch(NoLeader|QuorumLost)", alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchNoLeader",target="a"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="a"}', value: 1}
+    alert_rule_test:
+      - alertname: QuorumwatchNoLeader
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: zookeeper, target: a}
+            exp_annotations:
+              cause: ""
+              description: "zookeeper a: there has been no known leader for 2m 0s, so writes fail. Fewer than a majority of the voters are available."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
+              summary: "Cluster has no leader."
+  - name: a lock that keeps expiring is reported by its store
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_lock_risk{system="etcd",target="store",scope="/leader",reason="lapses"}', values: "1x8 0x8"}
+    alert_rule_test:
+      - alertname: QuorumwatchUnplannedElections
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: etcd, target: store, scope: /leader}
+            exp_annotations:
+              cause: ""
+              description: "etcd store /leader: the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the holder keeps pausing or restarting."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
+              summary: "Cluster has repeated unplanned leader elections, or a lock keeps expiring."
+      - {alertname: QuorumwatchUnplannedElections, eval_time: 3m, exp_alerts: []}
+  - name: a lock that keeps expiring is reported only by its application, if that is a target
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_lock_risk{system="etcd",target="store",scope="/leader",reason="lapses"}', values: "1x8"}
+      - {series: 'quorumwatch_lock_risk{system="application",target="patroni",scope="/leader",reason="lapses"}', values: "1x8"}
+      - {series: 'quorumwatch_leader_without_lock{system="application",target="patroni",scope="/leader",member="db1:8008"}', values: "1x8"}
+    alert_rule_test:
+      - {alertname: QuorumwatchUnplannedElections, eval_time: 1m, exp_alerts: []}
+      - alertname: QuorumwatchLeaderWithoutLock
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: application, target: patroni, scope: /leader, member: "db1:8008"}
+            exp_annotations:
+              cause: ""
+              description: "application patroni: db1:8008 reports that it is the leader, but its lock /leader keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is longer than the renewal interval."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
+              summary: "An instance is acting as leader without holding its lock."

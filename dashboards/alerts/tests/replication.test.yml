@@ -243,3 +243,26 @@ tests:
               description: "postgres strict: slot s on db2 is inactive and retains 2kiB of WAL."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
               summary: "Inactive PostgreSQL replication slot is retaining WAL."
+  - name: replication lag names an unreachable member and a lower bound
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_replication_lag_seconds{system="kafka",target="a",member="k2:9093"}', values: "700x10"}
+      - {series: 'quorumwatch_replication_lag_is_lower_bound{system="kafka",target="a",member="k2:9093"}', values: "1x10"}
+      - {series: 'quorumwatch_member_up{system="kafka",target="a",member="k2:9093"}', values: "0x10"}
+    alert_rule_test:
+      - alertname: QuorumwatchReplicationLag
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: kafka, target: a, member: "k2:9093"}
+            exp_annotations:
+              description: "kafka a: k2:9093 is unreachable, and is at least 11m 40s behind its leader."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
+              summary: "Replication lag exceeds the warning threshold."
+      - alertname: QuorumwatchReplicationLagLong
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: kafka, target: a, member: "k2:9093"}
+            exp_annotations:
+              description: "kafka a: k2:9093 is unreachable, and is at least 11m 40s behind its leader and may have to be rebuilt."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
+              summary: "Replication lag exceeds the critical threshold."

@@ -26,7 +26,7 @@ export const consumerLag = (rule: Find): Board => ({
         stat(
           {
             title: "Oldest unconsumed message", unit: "s", width: 6,
-            is: "Age of the group's oldest unconsumed message, across all topics and partitions.",
+            is: "Age of the group's oldest unconsumed message, across all topics and partitions. If the age is unknown, this is a lower bound.",
             absent: "the group has not committed anything yet.",
             alerts: [rule("ConsumerLagging")], runbooks: [rule("ConsumerLagLong")],
           },
@@ -76,7 +76,7 @@ export const consumerLag = (rule: Find): Board => ({
         lines(
           {
             title: "Lag in seconds", unit: "s", height: 9,
-            is: "Age of the oldest unconsumed message in the worst partition. The lag keeps growing while the partition leader is unreachable.",
+            is: "Age of the oldest unconsumed message in the worst partition. The lag keeps growing while the partition leader is unreachable. If the age is unknown, this is a lower bound.",
             absent: "the group has not committed anything yet.",
             alerts: [rule("ConsumerLagging")],
           },

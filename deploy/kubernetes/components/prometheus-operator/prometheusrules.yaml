@@ -140,8 +140,9 @@ spec:
           annotations:
             summary: Consumer group has a backlog and no active members.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no active
-              consumer{{ with $labels.consumer_group }} in group {{ . }}{{ end }}.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog
+              {{- if and (eq $labels.system "redis") (not $labels.consumer_group) }}, and no job is seen to leave it. Its workers are dead or stuck
+              {{- else }} and no active consumer{{ with $labels.consumer_group }} in group {{ . }}{{ end }}{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
         # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
         - alert: QuorumwatchConsumerForgotten
@@ -154,16 +155,20 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
               are gone, and the group had unconsumed messages.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
+        # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, unless `causes.explain` is set.
         - alert: QuorumwatchConsumerStalled
-          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"}) == 1
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"} == 1
+            or label_replace(quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} == 1, "status", "stalled", "", "")
+            unless on (system, target, consumer_group, topic)
+            (ALERTS{alertname="QuorumwatchConsumerStopped", alertstate="firing"} and on () quorumwatch_causes_explain))
           for: 2m
           labels: {severity: warning}
           annotations:
-            summary: Consumer group is connected but not making progress.
+            summary: Consumer group is not making progress.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has active members but has
-              committed{{ else }}consumers are connected but have acknowledged{{ end }} nothing on {{ $labels.topic }} for several minutes,
-              despite a backlog.
+              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has committed nothing
+              {{- else }}consumers have made no progress{{ end }} on {{ $labels.topic }} for several minutes, despite a backlog.
             cause: >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
               $labels.system $labels.target | query | sortByLabel "alertname" }}
@@ -207,7 +212,9 @@ spec:
           annotations:
             summary: Consumer lag exceeds the warning threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
+              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
+              {{ if printf "quorumwatch_consumer_lag_error_seconds{system=%q,target=%q,consumer_group=%q,topic=%q,method='at_least'}"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}at least {{ end }}{{ $value | humanizeDuration }}
               behind on {{ $labels.topic }}.
             cause: >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
@@ -223,7 +230,9 @@ spec:
           annotations:
             summary: Consumer lag exceeds the critical threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is {{ $value | humanizeDuration }}
+              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
+              {{ if printf "quorumwatch_consumer_lag_error_seconds{system=%q,target=%q,consumer_group=%q,topic=%q,method='at_least'}"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}at least {{ end }}{{ $value | humanizeDuration }}
               behind on {{ $labels.topic }}.
             cause: >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
@@ -272,7 +281,7 @@ spec:
             or (increase(quorumwatch_consumer_rebalances_total[15m]) > 10 unless last_over_time(quorumwatch_threshold_rebalances[15m])))
           labels: {severity: warning}
           annotations:
-            summary: Consumer group is rebalancing too often.
+            summary: Consumer group rebalanced too often in the last 15 minutes.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} rebalanced about {{ $value | printf "%.0f" }}
               times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
@@ -415,8 +424,9 @@ spec:
         # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
         # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
         # outage stays in the window for 5 minutes and must not fire the alert.
-        # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert of a
-        # removed member. The reason is not a label, because a change of reason would start a new alert.
+        # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert: for a
+        # removed member, and 30 s after a single outage. A flapping member must respond for 2 minutes.
+        # The reason is not a label, because a change of reason would start a new alert.
         - alert: QuorumwatchMemberUnanswered
           expr: >-
             max without (instance, node, pod) (
@@ -424,6 +434,8 @@ spec:
             / increase(quorumwatch_member_probes_total[5m]) > 0.25
             and last_over_time(quorumwatch_member_up[2m])
             unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0
+            unless (sum without (reason) (increase(quorumwatch_member_probe_failures_total[30s])) == 0
+            and quorumwatch_member_up == 1 and changes(quorumwatch_member_up[10m]) < 3)
             unless on (instance, system, target, member, host) quorumwatch_explained{cause=~"host_unreachable|bad_path"}
             unless on (instance, system, target, member) quorumwatch_explained{cause="monitor_isolated"})
             unless on (system, target) max_over_time(quorumwatch_probe_success[5m]) == 0
@@ -464,7 +476,7 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The quorumwatch event loop is lagging (CPU starvation).
+            summary: The quorumwatch event loop lagged in the last 5 minutes (CPU starvation).
             description: >-
               The 99th percentile scheduling delay of the event loop is {{ $value | humanizeDuration }}, so measurements are delayed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
@@ -558,7 +570,7 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: quorumwatch rule evaluation is failing.
+            summary: quorumwatch rule evaluations failed in the last 5 minutes.
             description: >-
               Rules in group {{ $labels.rule_group }} fail to evaluate, so their alerts can neither fire nor resolve. /api/v1/rules shows the
               error.
@@ -568,7 +580,7 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: quorumwatch cannot save alert state to disk.
+            summary: quorumwatch failed to save alert state to disk in the last 5 minutes.
             description: >-
               Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved
@@ -1224,6 +1236,34 @@ spec:
               alongside the new leader for more than 30 seconds. The stale leader cannot commit, but its clients get stale responses or none.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
+        # With `causes.explain`, this alert and QuorumwatchNoLeader page once: the first to fire hides the other, so no page is delayed.
+        # In Redis they are separate faults, because the primary does not need the Sentinels' quorum.
+        - alert: QuorumwatchQuorumLost
+          expr: >-
+            quorumwatch_quorum_failures_tolerated < 0
+            unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
+            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
+            unless on (instance, system, target, scope) (ALERTS{alertname="QuorumwatchNoLeader", alertstate="firing", severity="critical", system!="redis"}
+            and on () quorumwatch_causes_explain)
+          for: 30s
+          labels: {severity: critical}
+          annotations:
+            summary: Cluster has lost quorum.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ with printf "quorumwatch_member_up{system=%q,target=%q,instance=%q} == 0" $labels.system $labels.target $labels.instance
+              | query | sortByLabel "member" -}}
+              as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
+              fewer than a majority of the voters are up and can reach each other. No response from
+              {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}. Unless they are running and have a majority,
+              the cluster cannot
+              {{- else }}fewer than a majority of the voters are up and can reach each other. The cluster cannot{{ end }}
+              {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
+            cause: >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
+
         # The threshold is the expected failover time of this cluster, shard or lock, plus 15 s. Older daemons do not export it; for them, 45
         # s covers the slowest default, Redis Sentinel's 30 s.
         - alert: QuorumwatchNoLeader
@@ -1232,6 +1272,8 @@ spec:
             or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds))
             unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
             and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
+            unless on (instance, system, target, scope) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", system!="redis"}
+            and on () quorumwatch_causes_explain)
           labels: {severity: critical}
           annotations:
             summary: Cluster has no leader.
@@ -1248,6 +1290,8 @@ spec:
               {{- else }}Before you promote a member, make sure that the old leader has stopped.{{ end }}
               {{- else }}there has been no known leader for {{ $value | humanizeDuration }}, so
               {{ if $labels.scope }}the leader's work is not being done{{ else }}writes fail{{ end }}.{{ end }}
+              {{- if printf "quorumwatch_quorum_failures_tolerated{%s,instance=%q} < 0" $cluster $labels.instance | query }}
+              Fewer than a majority of the voters are available.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -1271,17 +1315,22 @@ spec:
 
         # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
         # also a failed one. Planned elections (leadership transfer, switchover) do not count.
+        # A lock that its own holder keeps losing has no elections. It is reported here unless QuorumwatchLeaderWithoutLock names the holder.
         - alert: QuorumwatchUnplannedElections
           expr: >-
-            sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
+            (sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
             + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
+            or max without (reason) (quorumwatch_lock_risk{reason="lapses"}) == 1
+            unless on (instance, scope) max_over_time(quorumwatch_leader_without_lock[5m]) == 1)
             unless on (instance, system, target) max_over_time(quorumwatch_explained{cause!~"clock_skewed|process_unresponsive", member=""}[15m])
           labels: {severity: warning}
           annotations:
-            summary: Cluster has repeated unplanned leader elections.
+            summary: Cluster has repeated unplanned leader elections, or a lock keeps expiring.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: about {{ $value | printf "%.0f" }} unplanned
-              leader elections in the last 15 minutes.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ if gt $value 2.5 }}about {{ $value | printf "%.0f" }} unplanned leader elections in the last 15 minutes.
+              {{- else }}the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the
+              holder keeps pausing or restarting.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -1299,30 +1348,6 @@ spec:
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch decreased in the last 30 minutes.
               The cause is a restored backup, a wiped disk or a different cluster.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
-
-        - alert: QuorumwatchQuorumLost
-          expr: >-
-            quorumwatch_quorum_failures_tolerated < 0
-            unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
-            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
-          for: 30s
-          labels: {severity: critical}
-          annotations:
-            summary: Cluster has lost quorum.
-            description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ with printf "quorumwatch_member_up{system=%q,target=%q,instance=%q} == 0" $labels.system $labels.target $labels.instance
-              | query | sortByLabel "member" -}}
-              as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
-              fewer than a majority of the voters are up and can reach each other. No response from
-              {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}. Unless they are running and have a majority,
-              the cluster cannot
-              {{- else }}fewer than a majority of the voters are up and can reach each other. The cluster cannot{{ end }}
-              {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
-            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
         # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one,
         # including a Consul datacenter whose dead server was removed by autopilot.
@@ -1425,15 +1450,18 @@ spec:
               services may not be discoverable, and their locks are lost.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
-        # No `for`, because the signal has already waited for the lock's TTL, unless there are two leaders.
+        # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.
         - alert: QuorumwatchLeaderWithoutLock
           expr: quorumwatch_leader_without_lock == 1
           labels: {severity: critical}
           annotations:
             summary: An instance is acting as leader without holding its lock.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader but does not hold the lock
-              {{ $labels.scope }}. Stop this instance, because its work may be done twice.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader
+              {{- if printf "quorumwatch_lock_risk{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
+              lock {{ $labels.scope }} keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is
+              longer than the renewal interval.
+              {{- else }} but does not hold the lock {{ $labels.scope }}. Stop this instance, because its work may be done twice.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -1490,7 +1518,7 @@ spec:
             and increase(quorumwatch_lock_canary_failures_total[15m]) > 2.5
           labels: {severity: warning}
           annotations:
-            summary: Lock canary cannot acquire locks in time.
+            summary: Lock canary failed to acquire locks in the last 15 minutes.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
               failed in the last 15 minutes.
@@ -1669,6 +1697,9 @@ spec:
             summary: Replication lag exceeds the warning threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
+              {{ $member := printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member -}}
+              {{ if printf "max(quorumwatch_member_up{%s}) == 0" $member | query }}unreachable, and is {{ end -}}
+              {{ if printf "quorumwatch_replication_lag_is_lower_bound{%s,scope=%q} == 1" $member $labels.scope | query }}at least {{ end -}}
               {{ $value | humanizeDuration }} behind its leader.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         - alert: QuorumwatchReplicationLagLong
@@ -1685,6 +1716,9 @@ spec:
             summary: Replication lag exceeds the critical threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
+              {{ $member := printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member -}}
+              {{ if printf "max(quorumwatch_member_up{%s}) == 0" $member | query }}unreachable, and is {{ end -}}
+              {{ if printf "quorumwatch_replication_lag_is_lower_bound{%s,scope=%q} == 1" $member $labels.scope | query }}at least {{ end -}}
               {{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
