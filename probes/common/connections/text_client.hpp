@@ -19,6 +19,7 @@ class TextClient {
   static Result<std::deque<TextClient>> make(const ProbeContext& context, const Access& access);
 
   const std::string& name() const { return name_; }
+  const Connector& connector() const { return connector_; }
   struct Response {
     std::string text;    ///< at most kMostBytes
     RequestTimes times;  ///< without the time to connect

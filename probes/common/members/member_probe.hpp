@@ -61,6 +61,7 @@ class MemberProbe : public Probe {
     for (auto* const client : responding) facts.responded.push_back({client->name()});
     facts.unanswered = std::move(unanswered);
     if (more && !answers.empty()) co_await query_cluster(answers, facts, deadline);
+    if (!is_confirmation && !answers.empty()) co_await check_service(answers, facts, deadline);
     if (!is_confirmation) co_await add_history(facts);
     finish(facts, is_confirmation);
     co_return facts;
@@ -81,15 +82,19 @@ class MemberProbe : public Probe {
                                    SteadyTime /*deadline*/) {
     co_return;
   }
+  /// Runs the read and write checks (common/service) once per round, if a member has responded.
+  virtual Task<void> check_service(std::span<const Answer<State>> /*answers*/, Facts& /*into*/,
+                                   SteadyTime /*deadline*/) {
+    co_return;
+  }
   /// Once per round, for facts that are kept in Bookmarks. Takes no time from the members.
   virtual Task<void> add_history(Facts& /*facts*/) { co_return; }
   /// The last step of a poll. `facts` already lists the members that failed.
   virtual void finish(Facts& /*facts*/, bool /*is_confirmation*/) {}
 
   std::deque<Client>& clients() { return clients_; }
-  Client& client_of(const Answer<State>& answer) {
-    return *std::ranges::find(clients_, answer.member, &Client::name);
-  }
+  Client& client_of(const std::string& member) { return *std::ranges::find(clients_, member, &Client::name); }
+  Client& client_of(const Answer<State>& answer) { return client_of(answer.member); }
   SteadyTime half_way(SteadyTime deadline) const {
     return clock_.steady() + (deadline - clock_.steady()) / 2;
   }

@@ -98,6 +98,11 @@ void SameServer::join(Facts& facts) const {
   rename(facts.round_trips, names);
   rename(facts.clocks, names);
   rename(facts.clock_states, names);
+  rename(facts.service, names);
+  rename(facts.pending_work, names);
+  rename(facts.processes, names);
+  rename(facts.histories, names);
+  rename(facts.applied_states, names);
   rename(facts.readings, names);
   rename(facts.responded, names);
 }

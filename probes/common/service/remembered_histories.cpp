@@ -51,7 +51,7 @@ class HistoryProbe final : public Probe {
     auto facts = co_await probe_->ask(std::move(question), deadline);
     if (!facts || !is_first_poll) co_return facts;
     if (!bookmarks_.is_loaded()) {
-      if (facts->responded.empty()) co_return facts;
+      if (facts->histories.empty()) co_return facts;
       co_await bookmarks_.load();
       if (!bookmarks_.is_loaded()) co_return facts;
     }

@@ -14,6 +14,10 @@ namespace qw::probes {
 namespace {
 
 constexpr Nanoseconds kWriteTimeout = std::chrono::minutes(5);
+/// The next member gets its turn in the next round.
+constexpr Nanoseconds kCoordinatorTimeout = std::chrono::seconds(4);
+/// Servers log each denied request.
+constexpr Nanoseconds kSetupRetry = std::chrono::seconds(30);
 /// A write that has been outstanding for less than this is neither a success nor a failure.
 constexpr Nanoseconds kSlowWrite = std::chrono::seconds(1);
 
@@ -63,11 +67,18 @@ std::shared_ptr<WriteCheck::Job> WriteCheck::start(const std::string& member, co
       executor_, [weak = std::weak_ptr(job)](std::string_view /*task*/, const std::string& what) {
         if (const auto failed = weak.lock()) failed->bug = what;
       });
-  job->tasks->spawn("write check", complete(job, write(member, job->times.sent + kWriteTimeout), clock_));
+  const auto timeout = path_ == Path::leader ? kWriteTimeout : kCoordinatorTimeout;
+  job->tasks->spawn("write check", complete(job, write(member, job->times.sent + timeout), clock_));
   return job;
 }
 
-bool WriteCheck::report(const std::string& member, const Job& job, Facts& into) const {
+std::string WriteCheck::choose(const std::vector<std::string>& members) {
+  auto at = std::ranges::find(members, coordinator_);
+  if (std::exchange(has_failed_, false) && at != members.end()) ++at;
+  return coordinator_ = at == members.end() ? members.front() : *at;
+}
+
+bool WriteCheck::report(const std::string& member, const Job& job, Facts& into) {
   if (job.bug) throw std::runtime_error("write check: " + *job.bug);
   const RequestTimes times{.sent = job.times.sent,
                            .received = job.result ? job.times.received : clock_->steady()};
@@ -75,13 +86,19 @@ bool WriteCheck::report(const std::string& member, const Job& job, Facts& into) 
   const auto result = job.result.value_or(CheckResult::unavailable("the write check gets no response"));
   if (result.gap != GapReason::none)
     into.warnings.push_back(gap(GapPart::write_check, result.gap, "write_check: " + result.reason, member));
-  into.service.push_back({.member = member,
-                          .asked = times,
-                          .operation = Operation::write,
-                          .outcome = result.outcome,
-                          .essential = path_ == Path::leader,
-                          .reason = result.reason});
-  return job.result.has_value();
+  const bool is_leader = path_ == Path::leader;
+  const bool names_member = !is_leader && !result.reason.empty();
+  into.service.push_back(
+      {.member = is_leader ? member : "",
+       .asked = times,
+       .operation = Operation::write,
+       .outcome = result.outcome,
+       .essential = true,
+       .reason = names_member ? fmt::format("{} (through {})", result.reason, member) : result.reason});
+  if (!job.result) return false;
+  has_failed_ = result.outcome == ServiceOutcome::refused || result.outcome == ServiceOutcome::unavailable;
+  const bool needs_setup = result.gap == GapReason::permission || result.gap == GapReason::missing;
+  return !needs_setup || clock_->steady() - job.times.received >= kSetupRetry;
 }
 
 Task<void> WriteCheck::run(std::vector<std::string> members, const Write& write, Facts& into,
@@ -100,18 +117,21 @@ Task<void> WriteCheck::run(std::vector<std::string> members, const Write& write,
         not_verified(Operation::write, "the write check pauses while leadership is in doubt"));
     co_return;
   }
-  std::vector<std::shared_ptr<Job>> started;
-  for (const auto& member : members) {
-    // A write that has ended since the last round is reported before the next one starts.
-    auto& job = jobs_[member];
-    if (!job) started.push_back(job = start(member, write));
-  }
+  const auto results_before = into.service.size();
+  std::erase_if(jobs_, [&](const auto& entry) { return report(entry.first, *entry.second, into); });
+  const bool has_result = into.service.size() > results_before;
+  if (path_ == Path::any_member)
+    members = jobs_.empty() ? std::vector{choose(members)} : std::vector<std::string>();
+  std::erase_if(members, [this](const std::string& member) { return jobs_.contains(member); });
+  for (const auto& member : members) jobs_[member] = start(member, write);
   // The rest of the round is for the caller, which must not miss its deadline.
   const auto until = deadline - (deadline - clock_->steady()) / 8;
-  for (const auto& job : started) {
+  for (const auto& member : members) {
+    const auto job = jobs_.at(member);
     if (!job->result) co_await async::with_deadline(join_write(job->tasks.get()), until);
+    // An outstanding write would hide the success of the previous one.
+    if ((job->result || !has_result) && report(member, *job, into)) jobs_.erase(member);
   }
-  std::erase_if(jobs_, [&](const auto& entry) { return report(entry.first, *entry.second, into); });
 }
 
 Task<void> WriteCheck::run_on_leader(const Write& write, Facts& into, SteadyTime deadline) {

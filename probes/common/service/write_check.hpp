@@ -17,16 +17,18 @@ bool write_check_field(config::Fields& fields, std::string_view write,
                        const std::function<void(config::Fields&)>& keys = {});
 
 /// Writes once in each round. A write that does not end within its round continues in the background, and
-/// its member gets no other write until then. The write is only cancelled after five minutes, or when the
-/// member is no longer one to write to.
+/// its member gets no other write until then. A write to a leader is only cancelled after five minutes, or
+/// when the member is no longer one to write to.
 class WriteCheck {
  public:
   /// The task may outlive the probe, so it must own all that it touches. Bind a coroutine function to shared
   /// pointers; a lambda that is itself a coroutine does not keep its captures.
   using Write = std::function<Task<CheckResult>(std::string member, SteadyTime deadline)>;
   enum class Path : std::uint8_t {
-    leader,      ///< each member is the only one that accepts its writes
-    any_member,  ///< clients are served as long as one member accepts writes
+    leader,  ///< each member is the only one that accepts its writes
+    /// Any member can coordinate a write. The check uses one until a write fails, and then the next. Its
+    /// results name no member.
+    any_member,
   };
 
   /// Use make(): a write stays outstanding when the probe is replaced.
@@ -48,14 +50,17 @@ class WriteCheck {
   struct Job;
   static Task<void> complete(std::shared_ptr<Job> job, Task<CheckResult> write, const Clock* clock);
   std::shared_ptr<Job> start(const std::string& member, const Write& write) const;
-  /// Returns whether the job has ended.
-  bool report(const std::string& member, const Job& job, Facts& into) const;
+  std::string choose(const std::vector<std::string>& members);
+  /// Returns whether the member is ready for the next write.
+  bool report(const std::string& member, const Job& job, Facts& into);
 
   asio::any_io_executor executor_;
   const Clock* clock_;
   bool enabled_;
   Path path_;
   std::map<std::string, std::shared_ptr<Job>> jobs_;  ///< by member
+  std::string coordinator_;
+  bool has_failed_ = false;  ///< the last write that ended
 };
 
 }  // namespace qw::probes

@@ -6,7 +6,7 @@ namespace qw::signals {
 namespace {
 
 bool contradicts(const LeadershipClaim& claim, const LeadershipClaim& leader, const Facts& facts) {
-  if (claim.claim == Claim::leader || claim.campaigning) return true;
+  if (claim.claim == Claim::leader || claim.campaigning || claim.handing_over) return true;
   const auto& [lineage, epoch, token] = claim.tenure;
   if (lineage == leader.tenure.lineage && epoch && leader.tenure.epoch && *epoch > *leader.tenure.epoch)
     return true;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <set>
+#include <span>
 #include <string_view>
 
 #include "daemon/base/text.hpp"
@@ -90,6 +91,7 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
 }
 
 void Service::forget(const Facts& facts, SteadyTime now) {
+  if (states_.empty()) return;
   std::set<std::string_view> responded;
   for (const auto& one : facts.responded) responded.insert(one.member);
   std::set<Key> with_result;
@@ -129,8 +131,8 @@ void Service::judge(Operation operation, const Facts& facts) {
   if (failing.empty()) return;
   const auto name = name_of(operation);
   for (const auto& [member, failure] : failing) {
-    std::vector<std::pair<std::string, std::string>> labels{{"member", std::string(member)},
-                                                            {"operation", name}};
+    std::vector<std::pair<std::string, std::string>> labels{{"operation", name}};
+    if (!member.empty()) labels.emplace(labels.begin(), "member", member);
     readings_.push_back({&kServiceUp, labels, 0, failure->reason});
     labels.emplace_back("reason", failure->reason);
     readings_.push_back({&kServiceFailure, std::move(labels), 1});
@@ -153,15 +155,21 @@ void Service::judge(Operation operation, const Facts& facts) {
   readings_.push_back({&kServiceOutage,
                        {{"operation", name}},
                        seconds(failure->lasted),
-                       fmt::format("{}: {}", member, failure->reason)});
+                       member.empty() ? failure->reason : fmt::format("{}: {}", member, failure->reason)});
   readings_.push_back({&kServiceOutageLimit, {{"operation", name}}, seconds(failure->limit)});
 }
 
 void Service::report(Samples& out) const {
+  std::optional<Operation> checked;
   for (const auto& [key, state] : states_) {
+    const auto operation = kOperationNames.at(std::to_underlying(key.first));
+    const bool is_checked =
+        state.success || (state.failure && state.failure->current && state.failure->checked);
+    if (is_checked && std::exchange(checked, key.first) != key.first)
+      out.add(kServiceChecked, 1, {{"operation", operation}});
     if (!state.success) continue;
-    const Samples::Label labels[] = {{"member", key.second},
-                                     {"operation", kOperationNames.at(std::to_underlying(key.first))}};
+    const Samples::Label both[] = {{"member", key.second}, {"operation", operation}};
+    const auto labels = std::span(both).subspan(key.second.empty() ? 1 : 0);
     out.add(kServiceUp, 1, labels);
     out.add(kServiceDuration, seconds(state.success->received - state.success->sent), labels);
   }

@@ -17,6 +17,11 @@ inline constexpr MetricFamily kServiceUp{
      .label = "operation",
      .text = "requests fail on this member",
      .flickers = true}};
+inline constexpr MetricFamily kServiceChecked{
+    "quorumwatch_service_checked", MetricType::gauge,
+    "1 while the daemon verifies the operation with requests of its own. Absent if the check is disabled, "
+    "paused or impossible.",
+    "operation"};
 inline constexpr MetricFamily kServiceDuration{"quorumwatch_service_duration_seconds", MetricType::gauge,
                                                "Duration of the last read or write check, if it succeeded.",
                                                "member operation"};
@@ -79,7 +84,7 @@ inline constexpr MetricFamily kMemberDiverged{
      .text = "member holds different data than its peers at the same log position"}};
 
 inline constexpr const MetricFamily* kServiceFamilies[] = {
-    &kServiceUp,          &kServiceDuration, &kServiceFailure, &kServiceOutage,
-    &kServiceOutageLimit, &kMemberRestarts,  &kClusterReset,   &kMemberDiverged};
+    &kServiceUp,          &kServiceChecked, &kServiceDuration, &kServiceFailure, &kServiceOutage,
+    &kServiceOutageLimit, &kMemberRestarts, &kClusterReset,    &kMemberDiverged};
 
 }  // namespace qw::signals

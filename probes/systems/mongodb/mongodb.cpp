@@ -159,7 +159,7 @@ class Mongodb final : public Probe {
       auto& server = servers_.at(name);
       if (!server.writer) {
         server.writer = std::make_shared<MongoWriter>(server.member->connection().sibling("write check"),
-                                                      options_.account, context_.clock);
+                                                      options_.account);
       }
       return MongoWriter::write(server.writer, until);
     };

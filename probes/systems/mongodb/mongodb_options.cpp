@@ -8,6 +8,7 @@
 #include "daemon/base/ascii.hpp"
 #include "probes/common/connections/members.hpp"
 #include "probes/common/members/clock_profile.hpp"
+#include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 
 namespace qw::probes {
@@ -66,7 +67,7 @@ MongoOptions read_mongo_options(config::Fields& fields) {
   fields.check("auth_source", !out.account.auth_source.empty() && out.account.auth_source != "$external",
                "expected the name of a database; X.509, LDAP, Kerberos and AWS logins are not supported");
   clock_profile_field(fields, out.clock_profile);
-  fields.optional("read_check", &out.read_check, "Has no effect, because the user can read no data.");
+  unused_read_check_field(fields);
   out.write_check = write_check_field(fields, "updating one document in quorumwatch.write_check");
   return out;
 }

@@ -13,7 +13,6 @@ struct MongoOptions {
   Access access;
   MongoAccount account;
   std::string clock_profile = "default";
-  bool read_check = true;
   bool write_check = false;
 };
 

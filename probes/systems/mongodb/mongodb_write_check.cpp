@@ -1,14 +1,10 @@
 #include "probes/systems/mongodb/mongodb_write_check.hpp"
 
-#include <chrono>
-
 #include "daemon/base/masking.hpp"
 #include "probes/systems/mongodb/wire/mongodb_replies.hpp"
 
 namespace qw::probes {
 namespace {
-
-constexpr Nanoseconds kMongoSetupRetry = std::chrono::seconds(30);
 
 /// A majority write waits for the journal, unless the replica set is configured otherwise.
 wire::bson::Builder mongo_checked_write() {
@@ -66,16 +62,10 @@ CheckResult mongo_write_failure(std::uint64_t code, std::string message) {
 }  // namespace
 
 Task<CheckResult> MongoWriter::write(std::shared_ptr<MongoWriter> self, SteadyTime deadline) {
-  if (self->not_set_up_ && self->clock_.steady() < self->retry_at_) co_return *self->not_set_up_;
   auto result = co_await self->write_once(deadline);
   result.reason = mask_secrets(result.reason, self->account_.login.password.value);
-  self->not_set_up_.reset();
-  if (result.gap != GapReason::none) {
-    self->not_set_up_ = result;
-    self->retry_at_ = self->clock_.steady() + kMongoSetupRetry;
-    // If the user was dropped and created again, only a new login restores its privileges.
-    self->connection_.close();
-  }
+  // If the user was dropped and created again, only a new login restores its privileges.
+  if (result.gap != GapReason::none) self->connection_.close();
   co_return result;
 }
 

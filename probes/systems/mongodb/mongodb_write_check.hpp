@@ -1,6 +1,5 @@
 #pragma once
 #include <memory>
-#include <optional>
 #include <utility>
 
 #include "probes/common/service/check_result.hpp"
@@ -11,8 +10,8 @@ namespace qw::probes {
 /// The write check's connection to one primary or router.
 class MongoWriter {
  public:
-  MongoWriter(MongoConnection connection, MongoAccount account, const Clock& clock)
-      : connection_(std::move(connection)), account_(std::move(account)), clock_(clock) {}
+  MongoWriter(MongoConnection connection, MongoAccount account)
+      : connection_(std::move(connection)), account_(std::move(account)) {}
 
   static Task<CheckResult> write(std::shared_ptr<MongoWriter> self, SteadyTime deadline);
 
@@ -21,10 +20,6 @@ class MongoWriter {
 
   MongoConnection connection_;
   MongoAccount account_;
-  const Clock& clock_;
-  /// The server logs each denied request, so a check that is not set up is retried less often.
-  std::optional<CheckResult> not_set_up_;
-  SteadyTime retry_at_;
 };
 
 }  // namespace qw::probes

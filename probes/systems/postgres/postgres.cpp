@@ -161,7 +161,7 @@ class PostgresProbe final : public Probe {
     }
     const WriteCheck::Write write = [this](const std::string& name, SteadyTime until) {
       Member& member = member_named(name);
-      if (!member.writer) member.writer = std::make_shared<PostgresWriter>(member.connection, context_.clock);
+      if (!member.writer) member.writer = std::make_shared<PostgresWriter>(member.connection);
       return PostgresWriter::write(member.writer, until);
     };
     co_await write_check_->run_on_leader(write, into, deadline);

@@ -1,7 +1,6 @@
 #include "probes/systems/postgres/postgres_write_check.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -9,7 +8,6 @@
 namespace qw::probes {
 namespace {
 
-constexpr Nanoseconds kPostgresSetupRetry = std::chrono::seconds(30);
 constexpr std::string_view kReadOnlyTransaction = "25006";
 constexpr std::string_view kPostgresSetupFix =
     "run the write check's setup from the PostgreSQL page of the manual";
@@ -50,23 +48,16 @@ CheckResult postgres_write_failure(const Error& error) {
   return CheckResult::impossible(GapReason::unavailable, error.message());
 }
 
-PostgresWriter::PostgresWriter(const PostgresConnection& probe, const Clock& clock)
-    : clock_(clock), connection_(probe.for_writes(turns_)) {}
+PostgresWriter::PostgresWriter(const PostgresConnection& probe) : connection_(probe.for_writes(turns_)) {}
 
 void PostgresWriter::abandon() {
   if (is_writing_) connection_.abandon();
 }
 
 Task<CheckResult> PostgresWriter::write(std::shared_ptr<PostgresWriter> self, SteadyTime deadline) {
-  if (self->not_set_up_ && self->clock_.steady() < self->retry_at_) co_return *self->not_set_up_;
   self->is_writing_ = true;
   auto result = co_await self->write_once(deadline);
   self->is_writing_ = false;
-  self->not_set_up_.reset();
-  if (result.gap == GapReason::permission || result.gap == GapReason::missing) {
-    self->not_set_up_ = result;
-    self->retry_at_ = self->clock_.steady() + kPostgresSetupRetry;
-  }
   co_return result;
 }
 

@@ -12,7 +12,7 @@ namespace qw::probes {
 class PostgresWriter {
  public:
   /// Shares the login and the connection limit of `probe`.
-  PostgresWriter(const PostgresConnection& probe, const Clock& clock);
+  explicit PostgresWriter(const PostgresConnection& probe);
 
   static Task<CheckResult> write(std::shared_ptr<PostgresWriter> self, SteadyTime deadline);
   /// Call it before the writer is dropped, so that a hanging write counts towards the connection limit.
@@ -22,14 +22,10 @@ class PostgresWriter {
   Task<CheckResult> write_once(SteadyTime deadline);
   Task<CheckResult> explain_read_only(Error error, SteadyTime deadline);
 
-  const Clock& clock_;
   HandshakeTurns turns_;
   PostgresConnection connection_;
   std::optional<SteadyTime> table_created_in_;  ///< the session that has the temporary table, by its start
   bool is_writing_ = false;
-  /// The server logs each denied statement, so a check that is not set up is retried less often.
-  std::optional<CheckResult> not_set_up_;
-  SteadyTime retry_at_;
 };
 
 /// The meaning of a statement's error, by its SQLSTATE.

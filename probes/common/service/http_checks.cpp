@@ -1,0 +1,42 @@
+#include "probes/common/service/http_checks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/base/error_codes.hpp"
+
+namespace qw::probes {
+
+Result<std::shared_ptr<HttpWriters>> HttpWriters::make(bool enabled, const ProbeContext& context,
+                                                       const Access& access, const HttpMember::Token& token) {
+  if (!enabled) return nullptr;
+  auto members = HttpMember::make(context, access, token);
+  if (!members) return std::unexpected(members.error());
+  return std::make_shared<HttpWriters>(std::move(*members));
+}
+
+HttpMember& HttpWriters::to(std::string_view member) {
+  return *std::ranges::find(members_, member, &HttpMember::name);
+}
+
+CheckResult http_check_failure(const Error& error, std::string_view setup) {
+  const auto status = codes::http_status(error);
+  if (!status) return CheckResult::from(error);
+  if (*status == 429 || *status == 507) return CheckResult::refused(error.message());
+  if (*status >= 500) return CheckResult::unavailable(error.message());
+  return CheckResult::impossible(
+      *status == 401 || *status == 403 ? GapReason::permission : GapReason::missing,
+      fmt::format("{}{}{}", error.message(), setup.empty() ? "" : ": ", setup));
+}
+
+Task<CheckResult> check_http_read(HttpMember* member, std::string path, SteadyTime deadline) {
+  const auto reply = co_await member->exchange(net::HttpRequest("GET", std::move(path)), deadline);
+  if (reply && reply->status == 200) co_return CheckResult::succeeded();
+  const auto error = reply ? member->refusal_in(*reply) : reply.error();
+  // The rate limit may be the monitoring account's own.
+  co_return codes::http_status(error) == 429U ? CheckResult::skipped(error.message())
+                                              : http_check_failure(error);
+}
+
+}  // namespace qw::probes
