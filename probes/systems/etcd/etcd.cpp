@@ -23,9 +23,13 @@
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/http_checks.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/etcd/etcd_facts.hpp"
 #include "probes/systems/etcd/etcd_locks.hpp"
+#include "probes/systems/etcd/etcd_service.hpp"
 #include "probes/systems/etcd/wire/etcd_probing.hpp"
 
 namespace qw::probes {
@@ -55,6 +59,8 @@ struct Options {
   EtcdCluster::Times times;
   std::optional<std::uint64_t> peer_port;
   std::string clock_profile = "etcd";
+  bool read_check = true;
+  bool write_check = false;
 };
 
 /// Kept by credentials: a token stays valid while it is used, and would hide a wrong password after a reload.
@@ -71,13 +77,19 @@ class Etcd final : public Probe {
  public:
   Etcd(const ProbeContext& context, const Options& options, std::vector<net::HostPort> members,
        std::shared_ptr<net::TlsContext> tls)
-      : clock_(context.clock),
+      : context_(context),
+        addresses_(members),
+        tls_(tls),
+        clock_(context.clock),
         username_(options.username),
         password_(options.password_file.value),
         session_(context.memory.keep<EtcdSession>(
             fmt::format("{}/{}", username_, std::hash<std::string_view>()(password_.reveal())))),
         cluster_(members, options.access.found, options.times, options.clock_profile, context.memory),
-        locks_(context.memory.keep<Locks>({}, context, options.locks)) {
+        locks_(context.memory.keep<Locks>({}, context, options.locks)),
+        service_(cluster_, context.memory),
+        read_check_(context.clock, options.read_check),
+        write_check_(WriteCheck::make(context, options.write_check)) {
     // Status 401 only means that the token has expired; log_in() has its own pause.
     const BackoffHttpClient::Rejections rejections{std::bind_front(&Etcd::refusal_in, this)};
     for (auto& member : members) {
@@ -105,12 +117,50 @@ class Etcd final : public Probe {
     auto answers = co_await async::all(std::move(tasks));
     co_await ask_as_user(answers, second_look, deadline);
     if (!second_look) co_await ask_for_alarms(answers, deadline);
-    auto facts = cluster_.read(std::move(answers), second_look);
-    if (with_locks) co_await ask_for_locks(facts, deadline);
+    auto facts = cluster_.read(answers, second_look);
+    if (second_look) co_return facts;
+    service_.add_facts(answers, cluster_, facts);
+    if (with_locks) co_await ask_for_locks(facts, deadline - (deadline - clock_.steady()) / 3);
+    co_await check_reads(answers, facts, write_check_->is_enabled() ? half_way(deadline) : deadline);
+    co_await write_check_->run_on_leader(std::bind_front(&Etcd::write, this), facts, deadline);
     co_return facts;
   }
 
  private:
+  Task<void> check_reads(const std::vector<EtcdAnswer>& answers, Facts& into, SteadyTime deadline) {
+    std::vector<ReadCheck::Member> members;
+    for (const auto& claim : into.claims) {
+      // A learner refuses linearizable requests.
+      if (claim.votes) members.push_back({claim.member});
+    }
+    co_await read_check_.run(std::move(members), std::bind_front(&Etcd::check_read, this, &answers), into,
+                             deadline);
+  }
+
+  Task<CheckResult> check_read(const std::vector<EtcdAnswer>* answers, std::string member,
+                               SteadyTime deadline) {
+    const auto& answer =
+        *std::ranges::find(*answers, member, [this](const auto& one) { return cluster_.name(one.index); });
+    if (!answer.status.value) co_return CheckResult::skipped("the member's /v3 API is unavailable");
+    auto [path, body] = etcd_linearizable_read(*answer.status.value);
+    const bool is_range = path.ends_with("range");
+    const auto reply =
+        co_await clients_[answer.index]->exchange(post(std::move(path), std::move(body)), deadline);
+    if (!reply) co_return http_check_failure(reply.error());
+    if (reply->status == 200) co_return CheckResult::succeeded();
+    const auto error = refusal_in(*reply);
+    if (error.kind() != ErrorKind::rejected) co_return http_check_failure(error);
+    co_return is_range ? CheckResult::succeeded() : CheckResult::skipped(error.message());
+  }
+
+  Task<CheckResult> write(const std::string& leader, SteadyTime deadline) {
+    if (std::exchange(written_to_, leader) != leader) {
+      const auto& address = *std::ranges::find(addresses_, leader, &net::HostPort::print);
+      writer_ = std::make_shared<EtcdWriter>(context_, address, tls_, username_, password_);
+    }
+    return EtcdWriter::write(writer_, deadline);
+  }
+
   Task<void> ask_for_locks(Facts& facts, SteadyTime deadline) {
     const auto* const keeper = find_keeper(facts);
     if (!keeper && !facts.claims.empty()) locks_->skip(facts);
@@ -316,6 +366,9 @@ class Etcd final : public Probe {
     return now + (deadline - now) / 2;
   }
 
+  ProbeContext context_;
+  std::vector<net::HostPort> addresses_;
+  std::shared_ptr<net::TlsContext> tls_;
   const Clock& clock_;
   std::string username_;
   Secret password_;
@@ -324,6 +377,11 @@ class Etcd final : public Probe {
   SteadyTime next_health_;
   EtcdCluster cluster_;
   std::shared_ptr<Locks> locks_;
+  EtcdService service_;
+  ReadCheck read_check_;
+  std::shared_ptr<WriteCheck> write_check_;
+  std::string written_to_;
+  std::shared_ptr<EtcdWriter> writer_;
   std::vector<std::unique_ptr<BackoffHttpClient>> clients_;
   std::vector<std::unique_ptr<BackoffHttpClient>>
       peers_;  ///< at their peer addresses; empty: not asked there
@@ -361,6 +419,8 @@ ProbeMaker read(config::Fields& fields) {
                         "Lock or election names as passed to `etcdctl lock` and `etcdctl elect`, or single "
                         "keys with a lease. Each is a scope. The user needs read permission on them.");
   clock_profile_field(fields, options.clock_profile);
+  options.read_check = read_check_field(fields, "a linearizable read");
+  options.write_check = write_check_field(fields, "putting the key `quorumwatch/write-check`");
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = context.tls(options.access.tls);
     if (!tls) return std::unexpected(tls.error());
@@ -391,7 +451,9 @@ const ProbeKind kEtcd{
         "(with authentication enabled, newer versions require a user, usually without a role). GET /metrics "
         "from a leader that not all voters follow, or from all members if none is the leader. If /v3 is "
         "unavailable, GET /health from one member. With `peer_port`, GET /raft/probing for the clock, and "
-        "GET /members if /v3 is unavailable. With `locks`, POST /v3/kv/range and /v3/lease/timetolive.",
+        "GET /members if /v3 is unavailable. With `locks`, POST /v3/kv/range and /v3/lease/timetolive. The "
+        "read check sends a linearizable /v3/cluster/member/list, or /v3/kv/range "
+        "on 3.4 (no permissions required). The write check sends /v3/kv/put over a second connection.",
     .metrics = kFamilies,
     .read = read,
     .runbook_variables = add_etcd_variables,

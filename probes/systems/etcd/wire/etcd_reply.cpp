@@ -142,6 +142,14 @@ std::string without_memstats(std::string_view body) {
   return std::string(body.substr(0, begin)).append(body.substr(end));
 }
 
+/// The number that follows `key` in "memstats".
+std::optional<std::uint64_t> memory_statistic(std::string_view body, std::string_view key) {
+  const auto at = body.find(key);
+  if (at == std::string_view::npos) return std::nullopt;
+  const auto rest = body.substr(at + key.size());
+  return parse_uint64(rest.substr(0, rest.find_first_not_of("0123456789")));
+}
+
 }  // namespace
 
 Result<EtcdVars> parse_etcd_vars(std::string_view body) {
@@ -165,6 +173,10 @@ Result<EtcdVars> parse_etcd_vars(std::string_view body) {
   auto progress = read_progress(*peers);
   if (!progress) return std::unexpected(progress.error());
   vars.state = *state;
+  constexpr std::uint64_t kCollectionsKept = 256;
+  const auto collections = memory_statistic(body, R"("NumGC":)").value_or(0);
+  if (collections > 0 && collections <= kCollectionsKept)
+    vars.first_collection = memory_statistic(body, R"("PauseEnd":[)");
   vars.progress = std::move(*progress);
   const auto* command_line = root->if_contains("cmdline");
   if (command_line != nullptr && command_line->is_array()) {
@@ -188,6 +200,8 @@ Result<EtcdStatus> parse_etcd_status(std::string_view body) {
   status.leader = reader.decimal("leader");
   status.commit = reader.decimal("raftIndex");
   status.applied_term = reader.decimal("raftTerm");
+  status.applied = reader.decimal("raftAppliedIndex");
+  status.revision = from.decimal("revision");
   status.learner = reader.flag("isLearner");
   const auto* errors = reader.array("errors");
   if (!reader.good()) return reader.error();

@@ -41,6 +41,8 @@ struct EtcdVars {
   /// flags.
   std::optional<Nanoseconds> election_timeout;
   std::optional<Nanoseconds> heartbeat_interval;
+  /// When the process finished its first garbage collection, which identifies it. Go keeps only the last 256.
+  std::optional<std::uint64_t> first_collection = std::nullopt;
 };
 Result<EtcdVars> parse_etcd_vars(std::string_view body);
 
@@ -62,6 +64,8 @@ struct EtcdStatus {
   /// Of the whole cluster, from `errors`. Asking /v3/maintenance/alarm would say the same, but appends a raft
   /// entry each time.
   std::vector<EtcdAlarm> alarms;
+  std::uint64_t applied = 0;   ///< raftAppliedIndex
+  std::uint64_t revision = 0;  ///< of the key-value store
 };
 Result<EtcdStatus> parse_etcd_status(std::string_view body);
 

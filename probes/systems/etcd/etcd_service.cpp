@@ -1,0 +1,133 @@
+#include "probes/systems/etcd/etcd_service.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <functional>
+
+#include "daemon/base/error_codes.hpp"
+#include "daemon/base/masking.hpp"
+#include "daemon/net/base64.hpp"
+#include "probes/common/service/http_checks.hpp"
+
+namespace qw::probes {
+namespace {
+
+void add_etcd_pending_work(const std::string& member, const EtcdAnswer& answer, Facts& into) {
+  const auto add = [&](bool essential, std::string what, std::uint64_t reached, std::uint64_t wanted) {
+    if (wanted <= reached) return;
+    into.pending_work.push_back({.member = member,
+                                 .asked = answer.asked,
+                                 .essential = essential,
+                                 .what = std::move(what),
+                                 .waiting = wanted - reached,
+                                 .progress = std::to_string(reached)});
+  };
+  const auto& status = answer.status.value;
+  if (status && status->applied > 0)
+    add(false, "committed entries wait to be applied", status->applied, status->commit);
+  const auto& vars = answer.vars.value;
+  if (!vars || vars->progress.empty()) return;
+  const auto newest = std::ranges::max(vars->progress, {}, &wire::EtcdProgress::match).match;
+  add(true, "proposals wait for a commit", vars->commit, newest);
+}
+
+CheckResult etcd_write_failure(const Error& error) {
+  if (error.code() == wire::kEtcdPermissionDenied)
+    return CheckResult::impossible(GapReason::permission,
+                                   "grant the user write permission on the key quorumwatch/write-check");
+  if (codes::http_status(error) == 404U)
+    return CheckResult::impossible(GapReason::unsupported,
+                                   "the /v3 API is unavailable: start etcd with --enable-grpc-gateway");
+  if (error.kind() == ErrorKind::rejected)
+    return CheckResult::impossible(GapReason::permission, error.message());
+  // The gateway returns 408 for the gRPC status Canceled.
+  if (codes::http_status(error) == 408U) return CheckResult::unavailable(error.message());
+  return http_check_failure(error);
+}
+
+}  // namespace
+
+EtcdService::EtcdService(const EtcdCluster& cluster, const ProbeMemory& memory) {
+  for (std::size_t i = 0; i < cluster.size(); ++i)
+    processes_.push_back(memory.keep<Process>(cluster.name(i)));
+}
+
+void EtcdService::add_facts(std::span<const EtcdAnswer> answers, const EtcdCluster& cluster, Facts& into) {
+  for (const auto& answer : answers) {
+    const auto& member = cluster.name(answer.index);
+    const auto claim = std::ranges::find(into.claims, member, &LeadershipClaim::member);
+    const auto& vars = answer.vars.value;
+    const auto& status = answer.status.value;
+    if (claim == into.claims.end() || (!vars && !status)) continue;
+    if (vars) {
+      auto& run = processes_[answer.index]->run;
+      if (vars->first_collection) run = std::to_string(*vars->first_collection);
+      into.processes.push_back({.member = member, .asked = answer.asked, .run = run});
+    }
+    add_etcd_pending_work(member, answer, into);
+    const auto cluster_id = status ? fmt::format("{:x}", status->cluster_id) : "";
+    // The cluster ID is a hash of the initial configuration, so a wiped cluster often has the same one.
+    if (claim->claim == Claim::leader) {
+      into.histories.push_back(
+          {.member = member, .identity = cluster_id, .position = vars ? vars->commit : status->commit});
+    }
+    // A member that is installing a snapshot or applying a backlog moves its two counters at different times.
+    if (status && status->revision > 0 && status->applied > 0 && status->applied <= status->commit) {
+      into.applied_states.push_back({.member = member,
+                                     .lineage = cluster_id,
+                                     .position = status->applied,
+                                     .changes = status->revision});
+    }
+  }
+}
+
+EtcdRead etcd_linearizable_read(const wire::EtcdStatus& status) {
+  if (!status.version.starts_with("3.4.")) return {"/v3/cluster/member/list", R"({"linearizable":true})"};
+  // 3.4 lists its members locally. It checks the permission for a key only after the quorum has confirmed the
+  // read.
+  return {"/v3/kv/range", fmt::format(R"({{"key":"{}"}})", net::base64("quorumwatch/read-check"))};
+}
+
+EtcdWriter::EtcdWriter(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls,
+                       std::string username, Secret password)
+    : username_(std::move(username)),
+      password_(std::move(password)),
+      client_(context.net, context.clock, std::move(to), std::move(tls), {},
+              {std::bind_front(&EtcdWriter::refusal_in, this)}) {}
+
+Error EtcdWriter::refusal_in(const net::HttpReply& reply) const {
+  const std::array secrets{password_, token_};
+  return wire::read_etcd_refusal(reply.status, mask_secrets(reply.body, secrets, 4096));
+}
+
+Task<Result<std::string>> EtcdWriter::post(std::string path, std::string body, SteadyTime deadline) {
+  net::HttpRequest request("POST", std::move(path));
+  request.body = std::move(body);
+  request.headers.emplace_back("Content-Type", "application/json");
+  if (!token_.empty()) request.headers.emplace_back("Authorization", token_.reveal());
+  auto reply = co_await client_.exchange(std::move(request), deadline);
+  if (!reply) co_return std::unexpected(reply.error());
+  if (reply->status != 200) co_return std::unexpected(refusal_in(*reply));
+  co_return std::move(reply->body);
+}
+
+Task<CheckResult> EtcdWriter::write(std::shared_ptr<EtcdWriter> self, SteadyTime deadline) {
+  const auto put = fmt::format(R"({{"key":"{}"}})", net::base64("quorumwatch/write-check"));
+  auto written = co_await self->post("/v3/kv/put", put, deadline);
+  const auto status = written ? std::nullopt : codes::http_status(written.error());
+  // A missing or outdated token.
+  if (!self->username_.empty() && (status == 400U || status == 401U)) {
+    self->token_ = Secret();
+    const auto login = co_await self->post(
+        "/v3/auth/authenticate", wire::make_etcd_login(self->username_, self->password_.reveal()), deadline);
+    auto token = login ? wire::parse_etcd_token(*login) : login;
+    if (!token) co_return etcd_write_failure(token.error());
+    self->token_ = Secret(std::move(*token));
+    written = co_await self->post("/v3/kv/put", put, deadline);
+  }
+  co_return written ? CheckResult::succeeded() : etcd_write_failure(written.error());
+}
+
+}  // namespace qw::probes
