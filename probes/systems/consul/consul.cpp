@@ -13,8 +13,11 @@
 #include "probes/common/members/member_probe.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
 #include "probes/systems/consul/consul_locks.hpp"
+#include "probes/systems/consul/consul_service.hpp"
 #include "probes/systems/consul/consul_voters.hpp"
 
 namespace qw::probes {
@@ -31,6 +34,8 @@ struct Options {
   config::SecretFile token;
   LockOptions locks;
   std::string clock_profile = "consul";
+  bool read_check = true;
+  bool write_check = false;
 };
 
 struct ConsulReplies {
@@ -61,7 +66,8 @@ struct ConsulPeer {
 
 class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
  public:
-  Consul(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
+  Consul(const ProbeContext& context, std::deque<HttpMember> members, std::shared_ptr<HttpWriters> writers,
+         const Options& options)
       : MemberProbe(context.clock, std::move(members)),
         pool_(context.pool),
         clock_profile_(options.clock_profile),
@@ -69,7 +75,10 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
         history_(context.memory.keep<ConsulHistory>()),
         peers_(context.memory.keep_each<ConsulPeer>(options.access.member_names())),
         locks_(context.memory.keep<Locks>("", context, options.locks)),
-        voters_(context) {}
+        voters_(context),
+        read_check_(context.clock, options.read_check),
+        write_check_(WriteCheck::make(context, options.write_check)),
+        writers_(std::move(writers)) {}
 
  private:
   /// The claim is read first, and a failure of a later request does not discard it.
@@ -106,6 +115,17 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     ConsulLocks store(client_of(*std::ranges::find(answers, keeper->member, &Answer<ConsulReplies>::member)),
                       history_->holders, into.warnings);
     co_await locks_->query(store, clock(), into, deadline);
+  }
+
+  Task<void> check_service(std::span<const Answer<ConsulReplies>> answers, Facts& into,
+                           SteadyTime deadline) override {
+    std::vector<ReadCheck::Member> members;
+    for (const auto& answer : answers) members.push_back({answer.member});
+    const auto request = [this](const std::string& member, SteadyTime until) {
+      return check_consul_read(&client_of(member), until);
+    };
+    co_await read_check_.run(std::move(members), request, into, writers_ ? half_way(deadline) : deadline);
+    co_await write_check_->run_on_leader(std::bind_front(&check_consul_write, writers_), into, deadline);
   }
 
   Task<void> add_history(Facts& facts) override {
@@ -153,6 +173,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     for (const auto& answer : answers) {
       add_claim(answer, facts);
       add_position(answer, facts);
+      add_consul_evidence(facts.claims.back(), answer.state.self, facts);
       if (!answer.state.servers.empty()) add_membership(answer, facts);
       history_->gossip.add_facts(answer.member, facts);
     }
@@ -273,6 +294,9 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
   ProbeMemory::ByMember<ConsulPeer> peers_;
   std::shared_ptr<Locks> locks_;
   ConsulVoters voters_;
+  ReadCheck read_check_;
+  std::shared_ptr<WriteCheck> write_check_;
+  std::shared_ptr<HttpWriters> writers_;  ///< null without the write check
 };
 
 ProbeMaker read(config::Fields& fields) {
@@ -286,10 +310,15 @@ ProbeMaker read(config::Fields& fields) {
       fields,
       "Keys of locks and semaphores (for `consul lock NAME`, the key is NAME/.lock). Each key is a scope.");
   clock_profile_field(fields, options.clock_profile);
+  options.read_check = read_check_field(fields, "a consistent read of the catalog");
+  options.write_check = write_check_field(fields, "putting the key `quorumwatch/write-check`");
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
-    auto members = HttpMember::make(context, options.access, {"X-Consul-Token", options.token.value});
+    const HttpMember::Token token("X-Consul-Token", options.token.value);
+    auto members = HttpMember::make(context, options.access, token);
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Consul>(context, std::move(*members), options);
+    auto writers = HttpWriters::make(options.write_check, context, options.access, token);
+    if (!writers) return std::unexpected(writers.error());
+    return std::make_unique<Consul>(context, std::move(*members), std::move(*writers), options);
   };
   return with_certificates(options.access.tls, make);
 }
@@ -315,7 +344,9 @@ const ProbeKind kConsul{
     .summary = "Consul servers, through each server's HTTP API",
     .asks =
         "GET /v1/agent/self (ACL: agent:read), /v1/operator/raft/configuration (operator:read) and "
-        "/v1/agent/members (node:read); with `locks`, /v1/kv (key:read) and /v1/session/info (session:read).",
+        "/v1/agent/members (node:read); with `locks`, /v1/kv (key:read) and /v1/session/info (session:read). "
+        "The read check gets /v1/catalog/node (no permission). The write check puts "
+        "/v1/kv/quorumwatch/write-check over a second connection (key:write).",
     .metrics = kFamilies,
     .read = read,
     .programs = kConsulPrograms,

@@ -39,6 +39,7 @@ Result<ConsulSelf> parse_consul_self(std::string_view body) {
   out.state = state.value_or(ConsulState::follower);
   out.term = raft.decimal("term");
   out.commit = raft.decimal("commit_index");
+  out.last_log = raft.decimal("last_log_index");
   out.leader = stats.inner("consul").name("leader_addr");
   out.bootstrap_expect = parse_uint64(member.inner("Tags").text("expect")).value_or(0);
   out.name_hash = stable_hash(member.text("Name"));

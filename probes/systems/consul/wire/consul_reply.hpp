@@ -30,6 +30,7 @@ struct ConsulSelf {
   bool joined = true;                  ///< false: it has no Raft configuration yet
   bool leaving = false;                ///< it has left the Raft configuration, or is leaving the gossip pool
   std::uint64_t bootstrap_expect = 0;  ///< 0: not set
+  std::uint64_t last_log = 0;          ///< the index of the newest entry; 0 if it is not reported
 };
 /// Errors: rejected, for an agent that is no server; protocol.
 Result<ConsulSelf> parse_consul_self(std::string_view body);
