@@ -10,7 +10,11 @@
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/member_probe.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
+#include "probes/systems/zookeeper/zookeeper_service.hpp"
+#include "probes/systems/zookeeper/zookeeper_write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -51,19 +55,29 @@ struct ZookeeperHistory {
 
 struct ZookeeperPeer {
   bool is_observer = false;  ///< stays set while the member is unreachable
+  ZookeeperEvidence evidence;
+};
+
+struct ZookeeperOptions {
+  Access access;
+  bool write_check = false;
+  std::string write_path = "/quorumwatch-write-check";
 };
 
 class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
  public:
-  Zookeeper(const ProbeContext& context, const Access& access, std::deque<TextClient> members)
+  Zookeeper(const ProbeContext& context, const ZookeeperOptions& options, std::deque<TextClient> members)
       : MemberProbe(context.clock, std::move(members)),
         history_(context.memory.keep<ZookeeperHistory>()),
-        peers_(context.memory.keep_each<ZookeeperPeer>(access.member_names())) {}
+        peers_(context.memory.keep_each<ZookeeperPeer>(options.access.member_names())),
+        write_path_(options.write_path),
+        write_check_(WriteCheck::make(context, options.write_check)) {}
 
  private:
   Task<Result<ZookeeperAnswer>> query_member(TextClient& member, bool is_confirmation,
                                              SteadyTime deadline) override {
     auto answer = co_await query_state(member, deadline);
+    if (!answer) peers_.at(member.name())->evidence.observe_failure(answer.error());
     // A new leader briefly reports its predecessor's epoch, which would suggest two leaders in one epoch.
     const bool is_new = answer && answer->state.leads() && history_->leader != answer->member;
     if (is_new) answer = co_await query_state(member, deadline);
@@ -121,6 +135,27 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
       history_->voters = answer.state.followers.voters.value_or(history_->voters);
     }
     return facts;
+  }
+
+  Task<void> check_service(std::span<const ZookeeperAnswer> answers, Facts& into,
+                           SteadyTime deadline) override {
+    const auto leaders = std::ranges::count(into.claims, Claim::leader, &LeadershipClaim::claim);
+    for (const auto& answer : answers) {
+      const auto& claim = *std::ranges::find(into.claims, answer.member, &LeadershipClaim::member);
+      peers_.at(answer.member)
+          ->evidence.observe(claim, leaders == 1 && claim.claim == Claim::leader, answer.state.srvr,
+                             answer.state.followers, into);
+    }
+    into.service.push_back(
+        not_verified(Operation::read, "a read needs a session, and opening a session is a write"));
+    co_await write_check_->run_on_leader(std::bind_front(&Zookeeper::write, this), into, deadline);
+  }
+
+  Task<CheckResult> write(const std::string& leader, SteadyTime deadline) {
+    if (std::exchange(written_to_, leader) != leader)
+      writer_ = std::make_shared<ZookeeperWriter>(client_of(leader).connector().sibling("write check"),
+                                                  write_path_);
+    return ZookeeperWriter::write(writer_, deadline);
   }
 
   /// Without `mntr`, every member that was never seen as an observer counts as a voter, including one that
@@ -224,19 +259,29 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
 
   std::shared_ptr<ZookeeperHistory> history_;
   ProbeMemory::ByMember<ZookeeperPeer> peers_;
+  std::string write_path_, written_to_;
+  std::shared_ptr<WriteCheck> write_check_;
+  std::shared_ptr<ZookeeperWriter> writer_;
   std::size_t most_voters_ = 0;  ///< the upper bound that follows from the observed majorities
   SteadyTime next_mntr_{};
 };
 
 ProbeMaker read(config::Fields& fields) {
-  const auto access =
+  ZookeeperOptions options;
+  options.access =
       read_access(fields, kPort, "Client address of every member, including observers (default port 2181).");
-  const auto make = [access](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
-    auto clients = TextClient::make(context, access);
+  unused_read_check_field(fields);
+  options.write_check = write_check_field(fields, "updating a node", [&options](config::Fields& inner) {
+    inner.optional("path", &options.write_path, "The node. It is created if it does not exist.");
+    inner.check("path", options.write_path.starts_with('/') && !options.write_path.ends_with('/'),
+                "must start with '/' and must not end with '/'");
+  });
+  const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+    auto clients = TextClient::make(context, options.access);
     if (!clients) return std::unexpected(clients.error());
-    return std::make_unique<Zookeeper>(context, access, std::move(*clients));
+    return std::make_unique<Zookeeper>(context, options, std::move(*clients));
   };
-  return with_certificates(access.tls, make);
+  return with_certificates(options.access.tls, make);
 }
 
 constexpr const MetricFamily* kZookeeperFamilies[] = {&kMemberServing};
@@ -253,7 +298,8 @@ const ProbeKind kZookeeper{
     .summary = "ZooKeeper 3.5 to 3.9, and ClickHouse Keeper",
     .asks =
         "The `srvr` command on every member, which ZooKeeper always allows, and `mntr` on the leader if it "
-        "is in 4lw.commands.whitelist. No permissions are required.",
+        "is in 4lw.commands.whitelist. No permissions are required. The write check opens a session with the "
+        "leader and sets the data of one node.",
     .metrics = kZookeeperFamilies,
     .read = read,
     .runbook_variables = add_zookeeper_variables,

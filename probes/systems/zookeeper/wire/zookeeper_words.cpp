@@ -39,6 +39,7 @@ Result<ZookeeperState> parse_zookeeper_srvr(std::string_view text) {
     const auto name = line.substr(0, colon);
     const auto value = trim(line.substr(colon + 2));
     if (name.starts_with("ClickHouse Keeper")) out.keeper = true;
+    if (name == "Received") out.received = parse_uint64(value);
     if (name == "Mode") {
       out.mode = mode_of(value);
       any_mode = out.mode.has_value();
@@ -65,6 +66,8 @@ ZookeeperFollowers parse_zookeeper_mntr(std::string_view text) {
     const auto name = line.substr(0, tab);
     if (name == "zk_quorum_size") out.voters = count_of(trim(line.substr(tab + 1)));
     if (name == "zk_synced_followers") out.synced = count_of(trim(line.substr(tab + 1)));
+    if (name == "zk_proposal_count") out.proposals = parse_uint64(trim(line.substr(tab + 1)));
+    if (name == "zk_commit_count") out.commits = parse_uint64(trim(line.substr(tab + 1)));
     if (name == "zk_synced_non_voting_followers")
       non_voting = count_of(trim(line.substr(tab + 1))).value_or(0);
   }

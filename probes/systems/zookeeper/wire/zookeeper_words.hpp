@@ -17,6 +17,7 @@ struct ZookeeperState {
   std::optional<ZookeeperMode> mode;
   std::uint64_t zxid = 0;  ///< of the last transaction
   bool keeper = false;     ///< ClickHouse Keeper, whose zxid is a plain counter without an epoch
+  std::optional<std::uint64_t> received = std::nullopt;  ///< requests since the server last joined a quorum
   bool operator==(const ZookeeperState&) const = default;
 };
 /// Errors: rejected, where the word is not allowed; protocol.
@@ -26,6 +27,7 @@ Result<ZookeeperState> parse_zookeeper_srvr(std::string_view text);
 struct ZookeeperFollowers {
   std::optional<unsigned> voters;
   std::optional<unsigned> synced;  ///< voters that are in sync, excluding the leader
+  std::optional<std::uint64_t> proposals = std::nullopt, commits = std::nullopt;  ///< since 3.6
   bool operator==(const ZookeeperFollowers&) const = default;
 };
 ZookeeperFollowers parse_zookeeper_mntr(std::string_view text);

@@ -1,0 +1,34 @@
+#pragma once
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "daemon/base/error.hpp"
+
+/// As much of ZooKeeper's client protocol (zookeeper.jute) as the write check needs. Requests include their
+/// length.
+namespace qw::wire::zookeeper {
+
+/// Values of KeeperException.Code.
+enum class Code : std::int16_t {
+  ok = 0,
+  no_node = -101,
+  no_auth = -102,
+  node_exists = -110,
+  sasl_required = -124,
+  quota_exceeded = -125,
+};
+
+std::string write_connect();
+std::string write_set_data(std::string_view path);
+/// An empty persistent node that anyone may change.
+std::string write_create(std::string_view path);
+
+inline constexpr std::size_t kLengthBytes = 4;
+/// The size of the reply that follows. Errors: protocol.
+Result<std::size_t> read_length(std::string_view head);
+/// For any request but the connect. Errors: protocol.
+Result<Code> read_code(std::string_view reply);
+
+}  // namespace qw::wire::zookeeper
