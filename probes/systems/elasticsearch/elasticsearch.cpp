@@ -1,7 +1,7 @@
 // Measures which node is the master of an Elasticsearch or OpenSearch cluster and in which term, the voting
 // configuration, write blocks, shards without a primary, replica lag and clocks.
 // Sends each node only requests that it answers locally (permissions: kElasticsearch.asks). All others hang
-// or fail while the master is lost.
+// or fail while the master is lost, so they are left to the read and write checks.
 // Cannot see why a master was elected, or a partition before the cluster's own checks have timed out.
 #include <chrono>
 #include <deque>
@@ -18,8 +18,11 @@
 #include "probes/common/members/member_probe.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_nodes.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_request.hpp"
+#include "probes/systems/elasticsearch/elasticsearch_service.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_shards.hpp"
 
 namespace qw::probes {
@@ -34,16 +37,22 @@ struct Options {
   config::SecretFile api_key;
   Nanoseconds shard_interval = std::chrono::seconds(15);
   std::string clock_profile = "default";
+  bool read_check = true;
+  bool write_check = false;
 };
 
 class Cluster final : public MemberProbe<HttpMember, Status> {
  public:
-  Cluster(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
+  Cluster(const ProbeContext& context, std::deque<HttpMember> members, std::shared_ptr<HttpWriters> writers,
+          const Options& options)
       : MemberProbe(context.clock, std::move(members)),
         clock_profile_(options.clock_profile),
         same_(options.access, context.memory),
         nodes_(options.access.member_names(), context.memory),
-        positions_(options.shard_interval) {}
+        positions_(options.shard_interval),
+        read_check_(context.clock, options.read_check),
+        write_check_(WriteCheck::make(context, options.write_check, WriteCheck::Path::any_member)),
+        writers_(std::move(writers)) {}
 
  private:
   /// The cluster state does not identify the node that sent it, so the second request is needed for the claim
@@ -89,6 +98,29 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     positions_.add_facts(data_nodes, into);
   }
 
+  Task<void> check_service(Statuses answers, Facts& into, SteadyTime deadline) override {
+    std::vector<ReadCheck::Member> readers;
+    std::vector<std::string> coordinators;
+    std::set<std::string> clusters;
+    for (const auto& answer : answers) {
+      if (!nodes_.is_balancer(answer.member)) add_node_evidence(answer, into);
+      // A node without a master has its own alert.
+      const auto& cluster = answer.state.cluster;
+      if (cluster.master.empty() || cluster.cluster_uuid.empty()) continue;
+      readers.push_back({answer.member});
+      coordinators.push_back(answer.member);
+      if (clusters.insert(cluster.cluster_uuid).second)
+        into.histories.push_back({.member = answer.member, .identity = cluster.cluster_uuid});
+    }
+    if (clusters.size() > 1) coordinators.clear();
+    const auto request = [this](const std::string& node, SteadyTime until) {
+      return check_read(&client_of(node), until);
+    };
+    co_await read_check_.run(std::move(readers), request, into, writers_ ? half_way(deadline) : deadline);
+    const WriteCheck::Write write = std::bind_front(&check_write, writers_);
+    co_await write_check_->run(std::move(coordinators), write, into, deadline);
+  }
+
   /// A node without a master still reports its shards in their old roles.
   std::vector<HttpMember*> find_data_nodes(Statuses answers, const std::string& cluster_uuid) {
     std::vector<HttpMember*> found;
@@ -113,6 +145,9 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   Nodes nodes_;
   ShardHealth health_;
   ShardPositions positions_;
+  ReadCheck read_check_;
+  std::shared_ptr<WriteCheck> write_check_;
+  std::shared_ptr<HttpWriters> writers_;  ///< null without the write check
 };
 
 HttpMember::Token token_of(const Options& options) {
@@ -135,10 +170,15 @@ ProbeMaker read_options(config::Fields& fields) {
                   "How often the data nodes are queried for the lag of their replica shards. `0s` disables "
                   "the query.");
   clock_profile_field(fields, options.clock_profile);
+  options.read_check = read_check_field(fields, "a request that it forwards to the master");
+  options.write_check =
+      write_check_field(fields, "replacing one document in the index `quorumwatch-write-check`");
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, token_of(options));
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Cluster>(context, std::move(*members), options);
+    auto writers = HttpWriters::make(options.write_check, context, options.access, token_of(options));
+    if (!writers) return std::unexpected(writers.error());
+    return std::make_unique<Cluster>(context, std::move(*members), std::move(*writers), options);
   };
   return with_certificates(options.access.tls, make);
 }
@@ -178,7 +218,9 @@ const ProbeKind kElasticsearch{
     .asks =
         "GET /_cluster/state?local=true and /_nodes/_local/stats on every node, and "
         "/_cluster/health?local=true on the master when the cluster state has changed (cluster privilege "
-        "`monitor`; no index privileges).",
+        "`monitor`; no index privileges). The read check gets /_cluster/health. The write check indexes one "
+        "document over a second "
+        "connection (privilege `index` on quorumwatch-write-check).",
     .metrics = elasticsearch::kFamilies,
     .read = elasticsearch::read_options,
     .programs = elasticsearch::kPrograms,

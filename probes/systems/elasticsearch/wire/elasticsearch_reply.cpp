@@ -88,6 +88,15 @@ Result<Node> parse_node(std::string_view body) {
   }
   if (const auto time = fields.if_count("timestamp"); time && *time < kMaxTimestamp)
     node.time = WallTime(std::chrono::milliseconds(*time));
+  if (const auto uptime = fields.if_inner("jvm").if_count("uptime_in_millis");
+      uptime && *uptime < kMaxTimestamp)
+    node.uptime = std::chrono::milliseconds(*uptime);
+  const auto thread_pool = [pools = fields.if_inner("thread_pool")](std::string_view name) {
+    const auto pool = pools.if_inner(name);
+    return ThreadPool{pool.if_count("queue").value_or(0), pool.if_count("completed").value_or(0)};
+  };
+  node.writes = thread_pool("write");
+  node.searches = thread_pool("search");
   return reply.finish(std::move(node));
 }
 

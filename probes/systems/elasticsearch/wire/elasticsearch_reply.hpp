@@ -36,7 +36,13 @@ struct State {
 Result<State> parse_state(std::string_view body);
 
 inline constexpr std::string_view kNodePath =
-    "/_nodes/_local/stats/jvm?filter_path=nodes.*.name,nodes.*.roles,nodes.*.timestamp";
+    "/_nodes/_local/stats/jvm,thread_pool?filter_path=nodes.*.name,nodes.*.roles,nodes.*.timestamp,"
+    "nodes.*.jvm.uptime_in_millis,nodes.*.thread_pool.write,nodes.*.thread_pool.search";
+
+struct ThreadPool {
+  std::uint64_t queued = 0;
+  std::uint64_t completed = 0;
+};
 
 /// The node that answered.
 struct Node {
@@ -45,6 +51,8 @@ struct Node {
   bool voting_only = false;
   bool holds_data = false;
   std::optional<WallTime> time;
+  std::optional<Nanoseconds> uptime = std::nullopt;
+  ThreadPool writes = {}, searches = {};
 };
 Result<Node> parse_node(std::string_view body);
 
