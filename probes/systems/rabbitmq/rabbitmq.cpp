@@ -7,7 +7,10 @@
 #include "probes/common/members/member_probe.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/readings.hpp"
+#include "probes/common/service/periodic_evidence.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_queues.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_service.hpp"
 
 namespace qw::probes {
 namespace {
@@ -22,6 +25,8 @@ struct RabbitmqOptions {
   NameFilter filter;
   QueueOptions queues;
   std::string clock_profile = "queues";
+  bool write_check = false;
+  std::string write_vhost = "/";
 };
 
 struct RabbitmqState {
@@ -32,10 +37,14 @@ struct RabbitmqState {
 
 class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
  public:
-  Rabbitmq(const ProbeContext& context, std::deque<HttpMember> members, const RabbitmqOptions& options)
+  Rabbitmq(const ProbeContext& context, std::deque<HttpMember> members, std::shared_ptr<HttpWriters> writers,
+           const RabbitmqOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         same_(options.access, context.memory),
-        queues_(context.memory.keep<RabbitmqQueues>("", context, options.filter, options.queues)) {
+        queues_(context.memory.keep<RabbitmqQueues>("", context, options.filter, options.queues)),
+        vhosts_(context.clock),
+        write_check_(WriteCheck::make(context, options.write_check, WriteCheck::Path::any_member)),
+        write_(std::bind_front(&check_rabbitmq_write, std::move(writers), options.write_vhost)) {
     // Nodes detect a lost peer within net_ticktime, which is one minute.
     traits_ = {.fencing = Fencing::fenced,
                .consumers = options.queues.detail,
@@ -53,7 +62,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
                                     &wire::parse_rabbitmq_overview, deadline);
     if (!self) co_return std::unexpected(self.error());
     auto nodes = co_await member.get(
-        "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm",
+        "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm,uptime",
         &wire::parse_rabbitmq_nodes, deadline);
     if (!nodes) co_return std::unexpected(nodes.error());
     co_return NodeAnswer{member.name(),
@@ -136,6 +145,28 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     co_await queues_->query(client_of(best), std::move(nodes), into, deadline);
   }
 
+  Task<void> check_service(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
+    std::vector<ReadCheck::Member> nodes;
+    std::vector<std::string> publishers;
+    bool is_partitioned = false;
+    for (const auto& [member, times, state] : answers) {
+      nodes.push_back({member});
+      publishers.push_back(member);
+      const auto self = std::ranges::find(state.nodes, state.self, &wire::RabbitmqNode::name);
+      if (self == state.nodes.end()) continue;
+      is_partitioned = is_partitioned || !self->partitions.empty();
+      if (self->uptime && names_.contains(state.self))
+        into.processes.push_back({.member = member, .asked = times, .uptime = self->uptime});
+    }
+    if (is_partitioned) publishers.clear();
+    into.service.push_back(not_verified(Operation::read, "a read would take a message from a queue"));
+    const auto request = [this](const std::string& node, SteadyTime until) {
+      return check_rabbitmq_vhosts(&client_of(node), until);
+    };
+    co_await vhosts_.run(std::move(nodes), request, into, half_way(deadline));
+    co_await write_check_->run(std::move(publishers), write_, into, deadline);
+  }
+
   void finish(Facts& facts, bool is_confirmation) override {
     if (!is_confirmation) in_round_ = false;
     if (!is_confirmation && facts.unanswered.size() == size()) queues_->skip_round();
@@ -147,6 +178,9 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   Traits traits_;
   SameServer same_;
   std::shared_ptr<RabbitmqQueues> queues_;
+  PeriodicEvidence vhosts_;
+  std::shared_ptr<WriteCheck> write_check_;
+  WriteCheck::Write write_;
   bool in_round_ = false;                     ///< stays set if the round is canceled
   std::map<std::string, std::string> names_;  ///< member names, by node
 };
@@ -163,12 +197,19 @@ ProbeMaker read_rabbitmq(config::Fields& fields) {
       fields, "queues", "Queues to monitor, by name. Use `vhost/queue` for a virtual host other than `/`.");
   options.queues = read_queue_options(fields, rabbitmq_parked_names());
   clock_profile_field(fields, options.clock_profile);
+  unused_read_check_field(fields);
+  options.write_check =
+      write_check_field(fields, "publishing a persistent message to the exchange `quorumwatch.write_check`",
+                        [&options](config::Fields& inner) {
+                          inner.optional("vhost", &options.write_vhost, "The virtual host of the exchange.");
+                        });
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
-    auto members =
-        HttpMember::make(context, options.access,
-                         HttpMember::Token::basic(options.login.username, options.login.password.value));
+    const auto token = HttpMember::Token::basic(options.login.username, options.login.password.value);
+    auto members = HttpMember::make(context, options.access, token);
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Rabbitmq>(context, std::move(*members), options);
+    auto writers = HttpWriters::make(options.write_check, context, options.access, token);
+    if (!writers) return std::unexpected(writers.error());
+    return std::make_unique<Rabbitmq>(context, std::move(*members), std::move(*writers), options);
   };
   return with_certificates(options.access.tls, make);
 }
@@ -188,9 +229,11 @@ const ProbeKind kRabbitmq{
     .system = "rabbitmq",
     .summary = "RabbitMQ 3.10 to 4.x, through the management API",
     .asks =
-        "GET /api/overview and /api/nodes on every node; /api/queues, /api/vhosts, /api/exchanges and "
+        "GET /api/overview, /api/nodes and /api/health/checks/virtual-hosts on every node; /api/queues, "
+        "/api/vhosts, /api/exchanges and "
         "/api/bindings on one node. Requires the `monitoring` tag and, on each virtual host, permissions "
-        "that match nothing.",
+        "that match nothing. The write check publishes through /api/exchanges over a second connection "
+        "(write permission on its exchange).",
     .metrics = kRabbitmqFamilies,
     .read = read_rabbitmq,
     .programs = kRabbitmqPrograms,

@@ -44,6 +44,8 @@ class RabbitmqRequests {
   }
 
   void add(wire::RabbitmqQueue queue, const RequestTimes& times, RabbitmqQueueList& to) {
+    // It always holds one message, and has no consumer.
+    if (queue.name == wire::kRabbitmqWriteCheck) return;
     queue.requested = times.sent;
     queue.received = times.received;
     note_dead_letter_exchange(queue, into_.exchanges);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <span>
+#include "probes/wire/foreign_time.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw::wire {
@@ -97,9 +98,21 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {
       return node.has(key) ? std::optional(node.flag(key)) : std::nullopt;
     };
     out.push_back({node.name("name"), node.flag("running"), runs("mnesia"), node.names("partitions"),
-                   runs("khepri"), alarm("mem_alarm"), alarm("disk_free_alarm")});
+                   runs("khepri"), alarm("mem_alarm"), alarm("disk_free_alarm"),
+                   node.if_count("uptime").transform(&bounded_time<std::chrono::milliseconds>)});
   }
   return root.finish(std::move(out));
+}
+
+Result<std::vector<std::string>> parse_rabbitmq_stopped_vhosts(std::string_view body) {
+  auto root = JsonReader::of(body);
+  return root.finish(root.names("virtual-hosts"));
+}
+
+Result<bool> parse_rabbitmq_routed(std::string_view body) {
+  auto root = JsonReader::of(body);
+  if (!root.has("routed")) root.complain("routed", "a boolean");
+  return root.finish(root.flag("routed"));
 }
 
 Result<RabbitmqQueues> parse_rabbitmq_queues(std::string_view body) {

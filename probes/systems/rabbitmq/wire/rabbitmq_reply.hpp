@@ -26,8 +26,17 @@ struct RabbitmqNode {
   std::vector<std::string> partitions;
   bool khepri = false;  ///< Khepri is running; both are false while the node has no statistics
   std::optional<bool> memory_alarm = std::nullopt, disk_alarm = std::nullopt;
+  std::optional<Nanoseconds> uptime = std::nullopt;
 };
 Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body);
+
+/// The stopped virtual hosts in a failed /api/health/checks/virtual-hosts.
+Result<std::vector<std::string>> parse_rabbitmq_stopped_vhosts(std::string_view body);
+/// Whether a published message has reached a queue.
+Result<bool> parse_rabbitmq_routed(std::string_view body);
+
+/// The name of the write check's exchange and queue.
+inline constexpr std::string_view kRabbitmqWriteCheck = "quorumwatch.write_check";
 
 /// The type of a queue and the nodes that it runs on. Most queues share theirs with many others.
 struct RabbitmqPlacement {
