@@ -12,8 +12,11 @@
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/systems/nats/nats_alarms.hpp"
 #include "probes/systems/nats/nats_listing.hpp"
+#include "probes/systems/nats/nats_write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -34,6 +37,7 @@ struct NatsOptions {
   NameFilter filter;
   QueueOptions queues;
   std::string clock_profile = "queues";
+  NatsWriteOptions write_check;
 };
 
 bool is_nats_peer_active(const wire::NatsPeer& peer) {
@@ -187,6 +191,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
                 "this server's streams and consumers are not monitored because the list of streams exceeds "
                 "16 MiB (about 8,000 streams): delete unused streams, or spread them over more servers",
                 answer.member));
+      facts.processes.push_back(
+          {.member = answer.member, .asked = answer.times, .run = answer.state.jetstream.server_id});
       add_nats_alarms(answer, !too_large_.contains(answer.member), facts);
       if (answer.state.jetstream.meta) add_groups(answer, facts);
     }
@@ -352,10 +358,20 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
 /// Adds the consumers to the servers' responses in each round.
 class Nats final : public Probe {
  public:
-  Nats(const ProbeContext& context, std::deque<HttpMember> members, const NatsOptions& options)
+  Nats(const ProbeContext& context, std::deque<HttpMember> members,
+       const std::shared_ptr<net::TlsContext>& client_tls, const NatsOptions& options)
       : servers_(context, std::move(members), options),
-        listing_(
-            context.memory.keep<NatsListing>("", context, options.path, options.filter, options.queues)) {}
+        listing_(context.memory.keep<NatsListing>("", context, options.path, options.filter, options.queues)),
+        write_check_(WriteCheck::make(context, options.write_check.enabled, WriteCheck::Path::any_member)) {
+    if (!write_check_->is_enabled()) return;
+    const auto history = context.memory.keep<NatsWriteHistory>();
+    for (const auto& member : options.access.members) {
+      const net::HostPort to{.host = member.host,
+                             .port = static_cast<std::uint16_t>(options.write_check.port)};
+      writers_[member.print()] = std::make_shared<NatsWriter>(
+          Connector(context.net, context.clock, to, client_tls), options.write_check, history);
+    }
+  }
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
     const bool whole = question.only.empty();
@@ -364,14 +380,28 @@ class Nats final : public Probe {
     servers_.set_round(whole ? &round : nullptr);
     auto facts = co_await servers_.ask(std::move(question), deadline);
     if (whole && facts) co_await listing_->add_backlogs(std::move(round), *facts, deadline);
+    if (whole && facts) co_await check_writes(*facts, deadline);
     if (whole) in_round_ = false;
     co_return facts;
   }
 
  private:
+  /// Any server forwards a publication to the stream's leader.
+  Task<void> check_writes(Facts& into, SteadyTime deadline) {
+    into.service.push_back(not_verified(Operation::read, "the monitoring port serves no messages"));
+    std::vector<std::string> servers;
+    for (const auto& one : into.responded) servers.push_back(one.member);
+    const WriteCheck::Write write = [this](const std::string& member, SteadyTime until) {
+      return NatsWriter::write(writers_.at(member), until);
+    };
+    co_await write_check_->run(std::move(servers), write, into, deadline);
+  }
+
   NatsServers servers_;
   std::shared_ptr<NatsListing> listing_;
-  bool in_round_ = false;  ///< stays set if the round is canceled
+  std::shared_ptr<WriteCheck> write_check_;
+  std::map<std::string, std::shared_ptr<NatsWriter>> writers_;  ///< by member
+  bool in_round_ = false;                                       ///< stays set if the round is canceled
 };
 
 ProbeMaker read_nats(config::Fields& fields) {
@@ -386,10 +416,14 @@ ProbeMaker read_nats(config::Fields& fields) {
       "Streams to monitor, by name. Use `account/stream` for an account other than the global one.");
   options.queues = read_queue_options(fields);
   clock_profile_field(fields, options.clock_profile);
+  unused_read_check_field(fields);
+  options.write_check = read_nats_write_options(fields);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access);
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Nats>(context, std::move(*members), options);
+    const auto client_tls = ProbeContext::tls(options.write_check.tls);
+    if (!client_tls) return std::unexpected(client_tls.error());
+    return std::make_unique<Nats>(context, std::move(*members), *client_tls, options);
   };
   return with_certificates(options.access.tls, make);
 }
@@ -410,7 +444,9 @@ extern const ProbeKind kNats;
 const ProbeKind kNats{
     .system = "nats",
     .summary = "NATS JetStream 2.9 and later, through the monitoring port",
-    .asks = "GET /jsz, /raftz and /varz on every server. No permissions are required.",
+    .asks =
+        "GET /jsz, /raftz and /varz on every server. No permissions are required. The write check publishes "
+        "one message on the client port.",
     .metrics = kNatsFamilies,
     .read = read_nats,
     .programs = kNatsPrograms,

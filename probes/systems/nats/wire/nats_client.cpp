@@ -1,0 +1,60 @@
+#include "probes/systems/nats/wire/nats_client.hpp"
+
+#include <fmt/format.h>
+
+#include "probes/wire/json_reader.hpp"
+
+namespace qw::wire {
+namespace {
+
+constexpr std::size_t kLongestNatsOperation = 64U << 10U;
+
+Result<NatsOperation> read_nats_acknowledgement(std::string_view message, std::size_t bytes) {
+  using enum NatsOperation::Kind;
+  if (message.starts_with("NATS/1.0 503")) return NatsOperation{no_responders, bytes};
+  auto reply = JsonReader::of(message.substr(std::min(message.find('{'), message.size())));
+  if (reply.has("error"))
+    return reply.finish(
+        NatsOperation{rejected, bytes, std::string(reply.inner("error").text("description"))});
+  if (!reply.has("seq")) reply.complain("seq", "a JetStream acknowledgement");
+  return reply.finish(NatsOperation{stored, bytes});
+}
+
+}  // namespace
+
+std::string write_nats_greeting(std::string_view user, std::string_view password, std::string_view inbox) {
+  json::object connect{
+      {"name", "quorumwatch"}, {"verbose", false}, {"headers", true}, {"no_responders", true}};
+  if (!user.empty()) connect["user"] = json::string_view(user.data(), user.size());
+  if (!password.empty())
+    connect[user.empty() ? "auth_token" : "pass"] = json::string_view(password.data(), password.size());
+  return fmt::format("CONNECT {}\r\nSUB {} 1\r\n", json::serialize(connect), inbox);
+}
+
+std::string write_nats_publish(std::string_view subject, std::string_view inbox) {
+  return fmt::format("PUB {} {} 0\r\n\r\n", subject, inbox);
+}
+
+Result<std::optional<NatsOperation>> read_nats_operation(std::string_view input) {
+  using enum NatsOperation::Kind;
+  const auto end = input.find("\r\n");
+  if (end == std::string_view::npos) {
+    if (input.size() > kLongestNatsOperation) return fail(ErrorKind::too_large, "a line exceeds 64 KiB");
+    return std::nullopt;
+  }
+  const auto line = input.substr(0, end);
+  const auto bytes = end + 2;
+  if (line == "PING") return NatsOperation{ping, bytes};
+  if (line == "PONG" || line == "+OK") return NatsOperation{other, bytes};
+  if (line.starts_with("-ERR ")) return NatsOperation{error, bytes, std::string(line.substr(5))};
+  if (line.starts_with("INFO "))
+    return NatsOperation{line.contains(R"("tls_required":true)") ? tls_required : other, bytes};
+  if (!line.starts_with("MSG ") && !line.starts_with("HMSG "))
+    return malformed("the reply is not from a NATS client port");
+  const auto size = parse_uint64(line.substr(line.rfind(' ') + 1));
+  if (!size || *size > kLongestNatsOperation) return malformed("a message has an invalid size");
+  if (input.size() < bytes + *size + 2) return std::nullopt;
+  return read_nats_acknowledgement(input.substr(bytes, *size), bytes + *size + 2);
+}
+
+}  // namespace qw::wire
