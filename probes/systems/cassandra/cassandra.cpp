@@ -1,6 +1,6 @@
 // Measures whether Cassandra nodes agree on the schema and on which nodes are up, and how stale reads at ONE
-// are. Queries each node's local tables (permissions: kCassandra.asks). Only `staleness` writes. Cannot see
-// whether data differs between replicas, except for its own row.
+// are. Queries each node's local tables (permissions: kCassandra.asks). Only `staleness` and `write_check`
+// write. Cannot see whether data differs between replicas, except for its own row.
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
@@ -8,9 +8,12 @@
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/systems/cassandra/cassandra_gaps.hpp"
 #include "probes/systems/cassandra/cassandra_ring.hpp"
 #include "probes/systems/cassandra/cassandra_staleness.hpp"
+#include "probes/systems/cassandra/cassandra_write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -20,6 +23,7 @@ struct CassandraOptions {
   Login login;
   std::string table;
   std::string clock_profile = "cassandra";
+  bool write_check = false;
 };
 
 class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> {
@@ -29,7 +33,8 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
       : MemberProbe(context.clock, std::move(members)),
         clock_profile_(options.clock_profile),
         same_(options.access),
-        staleness_(context.memory.keep<CassandraStaleness>(options.table, options.table)) {}
+        staleness_(context.memory.keep<CassandraStaleness>(options.table, options.table)),
+        write_check_(WriteCheck::make(context, options.write_check, WriteCheck::Path::any_member)) {}
 
  private:
   using NodeAnswer = Answer<CassandraState>;
@@ -37,7 +42,9 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
   Task<Result<NodeAnswer>> query_member(CassandraConnection& node, bool /*is_confirmation*/,
                                         SteadyTime deadline) override {
     const auto local = co_await node.query(
-        "SELECT host_id, schema_version, release_version FROM system.local WHERE key = 'local'", deadline);
+        "SELECT host_id, schema_version, release_version, gossip_generation FROM system.local WHERE key = "
+        "'local'",
+        deadline);
     if (!local || !local->rows) co_return std::unexpected(local ? local->rows.error() : local.error());
     if (local->rows->empty()) co_return fail(ErrorKind::protocol, "system.local is empty");
     NodeAnswer answer{node.name(), local->times, {local->rows->front()}};
@@ -78,9 +85,14 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
   Facts read(std::span<const NodeAnswer> answers) override {
     Facts facts;
     facts.traits.clock_profile = clock_profile_;
+    // Until gossip has convicted a dead node, requests can wait for it, for example to check a permission.
+    facts.traits.failover_time = std::chrono::seconds(20);
     for (const auto& answer : answers) {
       same_.observe(answer.member, answer.state.local["host_id"]);
       facts.append(Facts(answer.state.other_facts));
+      if (const auto generation = answer.state.local["gossip_generation"]; !generation.empty())
+        facts.processes.push_back(
+            {.member = answer.member, .asked = answer.times, .run = sanitize(generation)});
     }
     add_cassandra_ring(answers, facts);
     return facts;
@@ -93,12 +105,26 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
     return staleness_->poll(std::move(nodes), into, half_way(deadline), deadline);
   }
 
+  Task<void> check_service(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
+    into.service.push_back(not_verified(Operation::read, "the monitoring role can read no replicated table"));
+    std::vector<std::string> coordinators;
+    for (const auto& answer : answers) coordinators.push_back(answer.member);
+    const WriteCheck::Write write = [this](const std::string& node, SteadyTime until) {
+      auto& writer = writers_[node];
+      if (!writer) writer = std::make_shared<CassandraConnection>(client_of(node).sibling("write check"));
+      return check_cassandra_write(writer, until);
+    };
+    co_await write_check_->run(std::move(coordinators), write, into, deadline);
+  }
+
   void finish(Facts& facts, bool /*is_confirmation*/) override { same_.join(facts); }
 
   std::string clock_profile_;
   SameServer same_;
   Balancers balancers_;
   std::shared_ptr<CassandraStaleness> staleness_;
+  std::shared_ptr<WriteCheck> write_check_;
+  std::map<std::string, std::shared_ptr<CassandraConnection>> writers_;  ///< by member
 };
 
 ProbeMaker read_cassandra(config::Fields& fields) {
@@ -120,6 +146,9 @@ ProbeMaker read_cassandra(config::Fields& fields) {
       });
   if (writes) options.table = table;
   clock_profile_field(fields, options.clock_profile);
+  unused_read_check_field(fields);
+  options.write_check =
+      write_check_field(fields, "replacing the row in `quorumwatch.write_check` at LOCAL_QUORUM");
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const auto tls = ProbeContext::tls(options.access.tls);
     if (!tls) return std::unexpected(tls.error());
@@ -153,7 +182,8 @@ const ProbeKind kCassandra{
     .summary = "Cassandra 4.0 to 5.0, through CQL",
     .asks =
         "system.local and system.peers_v2 (any role) and system_views.gossip_info (requires SELECT); with "
-        "`staleness`, SELECT and MODIFY on the staleness table.",
+        "`staleness`, SELECT and MODIFY on the staleness table. The write check uses a second connection, "
+        "and needs MODIFY on its table.",
     .metrics = kCassandraFamilies,
     .read = read_cassandra,
     .programs = kCassandraPrograms,

@@ -30,6 +30,10 @@ CassandraConnection::CassandraConnection(const ProbeContext& context, net::HostP
       connector_(context.net, context.clock, std::move(to), std::move(tls)),
       login_(std::move(login)) {}
 
+CassandraConnection CassandraConnection::sibling(std::string purpose) const {
+  return {*this, connector_.sibling(std::move(purpose))};
+}
+
 Task<Result<std::unique_ptr<net::Stream>>> CassandraConnection::open(SteadyTime deadline) {
   const auto& password = login_.password.value;
   auto stream = co_await connector_.connect(deadline);

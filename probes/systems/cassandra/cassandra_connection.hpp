@@ -17,9 +17,13 @@ class CassandraConnection {
   /// Errors are those of the connection and of the login.
   Task<Result<SqlAnswer>> query(std::string statement, SteadyTime deadline,
                                 wire::cql::Consistency consistency = wire::cql::Consistency::one);
+  /// Another connection to the same node, within the same connection limit.
+  CassandraConnection sibling(std::string purpose) const;
   void close() { stream_.reset(); }
 
  private:
+  CassandraConnection(const CassandraConnection& other, Connector connector)
+      : clock_(other.clock_), name_(other.name_), connector_(std::move(connector)), login_(other.login_) {}
   Task<Result<std::unique_ptr<net::Stream>>> open(SteadyTime deadline);
 
   const Clock& clock_;

@@ -17,7 +17,7 @@ enum class Opcode : std::uint8_t {
   auth_response = 15,
   auth_success = 16
 };
-enum class Consistency : std::uint8_t { one = 1, quorum = 4 };
+enum class Consistency : std::uint8_t { one = 1, quorum = 4, local_quorum = 6 };
 
 /// Values of Error::code().
 inline constexpr std::string_view kBadCredentials = "0x0100";
