@@ -1,6 +1,6 @@
 // Measures which MySQL or MariaDB servers accept writes and which receive them, replication lag, and errant
 // transactions. Sends read-only statements to every server (permissions: kMysql.asks).
-// Cannot see writes that are in no binary log.
+// Only the optional write check writes. Cannot see writes that are in no binary log.
 #include <set>
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"
@@ -11,11 +11,15 @@
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/signals/writers/writer_metrics.hpp"
 #include "probes/systems/mysql/mysql_connection.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/systems/mysql/mysql_members.hpp"
 #include "probes/systems/mysql/mysql_replication.hpp"
+#include "probes/systems/mysql/mysql_service.hpp"
+#include "probes/systems/mysql/mysql_write_check.hpp"
 #include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {
@@ -27,7 +31,7 @@ constexpr std::string_view kMysqlVariables =
     "'datadir','log_bin','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_"
     "provider',"
     "'wsrep_node_name','wsrep_sync_wait','group_replication_group_name','group_replication_single_primary_"
-    "mode','rpl_semi_sync_master_enabled','rpl_semi_sync_source_enabled')";
+    "mode','rpl_semi_sync_master_enabled','rpl_semi_sync_source_enabled','innodb_flush_log_at_timeout')";
 constexpr std::string_view kMysqlStatus =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime','Slave_running','wsrep_cluster_status',"
     "'wsrep_cluster_size','wsrep_cluster_state_uuid','wsrep_incoming_addresses','wsrep_local_state',"
@@ -35,7 +39,11 @@ constexpr std::string_view kMysqlStatus =
     "'Com_insert_select','Com_update','Com_update_multi','Com_delete','Com_delete_multi','Com_replace',"
     "'Com_load','Binlog_cache_use','Binlog_stmt_cache_use','Ongoing_anonymous_transaction_count',"
     "'Rpl_semi_sync_master_status','Rpl_semi_sync_master_wait_sessions','Rpl_semi_sync_master_yes_tx',"
-    "'Rpl_semi_sync_source_status','Rpl_semi_sync_source_wait_sessions','Rpl_semi_sync_source_yes_tx')";
+    "'Rpl_semi_sync_source_status','Rpl_semi_sync_source_wait_sessions','Rpl_semi_sync_source_yes_tx',"
+    "'Innodb_lsn_current','Innodb_lsn_flushed','Innodb_redo_log_current_lsn','Innodb_redo_log_flushed_to_"
+    "disk_lsn',"
+    "'wsrep_flow_control_active','wsrep_local_send_queue','wsrep_last_committed','Connection_errors_max_"
+    "connections')";
 constexpr std::string_view kMysqlNow =
     "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) AS micros";
 constexpr std::string_view kMysqlLogStatus = "SHOW BINARY LOG STATUS";
@@ -55,6 +63,9 @@ struct MysqlOptions {
   std::vector<std::string> never_primary;
   std::string sslmode = "verify-full";
   std::string clock_profile = "default";
+  bool read_check = true;
+  bool write_check = false;
+  Nanoseconds failover_time{};  ///< 0: not configured
 
   std::vector<std::string> member_names() const {
     std::vector<std::string> out;
@@ -225,11 +236,16 @@ class MysqlPoll {
 
 class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
  public:
-  Mysql(const ProbeContext& context, std::deque<MysqlConnection> members, const MysqlOptions& options)
+  Mysql(const ProbeContext& context, std::deque<MysqlConnection> members, std::deque<MysqlConnection> writers,
+        const MysqlOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         options_(options),
         same_(options.member_names(), options.access.found),
-        replication_(options.member_names(), options.never_primary, context.memory) {}
+        replication_(options.member_names(), options.never_primary, context.memory),
+        service_(options.member_names(), options.never_primary, options.read_check, context.memory),
+        primary_writes_(WriteCheck::make(context, options.write_check)),
+        group_writes_(context.memory.keep<WriteCheck>("group", context, true, WriteCheck::Path::any_member)),
+        writers_(std::make_shared<std::deque<MysqlConnection>>(std::move(writers))) {}
 
  private:
   Task<Result<MysqlAnswer>> query_member(MysqlConnection& member, bool /*is_confirmation*/,
@@ -259,7 +275,23 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
     return facts;
   }
 
+  Task<void> check_service(std::span<const MysqlAnswer> answers, Facts& into, SteadyTime deadline) override {
+    auto members = service_.add_facts(answers, into);
+    const bool is_group =
+        std::ranges::any_of(answers, [](const auto& one) { return one.state.has_no_leader(); });
+    if (options_.write_check)
+      failover_time_ =
+          options_.failover_time > Nanoseconds{} ? options_.failover_time : mysql_failover_time(answers);
+    const WriteCheck::Write write = [this](const std::string& member, SteadyTime until) {
+      auto& server = *std::ranges::find(*writers_, member, &MysqlConnection::name);
+      return check_mysql_write({writers_, &server}, until);
+    };
+    auto& check = options_.write_check && is_group ? *group_writes_ : *primary_writes_;
+    co_await check.run(std::move(members), write, into, deadline);
+  }
+
   void finish(Facts& facts, bool is_confirmation) override {
+    facts.traits.failover_time = failover_time_;
     same_.join(facts);
     // Readings compare members, and a confirmation queries only some of them.
     if (is_confirmation) facts.readings.clear();
@@ -269,6 +301,10 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   SameServer same_;
   Balancers balancers_;
   MysqlReplication replication_;
+  MysqlService service_;
+  std::shared_ptr<WriteCheck> primary_writes_, group_writes_;
+  std::shared_ptr<std::deque<MysqlConnection>> writers_;  ///< empty without the write check
+  std::optional<Nanoseconds> failover_time_;
   std::set<std::string> by_position_;  ///< members that follow their source by file and position
 };
 
@@ -312,15 +348,27 @@ ProbeMaker read_mysql(config::Fields& fields) {
                "verify-ca requires tls.ca_file and cannot be combined with tls.insecure_skip_verify");
   check_mysql_aws_iam(fields, options);
   clock_profile_field(fields, options.clock_profile);
+  options.read_check = read_check_field(fields, "the probe's own statements");
+  options.write_check = write_check_field(
+      fields, "replacing the row in `quorumwatch.write_check`", [&options](config::Fields& inner) {
+        inner.optional("failover_time", &options.failover_time,
+                       "How long an external tool, such as Orchestrator, takes to replace a primary. With 0, "
+                       "alerts wait only for "
+                       "failovers that the servers perform themselves.");
+      });
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const auto tokens = make_aws_tokens(
         context, options.aws_iam,
         rds_signer(options.aws_iam.region, options.login.username, options.access.tls.server_name));
-    std::deque<MysqlConnection> members;
-    for (const auto& address : options.access.members)
-      members.emplace_back(context, address, options.access.tls, options.login,
-                           options.sslmode == "verify-full", tokens);
-    return std::make_unique<Mysql>(context, std::move(members), options);
+    const auto connections = [&] {
+      std::deque<MysqlConnection> all;
+      for (const auto& address : options.access.members)
+        all.emplace_back(context, address, options.access.tls, options.login,
+                         options.sslmode == "verify-full", tokens);
+      return all;
+    };
+    return std::make_unique<Mysql>(
+        context, connections(), options.write_check ? connections() : std::deque<MysqlConnection>(), options);
   };
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::mysql});
 }
@@ -356,7 +404,8 @@ const ProbeKind kMysql{
         "SHOW GLOBAL VARIABLES and STATUS (no privilege), SHOW REPLICA STATUS (REPLICATION CLIENT, or "
         "REPLICA MONITOR in MariaDB), SHOW BINARY LOG STATUS if MySQL replicates by file and position "
         "(REPLICATION CLIENT) and, with Group Replication, "
-        "performance_schema.replication_group_members (SELECT).",
+        "performance_schema.replication_group_members (SELECT). The write check uses a second connection, "
+        "and needs INSERT and DELETE on its table.",
     .metrics = kMysqlFamilies,
     .read = read_mysql,
     .threads_ended = &wait_for_handshake_turns,

@@ -1,0 +1,39 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "probes/probe_memory.hpp"
+#include "probes/systems/mysql/mysql_state.hpp"
+
+namespace qw::probes {
+
+/// Converts the responses of a poll into the facts of the service signal, and finds the servers that the
+/// write check may use.
+class MysqlService {
+ public:
+  MysqlService(const std::vector<std::string>& members, std::vector<std::string> never_primary,
+               bool read_check, const ProbeMemory& memory);
+
+  /// `into` has the other facts of the poll. Returns the only primary, or the nodes of the only group.
+  std::vector<std::string> add_facts(std::span<const MysqlAnswer> answers, Facts& into);
+
+ private:
+  struct Server {
+    std::optional<std::uint64_t> rejected_connections;
+    bool was_primary = false;
+  };
+  std::optional<std::string> find_primary(std::span<const MysqlAnswer> answers, const Facts& facts);
+  void add_evidence(const MysqlAnswer& answer, bool is_primary, Facts& into);
+
+  std::vector<std::string> never_primary_;
+  bool read_check_;
+  ProbeMemory::ByMember<Server> servers_;
+};
+
+/// How long writes may stall before the servers themselves resume them. Nothing if that is unknown.
+std::optional<Nanoseconds> mysql_failover_time(std::span<const MysqlAnswer> answers);
+
+}  // namespace qw::probes
