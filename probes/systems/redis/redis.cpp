@@ -4,8 +4,8 @@
 // Asks one pipeline of PING, TIME, ROLE and INFO of each data node, and of PING, SENTINEL MASTER, SENTINEL
 // CKQUORUM and INFO of each Sentinel, each on its own address (RESP2; permissions: kRedis.asks). It changes
 // nothing, not even on its own connection, which a proxy may share with others.
-// Of a Redis Cluster it asks every node that the members know. Only the lock canary writes.
-// Cannot see what clients were told, and writes that were lost before we looked.
+// Of a Redis Cluster it asks every node that the members know. Only the lock canary and the write check
+// write. Cannot see what clients were told, and writes that were lost before we looked.
 #include <fmt/format.h>
 
 #include <list>
@@ -15,6 +15,7 @@
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/write_check.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/redis/redis_cluster.hpp"
 #include "probes/systems/redis/redis_events.hpp"
@@ -23,7 +24,9 @@
 #include "probes/systems/redis/redis_list.hpp"
 #include "probes/systems/redis/redis_locks.hpp"
 #include "probes/systems/redis/redis_options.hpp"
+#include "probes/systems/redis/redis_service.hpp"
 #include "probes/systems/redis/redis_stream.hpp"
+#include "probes/systems/redis/redis_write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -35,6 +38,7 @@ struct RedisTargetState {
   /// Holds RedisGroup's state, which must also outlast the changes that a Redis Cluster reports.
   ProbeMemory group_memory = ProbeMemory::for_new_target();
   RedisCluster cluster;
+  RedisService service;
   Locks locks;
   std::vector<RedisStream> streams;
   std::list<RedisList> lists;
@@ -53,10 +57,15 @@ class RedisProbe final : public Probe {
     RedisConnection connection;
     std::string master = {};  ///< of a Sentinel: the name to ask for; empty until it is known
     std::optional<Warning> warning = std::nullopt;
+    std::shared_ptr<RedisWriter> writer = nullptr;  ///< only while the write check uses this node
   };
   Task<std::vector<RedisResponse>> ask_servers(Question question, SteadyTime deadline);
   Facts read(std::vector<RedisResponse> said);
   Task<void> ask_keys(Facts& facts, SteadyTime deadline);
+  Task<void> check_service(const std::vector<RedisResponse>& responses, Facts& facts, SteadyTime deadline);
+  void set_failover_time(const std::vector<RedisResponse>& responses, Traits& traits) const;
+  Server& node_named(const std::string& name) { return *std::ranges::find(nodes_, name, &Server::name); }
+  Task<CheckResult> write(const std::string& master, SteadyTime deadline);
   void add_node(const net::HostPort& address);
   std::vector<std::string> follow_cluster();
   RedisLocks::Master master_of(std::string_view key, const Facts& facts);
@@ -80,6 +89,7 @@ class RedisProbe final : public Probe {
   std::list<Server> sentinels_;
   std::shared_ptr<RedisTargetState> kept_;
   RedisGroup group_;
+  std::shared_ptr<WriteCheck> write_check_;
   RedisCluster& cluster_ = kept_->cluster;
   bool has_polled_ = false;
   std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
@@ -109,7 +119,7 @@ RedisCluster::Shards shards_of(const RedisOptions& options) {
 }
 
 RedisTargetState::RedisTargetState(const ProbeContext& context, const RedisOptions& options)
-    : cluster(shards_of(options)), locks(context, options.locks) {
+    : cluster(shards_of(options)), service(context.clock), locks(context, options.locks) {
   for (const auto& key : options.streams) streams.emplace_back(key, options.queues);
   for (const auto& key : options.lists) lists.emplace_back(context, key, options.queues);
   for (const auto& one : options.events) events.emplace_back(context, one);
@@ -126,7 +136,8 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
                                                  options.serverless))),
       sentinel_master_(options.sentinel_master.value_or("")),
       kept_(context.memory.keep<RedisTargetState>("", context, options)),
-      group_(group_of(options), kept_->group_memory) {
+      group_(group_of(options), kept_->group_memory),
+      write_check_(WriteCheck::make(context, options.write_check)) {
   for (const auto& address : options.nodes) add_node(address);
   follow_cluster();  // holds the state of discovered nodes before the previous probe releases it
   for (const auto& address : options.sentinel_nodes) {
@@ -158,7 +169,7 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
       cluster_.learn(said, clock_.steady());
     }
   }
-  Facts facts = read(std::move(said));
+  Facts facts = read(said);
   cluster_.amend(facts, second_look);
   // Who leads a shard is not known while some of its nodes have not been asked.
   if (!complete) {
@@ -166,7 +177,40 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
       claim.claim = claim.claim == Claim::leader ? Claim::leader : Claim::unknown;
   }
   if (with_keys && !facts.claims.empty()) co_await ask_keys(facts, deadline);
+  if (options_.write_check) set_failover_time(said, facts.traits);
+  if (!second_look) co_await check_service(said, facts, deadline);
   co_return facts;
+}
+
+void RedisProbe::set_failover_time(const std::vector<RedisResponse>& responses, Traits& traits) const {
+  const auto is_clustered = [](const RedisResponse& response) {
+    const auto* node = std::get_if<RedisNodeState>(&response);
+    return node != nullptr && node->info.clustered;
+  };
+  if (options_.failover_time > Nanoseconds{}) {
+    traits.failover_time = options_.failover_time;
+  } else if (!options_.has_sentinels && !tokens_ && std::ranges::none_of(responses, is_clustered)) {
+    traits.failover_time = Nanoseconds{};
+  }
+}
+
+Task<void> RedisProbe::check_service(const std::vector<RedisResponse>& responses, Facts& facts,
+                                     SteadyTime deadline) {
+  const auto connection_of = [this](const std::string& name) -> RedisConnection& {
+    return node_named(name).connection;
+  };
+  auto masters = co_await kept_->service.add_facts(responses, connection_of, facts, deadline);
+  for (Server& node : nodes_) {
+    if (node.writer && std::ranges::count(masters, node.name) == 0) node.writer.reset();
+  }
+  const WriteCheck::Write write_to = std::bind_front(&RedisProbe::write, this);
+  co_await write_check_->run(std::move(masters), write_to, facts, deadline);
+}
+
+Task<CheckResult> RedisProbe::write(const std::string& master, SteadyTime deadline) {
+  auto& node = node_named(master);
+  if (!node.writer) node.writer = std::make_shared<RedisWriter>(node.connection.sibling("write check"));
+  return RedisWriter::write(node.writer, deadline);
 }
 
 Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
@@ -368,7 +412,7 @@ const ProbeKind kRedis{
         "MASTER replaces MASTERS if sentinel_master is set (+sentinel|master). CLUSTER INFO and NODES in a "
         "Redis Cluster (+cluster|info +cluster|nodes). TYPE, PTTL and GET or HKEYS for each lock. XINFO, "
         "XPENDING and XRANGE for each stream. LLEN and LINDEX for each list. SELECT for keys outside "
-        "database 0.",
+        "database 0. The write check sends SET over a second connection (+set on its keys).",
     .metrics = redis_families(),
     .read = &read,
     .runbook_variables = add_redis_variables,

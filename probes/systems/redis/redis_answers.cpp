@@ -95,6 +95,8 @@ RedisResponse read_node(const std::string& member, const RedisExchange& exchange
   state.info_refused = refused;
   state.info = info ? std::move(*info) : std::move(*role);
   state.loading = state.info.loading || wire::error_code(exchange.value(kPing)) == "LOADING";
+  if (wire::error_code(exchange.value(kPing)) == "MISCONF")
+    state.disk_error = sanitize(exchange.value(kPing).text, 300);
   state.tenure = state.info.replid;
   state.role = state.info.role;
   if (info && role && role->role != state.role) state.role.reset();

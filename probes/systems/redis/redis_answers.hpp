@@ -30,6 +30,7 @@ struct RedisNodeState {
   wire::RedisInfo info;
   bool info_refused = false;  ///< `info` comes from ROLE
   std::optional<RedisClock> clock;
+  std::string disk_error;  ///< the MISCONF reply to PING: writes are refused because saving fails
   // Set by RedisHistory from earlier polls.
   std::string tenure;                       ///< the replid at the start of its tenure
   std::optional<std::uint64_t> data_until;  ///< beyond this there is only traffic of the system itself

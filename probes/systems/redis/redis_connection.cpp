@@ -60,6 +60,14 @@ RedisConnection::RedisConnection(net::Net& net, const Clock& clock, net::HostPor
       connector_(std::make_unique<Connector>(net, clock, std::move(to), std::move(tls))),
       login_(std::move(login)) {}
 
+RedisConnection RedisConnection::sibling(std::string purpose) const {
+  RedisConnection other(net_, clock_, address_, tls_, login_);
+  other.fallback_ip_ = fallback_ip_;
+  other.fallback_tls_ = fallback_tls_;
+  other.connector_ = std::make_unique<Connector>(connector_->sibling(std::move(purpose)));
+  return other;
+}
+
 Task<Result<RedisExchange>> RedisConnection::exchange(const RedisPipeline& pipeline, SteadyTime deadline) {
   co_await look_up_again(deadline);
   const bool kept = stream_ != nullptr;

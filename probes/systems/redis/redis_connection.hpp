@@ -67,6 +67,8 @@ class RedisConnection {
   /// changes, which is not being down. A connection to a name is given up after a minute, as the name may
   /// lead elsewhere by then. Errors name no secret. The caller awaits directly and keeps `pipeline`.
   Task<Result<RedisExchange>> exchange(const RedisPipeline& pipeline, SteadyTime deadline);
+  /// Another connection to the same server, within the same connection limit.
+  RedisConnection sibling(std::string purpose) const;
   /// For a connection that reads entries, which are as large as their producer likes.
   void allow_large_replies() { most_bytes_ = 16U << 20U; }
   /// For a host name that may not resolve: connects to `ip` instead, and still verifies the certificate

@@ -5,6 +5,8 @@
 #include "daemon/base/ascii.hpp"
 #include "probes/common/connections/members.hpp"
 #include "probes/common/members/clock_profile.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -84,6 +86,14 @@ void declare(config::Fields& fields, RedisOptions& options) {
       "Streams to check for missing, duplicate and out-of-order entries. The first segment of a pointer "
       "names a field of the entry; further segments point into that field's JSON.");
   clock_profile_field(fields, options.clock_profile);
+  unused_read_check_field(fields);
+  options.write_check =
+      write_check_field(fields, "setting one key on each master", [&options](config::Fields& inner) {
+        inner.optional("failover_time", &options.failover_time,
+                       "How long an external tool takes to replace a master. With 0, alerts wait for a "
+                       "failover only with "
+                       "Sentinels, Redis Cluster or `aws_iam`.");
+      });
 }
 
 void check(config::Fields& fields, RedisOptions& options) {

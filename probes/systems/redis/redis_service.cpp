@@ -1,0 +1,114 @@
+#include "probes/systems/redis/redis_service.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "probes/signals/service/agreed_leader.hpp"
+
+namespace qw::probes {
+namespace {
+
+void add_redis_processes(std::span<const RedisResponse> responses, Facts& into) {
+  std::set<std::string_view> members;  // without the aliases of a server
+  for (const auto& claim : into.claims) members.insert(claim.member);
+  const auto add = [&](const auto& server, const std::string& run_id) {
+    if (!run_id.empty() && members.contains(server.member))
+      into.processes.push_back({.member = server.member, .asked = server.informed, .run = run_id});
+  };
+  for (const auto& response : responses) {
+    if (const auto* node = std::get_if<RedisNodeState>(&response)) add(*node, node->info.run_id);
+    if (const auto* sentinel = std::get_if<RedisSentinelState>(&response)) add(*sentinel, sentinel->run_id);
+  }
+}
+
+void add_redis_refusals(const RedisNodeState& master, Facts& into) {
+  if (!master.disk_error.empty())
+    into.service.push_back(
+        reported_refusal(master.member, master.informed, Operation::write, true, master.disk_error));
+  if (master.info.good_replicas != 0U) return;
+  auto& result =
+      into.service.emplace_back(reported_refusal(master.member, master.informed, Operation::write, true,
+                                                 "no replica is in sync, and min-replicas-to-write is set"));
+  // Replicas need some time to follow a new master.
+  result.outcome = ServiceOutcome::unavailable;
+}
+
+}  // namespace
+
+/// The replication ID and offset also start again when the data survives a restart. So the position is the
+/// number of keys up to a cap, and it falls only when a master that is meant to keep data has started empty.
+void RedisService::add_history(const RedisNodeState& node, const wire::RedisStorage& storage,
+                               bool has_restarted, Master& master, Facts& into) {
+  constexpr std::uint64_t kKeysOfData = 32;
+  constexpr std::uint64_t kRecentStartSeconds = 600;
+  if (storage.evicts || node.info.clustered || !storage.loaded_keys) return;
+  const bool has_started_empty = storage.loaded_keys == 0U && node.info.replid2.empty() &&
+                                 node.info.uptime_seconds.value_or(kRecentStartSeconds) < kRecentStartSeconds;
+  // Clients may already have written again. Keys from an AOF do not count as loaded.
+  const bool is_new_data = storage.keys == 0 ? !master.has_held_data : has_restarted && !storage.has_aof;
+  const bool keeps_data =
+      storage.has_aof || storage.has_saved || storage.loaded_keys > 0U || !node.info.replicas.empty();
+  if (has_started_empty && is_new_data) {
+    into.histories.push_back({.member = node.member, .position = 0});
+  } else if (keeps_data && storage.keys >= kKeysOfData) {
+    into.histories.push_back({.member = node.member, .position = kKeysOfData});
+  }
+  master.has_held_data = master.has_held_data || storage.keys > 0;
+}
+
+Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string member, SteadyTime deadline) {
+  RedisPipeline pipeline;
+  // Before Redis 7, INFO takes one section.
+  for (const std::string_view section : {"memory", "persistence", "errorstats", "keyspace"})
+    pipeline.add({"INFO", section});
+  const auto exchange = co_await poll->connection_of(member).exchange(pipeline, deadline);
+  if (!exchange) co_return CheckResult::skipped(exchange.error().message());
+  std::string info;
+  for (const auto& answer : exchange->answers) {
+    if (answer.value.is_text()) info += answer.value.text + "\n";
+  }
+  const auto storage = wire::read_redis_storage(info);
+  const auto& node = *poll->masters.at(member);
+  auto& master = masters_[member];
+  const bool has_restarted = !master.run_id.empty() && master.run_id != node.info.run_id;
+  if (master.run_id != node.info.run_id) master = {.run_id = node.info.run_id, .memory_errors = {}};
+  add_history(node, storage, has_restarted, master, *poll->facts);
+
+  const auto errors_before = std::exchange(master.memory_errors, storage.memory_errors);
+  if (storage.aof_fails) co_return CheckResult::refused("MISCONF: the append-only file cannot be written");
+  if ((storage.exceeds_maxmemory && !storage.evicts) ||
+      storage.memory_errors > errors_before.value_or(storage.memory_errors))
+    co_return CheckResult::refused("OOM: maxmemory is reached, and no key can be evicted");
+  co_return CheckResult::succeeded();
+}
+
+Task<std::vector<std::string>> RedisService::add_facts(std::span<const RedisResponse> responses,
+                                                       ConnectionOf connection_of, Facts& into,
+                                                       SteadyTime deadline) {
+  add_redis_processes(responses, into);
+  into.service.push_back(not_verified(Operation::read, "the monitoring user can read no key"));
+  std::set<std::string> agreed;
+  for (const auto& claim : into.claims) {
+    if (claim.claim == Claim::leader && signals::agreed_leader(into, claim.scope))
+      agreed.insert(claim.member);
+  }
+  Poll poll{.masters = {}, .connection_of = std::move(connection_of), .facts = &into};
+  std::vector<std::string> masters;
+  std::vector<ReadCheck::Member> with_info;
+  for (const auto& response : responses) {
+    const auto* node = std::get_if<RedisNodeState>(&response);
+    if (node == nullptr || !agreed.contains(node->member)) continue;
+    add_redis_refusals(*node, into);
+    masters.push_back(node->member);
+    poll.masters[node->member] = node;
+    if (!node->info_refused) with_info.push_back({node->member, true});
+  }
+  constexpr std::size_t kMostMasters = 4096;
+  if (masters_.size() > kMostMasters) masters_.clear();
+  co_await storage_.run(std::move(with_info), std::bind_front(&RedisService::query_storage, this, &poll),
+                        into, deadline);
+  co_return masters;
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,45 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "probes/common/service/periodic_evidence.hpp"
+#include "probes/systems/redis/redis_answers.hpp"
+#include "probes/systems/redis/wire/redis_storage.hpp"
+
+namespace qw::probes {
+
+/// Finds the facts of the service signal for a target's servers.
+class RedisService {
+ public:
+  using ConnectionOf = std::function<RedisConnection&(const std::string& member)>;
+
+  explicit RedisService(const Clock& clock) : storage_(clock) {}
+
+  /// `into` has the other facts of the poll. Returns the agreed master of each shard.
+  Task<std::vector<std::string>> add_facts(std::span<const RedisResponse> responses,
+                                           ConnectionOf connection_of, Facts& into, SteadyTime deadline);
+
+ private:
+  struct Master {
+    std::string run_id;
+    std::optional<std::uint64_t> memory_errors;
+    bool has_held_data = false;  ///< during this run
+  };
+  struct Poll {
+    std::map<std::string, const RedisNodeState*> masters;
+    ConnectionOf connection_of;
+    Facts* facts;
+  };
+  Task<CheckResult> query_storage(const Poll* poll, std::string member, SteadyTime deadline);
+  static void add_history(const RedisNodeState& node, const wire::RedisStorage& storage, bool has_restarted,
+                          Master& master, Facts& into);
+
+  PeriodicEvidence storage_;
+  std::map<std::string, Master> masters_;  ///< by member
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,42 @@
+#include "probes/systems/redis/redis_write_check.hpp"
+
+#include <fmt/format.h>
+
+#include "daemon/base/text.hpp"
+#include "probes/systems/redis/wire/redis_reply.hpp"
+
+namespace qw::probes {
+namespace {
+
+CheckResult redis_write_failure(const wire::RespValue& reply) {
+  const auto code = wire::error_code(reply);
+  auto text = sanitize(reply.text, 300);
+  if (code == "NOPERM" || code == "NOAUTH")
+    return CheckResult::impossible(GapReason::permission,
+                                   "grant the user +set on ~quorumwatch:write-check:*");
+  if (code == "OOM" || code == "MISCONF") return CheckResult::refused(std::move(text));
+  // The master has just been demoted.
+  if (code == "READONLY" || code == "UNBLOCKED") return CheckResult::skipped(std::move(text));
+  if (code == "ERR") return CheckResult::impossible(GapReason::unsupported, std::move(text));
+  return CheckResult::unavailable(std::move(text));
+}
+
+}  // namespace
+
+Task<CheckResult> RedisWriter::write(std::shared_ptr<RedisWriter> self, SteadyTime deadline) {
+  constexpr int kMostKeysTried = 64;
+  for (int tried = 0; tried < kMostKeysTried; ++tried) {
+    RedisPipeline pipeline;
+    pipeline.add({"SET", fmt::format("quorumwatch:write-check:{}", self->key_number_), "1", "EX", "3600"});
+    const auto exchange = co_await self->connection_.exchange(pipeline, deadline);
+    if (!exchange) co_return CheckResult::from(exchange.error());
+    const auto& reply = exchange->value(0);
+    const auto code = wire::error_code(reply);
+    if (code.empty()) co_return CheckResult::succeeded();
+    if (code != "MOVED" && code != "ASK") co_return redis_write_failure(reply);
+    ++self->key_number_;
+  }
+  co_return CheckResult::skipped("no key has been found yet that is in one of the master's slots");
+}
+
+}  // namespace qw::probes

@@ -1,0 +1,21 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace qw::wire {
+
+/// From the INFO sections memory, persistence, errorstats and keyspace.
+struct RedisStorage {
+  bool evicts = false;
+  bool exceeds_maxmemory = false;
+  std::uint64_t memory_errors = 0;  ///< OOM replies since the start; not reported before 6.2
+  bool aof_fails = false;
+  bool has_aof = false;
+  bool has_saved = false;                    ///< an RDB file since the start; not reported before 7
+  std::optional<std::uint64_t> loaded_keys;  ///< from an RDB file or a master; since 7
+  std::uint64_t keys = 0;
+};
+RedisStorage read_redis_storage(std::string_view info);
+
+}  // namespace qw::wire
