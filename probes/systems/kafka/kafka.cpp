@@ -17,6 +17,7 @@
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/listings/listing_pace.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/check_result.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/kafka/kafka_controllers.hpp"
 #include "probes/systems/kafka/kafka_ends.hpp"
@@ -209,6 +210,11 @@ class Kafka final : public Probe {
       return;
     }
     brokers_.add_readings(cluster_, facts);
+    if (cluster_.is_fresh() && !cluster_.id().empty())
+      facts.histories.push_back({.member = {}, .identity = cluster_.id()});
+    facts.service.push_back(not_verified(Operation::read, "a fetch needs the Read permission on a topic"));
+    facts.service.push_back(canary_ ? canary_->write_result(clock_.steady())
+                                    : not_verified(Operation::write, "write_check is not enabled"));
     if (!canary_) return;
     for (auto& reading : canary_->readings()) facts.readings.push_back(std::move(reading));
   }

@@ -49,6 +49,7 @@ struct KafkaCanary::State final : KafkaCanaryListener {
   void on_received(std::string_view payload, std::int32_t partition, std::int64_t offset) override;
   void on_complaint(std::string text) override;
   void on_login_failed() override;
+  void on_denied() override;
 
   const KafkaCanaryOptions options;
 
@@ -79,6 +80,7 @@ struct KafkaCanary::State final : KafkaCanaryListener {
   std::function<Result<Secret>()> read_token;
   KafkaCanaryLedger ledger;
   std::uint64_t errors = 0;
+  bool is_denied = false;    // the last message was, for lack of a permission or a topic
   std::int32_t serving = 0;  // partitions
   std::string problem = "starting";
   std::string complaint;  // the last one since a message came
@@ -155,6 +157,7 @@ void KafkaCanary::State::produce_and_consume(KafkaCanaryClient& client, std::int
   {
     const std::lock_guard lock(mutex);
     serving = partitions;
+    ledger.forget_unacknowledged();
     if (std::exchange(was_locked_out, false)) ledger.restart_waiting(now());
     problem.clear();
   }
@@ -193,7 +196,7 @@ void KafkaCanary::State::send(KafkaCanaryClient& client, std::int32_t partitions
   std::uint64_t number = 0;
   {
     const std::lock_guard lock(mutex);
-    number = ledger.send(now());
+    number = ledger.send(now(), partitions);
   }
   const auto partition = static_cast<std::int32_t>(number % static_cast<std::uint64_t>(partitions));
   const auto produced = client.produce(partition, fmt::format("{} {}", run_id, number), number);
@@ -210,6 +213,13 @@ void KafkaCanary::State::judge() {
 void KafkaCanary::State::on_acknowledged(std::uint64_t number) {
   const std::lock_guard lock(mutex);
   ledger.acknowledge(number, now());
+  is_denied = false;
+}
+
+void KafkaCanary::State::on_denied() {
+  const std::lock_guard lock(mutex);
+  is_denied = true;
+  ledger.forget_unacknowledged();
 }
 
 void KafkaCanary::State::on_failed(std::uint64_t number) {
@@ -282,7 +292,9 @@ KafkaCanarySaid KafkaCanary::State::said() {
           .latency = ledger.latency(at),
           .latency_max = ledger.longest_latency(at),
           .partitions = static_cast<std::uint32_t>(serving),
-          .problem = std::move(words)};
+          .problem = std::move(words),
+          .unacknowledged_since = is_denied ? std::nullopt : ledger.unacknowledged_since(),
+          .last_acknowledged = is_denied ? std::nullopt : ledger.last_acknowledged()};
 }
 
 KafkaCanary::KafkaCanary(KafkaCanaryOptions options) : state_(std::make_shared<State>(std::move(options))) {}

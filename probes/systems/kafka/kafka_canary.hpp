@@ -48,6 +48,9 @@ struct KafkaCanarySaid {
   std::optional<Nanoseconds> latency_max;  ///< of the last minute
   std::uint32_t partitions = 0;            ///< that it produces to and consumes; 0: it is not running (yet)
   std::string problem;                     ///< what keeps it from running, in words; empty: nothing
+  /// When the oldest message was sent that is unacknowledged, along with all later ones in its partition.
+  std::optional<SteadyTime> unacknowledged_since = std::nullopt;
+  std::optional<RequestTimes> last_acknowledged = std::nullopt;
 };
 
 /// The sequence canary: one numbered message an interval through a topic of its own, consumed again, so that
@@ -84,6 +87,8 @@ class KafkaCanary {
   KafkaCanarySaid said() const;
   /// The same as readings of the families below.
   std::vector<Reading> readings() const;
+  /// The same as the result of the write check.
+  ServiceResult write_result(SteadyTime now) const;
 
  private:
   struct State;

@@ -50,6 +50,12 @@ void on_delivery(rd_kafka_t* /*client*/, const rd_kafka_message_t* message, void
     return;
   }
   listener_in(opaque).on_failed(number);
+  if (message->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ||
+      message->err == RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED ||
+      message->err == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC ||
+      message->err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION ||
+      message->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+    listener_in(opaque).on_denied();
   // Those are our own doing, when the client is taken down.
   if (message->err != RD_KAFKA_RESP_ERR__PURGE_QUEUE && message->err != RD_KAFKA_RESP_ERR__PURGE_INFLIGHT) {
     listener_in(opaque).on_complaint(fmt::format("producing: {}", words(message->err)));

@@ -21,6 +21,8 @@ class KafkaCanaryListener {
   virtual void on_received(std::string_view payload, std::int32_t partition, std::int64_t offset) = 0;
   virtual void on_complaint(std::string text) = 0;
   virtual void on_login_failed() = 0;
+  /// A message failed because of the canary's own setup.
+  virtual void on_denied() {}
 };
 
 /// librdkafka's consumer and producer on one topic. All calls from one thread, which they may block for

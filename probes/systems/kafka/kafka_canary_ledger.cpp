@@ -1,6 +1,7 @@
 #include "probes/systems/kafka/kafka_canary_ledger.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace qw::probes {
 namespace {
@@ -9,18 +10,23 @@ constexpr Nanoseconds kMinute = std::chrono::minutes(1);
 
 }  // namespace
 
-std::uint64_t KafkaCanaryLedger::send(SteadyTime now) {
+std::uint64_t KafkaCanaryLedger::send(SteadyTime now, std::int32_t partitions) {
   if (open_.size() >= kRemembered) open_.erase(open_.begin());
   const std::uint64_t number = next_++;
   open_.emplace_hint(open_.end(), number, Message{.sent = now, .acknowledged = {}});
   ++counts_.sent;
+  const auto count = static_cast<std::uint64_t>(std::max(partitions, 1));
+  if (std::exchange(partitions_, count) != count) unacknowledged_.clear();
+  unacknowledged_.try_emplace(number % partitions_, now);
   return number;
 }
 
 void KafkaCanaryLedger::acknowledge(std::uint64_t number, SteadyTime now) {
   ++counts_.acknowledged;
+  unacknowledged_.erase(number % partitions_);
   const auto message = open_.find(number);
   if (message == open_.end()) return;
+  last_acknowledged_ = {.sent = message->second.sent, .received = now};
   message->second.acknowledged = now;
   forget_if_settled(message);
 }
@@ -83,6 +89,11 @@ std::optional<Nanoseconds> KafkaCanaryLedger::longest_latency(SteadyTime now) co
       std::ranges::find_if(slowest_, [now](const Arrival& arrival) { return now - arrival.at <= kMinute; });
   if (recent == slowest_.end()) return std::nullopt;
   return recent->latency;
+}
+
+std::optional<SteadyTime> KafkaCanaryLedger::unacknowledged_since() const {
+  if (unacknowledged_.empty()) return std::nullopt;
+  return std::ranges::min_element(unacknowledged_, {}, [](const auto& one) { return one.second; })->second;
 }
 
 void KafkaCanaryLedger::forget_if_settled(std::map<std::uint64_t, Message>::iterator message) {

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "daemon/base/time.hpp"
+#include "daemon/model/request_times.hpp"
 
 namespace qw::probes {
 
@@ -28,10 +29,12 @@ class KafkaCanaryLedger {
   explicit KafkaCanaryLedger(Nanoseconds lost_after) : lost_after_(lost_after) {}
 
   /// The number of the message that is sent now.
-  std::uint64_t send(SteadyTime now);
+  std::uint64_t send(SteadyTime now, std::int32_t partitions = 1);
   void acknowledge(std::uint64_t number, SteadyTime now);
   void fail(std::uint64_t number);
   void receive(std::uint64_t number, std::int32_t partition, SteadyTime now);
+  /// The messages so far say nothing about whether the cluster accepts writes.
+  void forget_unacknowledged() { unacknowledged_.clear(); }
   /// Finds what is lost. Call it now and then.
   void judge(SteadyTime now);
   /// Gives acknowledged messages the whole `lost_after` again, after a time in which we could not consume.
@@ -44,6 +47,9 @@ class KafkaCanaryLedger {
   std::optional<Nanoseconds> latency(SteadyTime now) const;
   /// The longest one of the last minute; nothing when no message came in it.
   std::optional<Nanoseconds> longest_latency(SteadyTime now) const;
+  /// As in KafkaCanarySaid.
+  std::optional<SteadyTime> unacknowledged_since() const;
+  const std::optional<RequestTimes>& last_acknowledged() const { return last_acknowledged_; }
 
  private:
   /// Messages that did not come back are remembered so that they are not taken for duplicates if they do; but
@@ -71,6 +77,9 @@ class KafkaCanaryLedger {
   std::optional<Arrival> last_;
   std::deque<Arrival> slowest_;  // of the last minute: each shorter than the one before it
   KafkaCanaryCounts counts_;
+  std::uint64_t partitions_ = 1;                        // a message goes to its number modulo this
+  std::map<std::uint64_t, SteadyTime> unacknowledged_;  // by partition
+  std::optional<RequestTimes> last_acknowledged_;
 };
 
 }  // namespace qw::probes

@@ -6,6 +6,8 @@
 
 #include "probes/common/connections/members.hpp"
 #include "probes/common/listings/consumer_options.hpp"
+#include "probes/common/service/read_check.hpp"
+#include "probes/common/service/write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -34,7 +36,10 @@ void canary_fields(Fields& fields, KafkaOptions& options) {
         inner.check("lost_after", canary.lost_after >= canary.interval,
                     "must not be shorter than 'interval'");
       });
-  fields.check("canary", !canary.enabled || options.tls.server_name.empty(),
+  unused_read_check_field(fields);
+  const bool checks_writes = write_check_field(fields, "running the `canary`, whose results are read");
+  canary.enabled = canary.enabled || checks_writes;
+  fields.check(checks_writes ? "write_check" : "canary", !canary.enabled || options.tls.server_name.empty(),
                "does not support tls.server_name: each broker's certificate must match its host name");
 }
 
@@ -103,6 +108,8 @@ Traits kafka_traits(const KafkaOptions& options) {
   if (!options.controllers_at.empty()) traits.election_timeout = options.quorum_fetch_timeout;
   // A leader that is cut off resigns one and a half time-outs after the cut.
   traits.settling = options.quorum_fetch_timeout * 3 / 2;
+  // The default of replica.lag.time.max.ms, for which a stalled follower blocks writes.
+  if (options.canary.enabled) traits.failover_time = std::chrono::seconds(30);
   traits.consumers.worst_partitions = static_cast<std::uint32_t>(options.worst_partitions);
   traits.consumers.series_limit = static_cast<std::uint32_t>(options.series_limit);
   traits.consumers.window = options.consumer_window;
