@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "probes/host/host_kernel_clock.hpp"
+#include "probes/host/host_storage.hpp"
 #include "probes/host/retransmits.hpp"
 #include "probes/network/clocks/clocks_member.hpp"
 #include "probes/probe.hpp"
@@ -49,7 +50,8 @@ class Host final : public Probe {
       : clock_(context.clock),
         chrony_(make_chrony_member(context, chrony_at(std::move(chrony)))),
         retransmits_(context.net.executor(), context.clock, {.lines = options.peers},
-                     context.port_systems != nullptr ? *context.port_systems : kNoPorts) {}
+                     context.port_systems != nullptr ? *context.port_systems : kNoPorts),
+        storage_(context.memory.keep<HostStorage>("", context)) {}
 
   Task<Result<Facts>> ask(Question /*question*/, SteadyTime deadline) override {
     Facts facts;
@@ -59,6 +61,7 @@ class Host final : public Probe {
     co_await ask_chrony(facts, deadline);
     co_await look_at_sockets(facts, deadline);
     retransmits_.append_readings(facts.readings);
+    co_await storage_->add_readings(facts, deadline);
     co_return facts;
   }
 
@@ -123,6 +126,7 @@ class Host final : public Probe {
   SteadyTime ask_chrony_from_ = SteadyTime::min();
   std::optional<SteadyTime> looked_;  ///< at the sockets; nothing: that failed, or was never tried
   Retransmits retransmits_;
+  std::shared_ptr<HostStorage> storage_;
 };
 
 ProbeMaker read(config::Fields& fields) {
@@ -146,6 +150,7 @@ ProbeMaker read(config::Fields& fields) {
 const std::vector<const MetricFamily*> kFamilies = [] {
   std::vector<const MetricFamily*> all{&kSourceUp};
   for (const auto* family : Retransmits::families()) all.push_back(family);
+  for (const auto* family : HostStorage::families()) all.push_back(family);
   for (const auto* family : chrony_families()) all.push_back(family);
   return all;
 }();
@@ -157,7 +162,8 @@ const ProbeKind kHost{
     .system = "host",
     .summary = "The local host",
     .asks =
-        "The kernel (adjtimex, sock_diag) and, if it responds, chronyd on the loopback interface. No "
+        "The kernel (adjtimex, sock_diag, statvfs, /proc) and, if it responds, chronyd on the loopback "
+        "interface. No "
         "permissions are required.",
     .metrics = kFamilies,
     .read = read,
