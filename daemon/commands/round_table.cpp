@@ -18,6 +18,7 @@
 #include "daemon/model/facts.hpp"
 #include "daemon/model/leaders.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/service_checks.hpp"
 #include "daemon/model/wires.hpp"
 
 namespace qw {
@@ -141,6 +142,7 @@ class Printer {
     } else {
       out += leader_line();
       out += findings();
+      out += write_check_line();
     }
     if (!members_.empty()) out += member_table();
     out += print_scopes(round_.samples, color_);
@@ -210,6 +212,16 @@ class Printer {
         out += "  " + paint(shown(describe_unchecked(row)), Tone::bad, color_) + "\n";
     }
     return out + quorum_line();
+  }
+
+  std::string write_check_line() const {
+    const auto reason = why_unverified(*round_.facts, Operation::write);
+    if (!reason.empty())
+      return fmt::format("  {}\n", paint("writes are not verified: " + shown(reason), Tone::faint, color_));
+    auto writes = round_.facts->service;
+    std::erase_if(writes, [](const auto& one) { return one.operation != Operation::write; });
+    const auto succeeded = [](const auto& one) { return one.outcome == ServiceOutcome::succeeded; };
+    return !writes.empty() && std::ranges::all_of(writes, succeeded) ? "  writes: verified\n" : "";
   }
 
   std::string quorum_line() const {

@@ -38,6 +38,10 @@ constexpr std::string_view kNodes = R"(
   #   methods: [stamp, icmp]
 )";
 
+constexpr std::string_view kSystemsWithWriteCheck[] = {"cassandra", "consul",   "elasticsearch", "etcd",
+                                                       "kafka",     "mongodb",  "mysql",         "nats",
+                                                       "postgres",  "rabbitmq", "redis",         "zookeeper"};
+
 /// A comment, broken where it gets long.
 void add_comment(std::string_view indent, std::string_view note, std::string& to) {
   const auto text = sanitize(note, kMaxNote);
@@ -118,6 +122,12 @@ class Writer {
       add_comment("  ", fmt::format("({} more notes omitted.)", finding.notes.size() - kMaxNotes), out_);
     std::string target = fmt::format("- system: {}\n  name: {}\n", finding.system, scalar(name_of(finding)));
     for (const auto& entry : finding.entries) add_entry(entry, finding.usable, target);
+    if (std::ranges::count(kSystemsWithWriteCheck, finding.system) > 0) {
+      target += fmt::format(
+          "  # Recommended, to verify writes; see `quorumwatch probes {}` for the setup.\n  # write_check: "
+          "true\n",
+          finding.system);
+    }
     // Comments in comments stay readable: the mark goes in front of every line.
     for (const auto line : split(std::string_view(target).substr(0, target.size() - 1), '\n')) {
       out_ += fmt::format("  {}{}\n", finding.usable ? "" : "# ", line);

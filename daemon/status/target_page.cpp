@@ -5,6 +5,7 @@
 #include "daemon/model/consumers.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/model/replicas.hpp"
+#include "daemon/model/service_checks.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
@@ -71,6 +72,13 @@ void write_last_round(Html& html, const Round& round, WallTime now) {
               : all          ? "\xE2\x9C\x93 all probes succeeded"
                              : "~ some probes failed");
     if (!round.reason.empty()) html.text(": " + round.reason);
+  }
+  for (const auto operation : {Operation::read, Operation::write}) {
+    const auto reason = why_unverified(*round.facts, operation);
+    if (reason.empty() || !round.success) continue;
+    const bool is_read = operation == Operation::read;
+    html.leaf("dt", is_read ? "read check" : "write check");
+    html.leaf("dd", fmt::format("{} are not verified: {}", is_read ? "reads" : "writes", reason));
   }
   html.leaf("dt", "started");
   {

@@ -8,6 +8,7 @@
 #include "daemon/base/text.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/model/service_checks.hpp"
 #include "daemon/status/problems.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
@@ -264,6 +265,12 @@ std::string what_else(const View& view) {
   if (view.alerts.pending > 0) {
     out += fmt::format(" {} pending.", count(view.alerts.pending, "alert"));
   }
+  const auto unverified = std::ranges::count_if(rounds, [](const auto& round) {
+    return round->success && !why_unverified(*round->facts, Operation::write).empty();
+  });
+  if (unverified > 0)
+    out +=
+        fmt::format(" Writes are not verified on {}.", count(static_cast<std::size_t>(unverified), "target"));
   return out;
 }
 
