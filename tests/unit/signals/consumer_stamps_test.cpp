@@ -40,7 +40,9 @@ TEST_F(Stamped, OldStampsAreNoLagOfYears) {
   story.group("g").commit("t", 0, 50);
   committed = 50;
   story.pass(11'000);
-  for (int i = 0; i < 30; ++i) {
+  idle(1);
+  EXPECT_FALSE(story.of("lag_seconds")) << "a lower bound of 0 is not exported";
+  for (int i = 1; i < 30; ++i) {
     idle(1);
     ASSERT_TRUE(story.of("lag_seconds"));
     EXPECT_LE(*story.of("lag_seconds"), truth());
