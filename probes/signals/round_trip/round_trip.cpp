@@ -168,7 +168,8 @@ void RoundTrips::add_gaps(std::vector<Warning>& into) const {
 void RoundTrips::State::add_tail(const RouteKey& key, RttRoute& route, SteadyTime now) {
   if (route.recent().count(now) < kLeastOfTail) return;
   // At one probe per round the p99 is the maximum, so one slow reply of a busy server would set it.
-  const auto p99 = std::min(*route.recent().quantile(now, 0.99), route.recent().recurring_longest(now));
+  const auto quantile = *route.recent().quantile(now, 0.99);
+  const auto p99 = std::min(quantile, route.recent().recurring_longest(now).value_or(quantile));
   const RecentTail tail{.member = key.member, .method = key.method, .p99 = p99};
   if (tails.empty() || tails.back().member != tail.member) {
     tails.push_back(tail);
