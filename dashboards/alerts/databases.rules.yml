@@ -73,6 +73,8 @@ groups:
           and on (instance) quorumwatch_causes_explain)
           unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
           and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) == 0
+          unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
+          and on (system, target) quorumwatch_service_checked{operation="write"})
         # Longer than that of QuorumwatchQuorumLost, which must fire first.
         for: 45s
         labels: {severity: critical}

@@ -111,6 +111,8 @@ groups:
           and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
           unless on (instance, system, target, scope) (ALERTS{alertname="QuorumwatchNoLeader", alertstate="firing", severity="critical", system!="redis"}
           and on () quorumwatch_causes_explain)
+          unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member="", system!="redis"}
+          and on (system, target) quorumwatch_service_checked{operation="write"})
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -278,7 +280,10 @@ groups:
 
       # Slots count as unserved once their master is suspected (PFAIL). A replica takes over within seconds, and retries after 1 minute.
       - alert: QuorumwatchSlotsUnserved
-        expr: quorumwatch_slots_unserved > 0
+        expr: >-
+          quorumwatch_slots_unserved > 0
+          unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
+          and on (system, target) quorumwatch_service_checked{operation="write"})
         for: 30s
         labels: {severity: critical}
         annotations:

@@ -77,6 +77,8 @@ groups:
         expr: >-
           max without (instance, node, pod) (quorumwatch_postgres_commits_hanging or quorumwatch_mysql_commits_hanging
           or quorumwatch_commits_hanging) > 0
+          unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
+          and on (system, target) quorumwatch_service_checked{operation="write"})
         for: 30s
         labels: {severity: critical}
         annotations:

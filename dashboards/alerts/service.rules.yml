@@ -3,17 +3,21 @@
 groups:
   - name: quorumwatch-service
     rules:
-      # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. The last clause keeps
-      # the page while a restarted daemon counts up to the limit again.
+      # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. Some of those wait
+      # longer than a failed write check needs, so with the check this alert fires instead of them, unless they were first. The last clause
+      # keeps the page while a restarted daemon counts up to the limit again.
       - alert: QuorumwatchWritesFailing
         expr: >-
           max without (instance, node, pod) (
           quorumwatch_service_outage_seconds{operation="write"} > quorumwatch_service_outage_limit_seconds
           unless on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0
-          or quorumwatch_quorum_failures_tolerated{scope=""} < 0 or quorumwatch_mysql_primary_components == 0
-          or quorumwatch_slots_unserved > 0 or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
-          or quorumwatch_kafka_partitions_under_min_isr > 0 or quorumwatch_alarm_active == 1 or quorumwatch_commits_hanging > 0
-          or quorumwatch_postgres_commits_hanging > 0 or quorumwatch_mysql_commits_hanging > 0)
+          or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
+          or quorumwatch_kafka_partitions_under_min_isr > 0 or quorumwatch_alarm_active == 1
+          or (quorumwatch_quorum_failures_tolerated{scope="", system!="redis"} < 0 or quorumwatch_mysql_primary_components == 0
+          or quorumwatch_slots_unserved > 0 or quorumwatch_commits_hanging > 0 or quorumwatch_postgres_commits_hanging > 0
+          or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
+          unless on (system, target) (ALERTS{alertname=~"Quorumwatch(NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
+          or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
           or quorumwatch_service_outage_seconds{operation="write"}
           and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
         keep_firing_for: 30s
@@ -23,7 +27,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: writes have been failing for at least {{ $value | humanizeDuration }}.
             {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='write'}))"
-            $labels.system $labels.target | query | sortByLabel "member" }} {{ .Labels.member }}: {{ .Labels.reason }}.{{ end }}
+            $labels.system $labels.target | query | sortByLabel "member" }} {{ with .Labels.member }}{{ . }}: {{ end }}{{ .Labels.reason }}.{{ end }}
+            {{- with printf "{__name__=~'quorumwatch_(postgres_|mysql_)?commits_hanging',system=%q,target=%q} > 0" $labels.system $labels.target
+            | query }} Commits are waiting for replicas{{ if eq $labels.system "mysql" }} or for the binary log{{ end }}.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
