@@ -60,6 +60,7 @@ class Kafka final : public Probe {
         pool_(context.pool),
         access_{context.net, context.clock, std::move(tls), std::move(login)},
         traits_(kafka_traits(options)),
+        checks_writes_(options.write_check),
         bootstrap_(options.bootstrap_at),
         groups_filter_(options.groups),
         kept_(context.memory.keep<Kept>("", context, options)),
@@ -213,8 +214,9 @@ class Kafka final : public Probe {
     if (cluster_.is_fresh() && !cluster_.id().empty())
       facts.histories.push_back({.member = {}, .identity = cluster_.id()});
     facts.service.push_back(not_verified(Operation::read, "a fetch needs the Read permission on a topic"));
-    facts.service.push_back(canary_ ? canary_->write_result(clock_.steady())
-                                    : not_verified(Operation::write, "write_check is not enabled"));
+    facts.service.push_back(canary_ && checks_writes_
+                                ? canary_->write_result(clock_.steady())
+                                : not_verified(Operation::write, "write_check is not enabled"));
     if (!canary_) return;
     for (auto& reading : canary_->readings()) facts.readings.push_back(std::move(reading));
   }
@@ -441,6 +443,7 @@ class Kafka final : public Probe {
   async::WorkerPool* pool_;
   KafkaAccess access_;
   Traits traits_;
+  bool checks_writes_;
   std::vector<net::HostPort> bootstrap_;
   NameFilter groups_filter_;
   std::shared_ptr<Kept> kept_;

@@ -37,9 +37,10 @@ void canary_fields(Fields& fields, KafkaOptions& options) {
                     "must not be shorter than 'interval'");
       });
   unused_read_check_field(fields);
-  const bool checks_writes = write_check_field(fields, "running the `canary`, whose results are read");
-  canary.enabled = canary.enabled || checks_writes;
-  fields.check(checks_writes ? "write_check" : "canary", !canary.enabled || options.tls.server_name.empty(),
+  options.write_check = write_check_field(fields, "reading the results of the `canary`, which it enables,");
+  canary.enabled = canary.enabled || options.write_check;
+  fields.check(options.write_check ? "write_check" : "canary",
+               !canary.enabled || options.tls.server_name.empty(),
                "does not support tls.server_name: each broker's certificate must match its host name");
 }
 
@@ -109,7 +110,7 @@ Traits kafka_traits(const KafkaOptions& options) {
   // A leader that is cut off resigns one and a half time-outs after the cut.
   traits.settling = options.quorum_fetch_timeout * 3 / 2;
   // The default of replica.lag.time.max.ms, for which a stalled follower blocks writes.
-  if (options.canary.enabled) traits.failover_time = std::chrono::seconds(30);
+  if (options.write_check) traits.failover_time = std::chrono::seconds(30);
   traits.consumers.worst_partitions = static_cast<std::uint32_t>(options.worst_partitions);
   traits.consumers.series_limit = static_cast<std::uint32_t>(options.series_limit);
   traits.consumers.window = options.consumer_window;

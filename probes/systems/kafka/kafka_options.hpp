@@ -29,6 +29,7 @@ struct KafkaOptions {
   config::TlsOptions tls;
   KafkaSaslOptions sasl;
   Canary canary;
+  bool write_check = false;
   Nanoseconds quorum_fetch_timeout = std::chrono::seconds(2);
   Nanoseconds consumer_window = ConsumerDetail().window;
   std::uint64_t worst_partitions = ConsumerDetail().worst_partitions;

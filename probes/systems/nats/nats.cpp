@@ -391,6 +391,12 @@ class Nats final : public Probe {
     into.service.push_back(not_verified(Operation::read, "the monitoring port serves no messages"));
     std::vector<std::string> servers;
     for (const auto& one : into.responded) servers.push_back(one.member);
+    // JetStream disables itself on a full disk, and the probe then fails although clients can connect.
+    for (const auto& one : into.unanswered) {
+      if (into.responded.empty() && one.error.kind() == ErrorKind::rejected &&
+          one.error.step() == ErrorStep::request)
+        servers.push_back(one.member);
+    }
     const WriteCheck::Write write = [this](const std::string& member, SteadyTime until) {
       return NatsWriter::write(writers_.at(member), until);
     };

@@ -46,15 +46,15 @@ void RedisService::add_history(const RedisNodeState& node, const wire::RedisStor
   const bool has_started_empty = storage.loaded_keys == 0U && node.info.replid2.empty() &&
                                  node.info.uptime_seconds.value_or(kRecentStartSeconds) < kRecentStartSeconds;
   // Clients may already have written again. Keys from an AOF do not count as loaded.
-  const bool is_new_data = storage.keys == 0 ? !master.has_held_data : has_restarted && !storage.has_aof;
+  const bool is_new_data = storage.has_aof ? storage.keys == 0 : has_restarted || storage.keys < kKeysOfData;
   const bool keeps_data =
       storage.has_aof || storage.has_saved || storage.loaded_keys > 0U || !node.info.replicas.empty();
-  if (has_started_empty && is_new_data) {
+  if (has_started_empty && is_new_data && !master.has_held_data) {
     into.histories.push_back({.member = node.member, .position = 0});
   } else if (keeps_data && storage.keys >= kKeysOfData) {
     into.histories.push_back({.member = node.member, .position = kKeysOfData});
   }
-  master.has_held_data = master.has_held_data || storage.keys > 0;
+  master.has_held_data = master.has_held_data || storage.keys >= kKeysOfData;
 }
 
 Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string member, SteadyTime deadline) {
