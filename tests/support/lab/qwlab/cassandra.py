@@ -10,7 +10,7 @@ from . import ask, conda, jvm
 from .errors import NotToBeHad
 
 PORT = 9042
-ONE, ALL = 1, 5
+ONE, QUORUM, ALL = 1, 4, 5
 # Of the JDK's own packages, those that Cassandra reaches into.
 _OPENED = {"java.base": "java.io java.lang java.lang.module java.lang.reflect java.net java.nio java.util java.util.concurrent "
                         "java.util.concurrent.atomic jdk.internal.loader jdk.internal.math jdk.internal.misc jdk.internal.module jdk.internal.ref "

@@ -70,6 +70,7 @@ def _parser(arguments):
     kill = verb("kill", "kill -9, and wait for the end")
     kill.add_argument("nodes", nargs="+")
     kill.add_argument("--in-order", action="store_true", help="SIGINT: it ends in its own way (PostgreSQL: a fast shutdown)")
+    verb("remove", "kill servers and delete their data; the next `up` reuses their names and addresses").add_argument("nodes", nargs="+")
     verb("stop", "SIGSTOP").add_argument("nodes", nargs="+")
     verb("cont", "SIGCONT").add_argument("nodes", nargs="+")
     start = verb("start", "start again what was killed, with its data")

@@ -55,6 +55,7 @@ def add_arguments(parser):
     parser.add_argument("--tls", action="store_true", help="clients must speak TLS, to controllers too")
     parser.add_argument("--client-cert", action="store_true", help="clients must show a certificate (implies --tls)")
     parser.add_argument("--server-cert", default="server", choices=["server", "server-expired", "server-wrong-name"])
+    parser.add_argument("--cluster-id", default=_CLUSTER_ID)
     parser.add_argument("--heap", default="256m", help="of each node's JVM (default 256m)")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="one more property of every node")
 
@@ -109,14 +110,14 @@ class _Cluster:
             scram = [word for user, password in USERS.items() for kind in ("SCRAM-SHA-256", "SCRAM-SHA-512")
                      for word in ("--add-scram", f"{kind}=[name={user},password={password}]")]
         run(["java", "-Xmx96m", *jvm_flags(self._options.jars), "kafka.tools.StorageTool", "format",
-             "-t", _CLUSTER_ID, "-c", self._properties(first), *scram])
+             "-t", self._options.cluster_id, "-c", self._properties(first), *scram])
         for name, number in self._ids.items():
             if name == first:
                 continue
             os.makedirs(self._log_folder(name))
             shutil.copy(os.path.join(self._log_folder(first), "bootstrap.checkpoint"), self._log_folder(name))
             with open(os.path.join(self._log_folder(name), "meta.properties"), "w", encoding="ascii") as file:
-                file.write(f"version=1\ncluster.id={_CLUSTER_ID}\nnode.id={number}\n")
+                file.write(f"version=1\ncluster.id={self._options.cluster_id}\nnode.id={number}\n")
 
     def process(self, name):
         log = "-Dorg.slf4j.simpleLogger."

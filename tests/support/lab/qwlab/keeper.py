@@ -34,7 +34,7 @@ class Keeper:
     # What a system's starter may use.
 
     def fresh_names(self, stem, count):
-        taken = {*self.processes, *self.network.hosts}
+        taken = {*self.processes, *self.network.hosts} - self.network.vacant
         names, number = [], 1
         while len(names) < count:
             if f"{stem}-{number}" not in taken:

@@ -17,6 +17,7 @@ def add_arguments(parser):
     parser.add_argument("--version", help="MySQL of this version, from conda-forge, in place of Debian's MariaDB")
     parser.add_argument("--group", action="store_true", help="MySQL's Group Replication, with one primary")
     parser.add_argument("--no-gtids", action="store_true", help="replicas follow by file and position, and MySQL has gtid_mode=OFF")
+    parser.add_argument("--durable", action="store_true", help="each commit writes the redo log, as it does by default")
     parser.add_argument("--tls", action="store_true", help="clients may use TLS, with the lab's certificates")
 
 
@@ -73,7 +74,7 @@ def up(keeper, options):
 def _small(options, directory):
     # A server that starts deletes all temporary tables in its tmpdir, including those of another lab's server.
     return ["--no-defaults", "--user=root", f"--datadir={directory}/data", f"--tmpdir={directory}", "--innodb-buffer-pool-size=32M",
-            "--innodb-flush-log-at-trx-commit=0", "--innodb-redo-log-capacity=8M" if options.version else "--innodb-log-file-size=8M"]
+            f"--innodb-flush-log-at-trx-commit={int(options.durable)}", "--innodb-redo-log-capacity=8M" if options.version else "--innodb-log-file-size=8M"]
 
 
 def _install(keeper, options, names):

@@ -23,6 +23,7 @@ class Network:
         self.prefix = None
         self.hosts = {}
         self.to_share = []  # The next nodes are other names for these hosts.
+        self.vacant = set()  # hosts whose server was removed, for the next `up`
         self._next = {"node": 1, "watcher": 100}
         self._cuts = {}
 
@@ -44,6 +45,9 @@ class Network:
 
     def add_host(self, name, kind="node"):
         """Makes a namespace with an address of its own; returns the address."""
+        if name in self.vacant:
+            self.vacant.remove(name)
+            return self.hosts[name]["address"]
         if kind == "node" and self.to_share:
             self.hosts[name] = self.hosts[self.to_share.pop(0)]
             return self.hosts[name]["address"]

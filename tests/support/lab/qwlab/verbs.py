@@ -1,6 +1,7 @@
 """What can be asked of a lab: one function a verb, carried out by the keeper."""
 import argparse
 import os
+import shutil
 import signal
 
 from . import chrony, disks, nodes, postgres, systems
@@ -70,6 +71,18 @@ def _kill(keeper, options):
     return {}
 
 
+def _remove(keeper, options):
+    for process in _processes(keeper, options.nodes):
+        if process.running():
+            process.kill(signal.SIGKILL)
+    for name in options.nodes:
+        del keeper.processes[name]
+        for entry in os.scandir(keeper.data_folder(name)):
+            shutil.rmtree(entry.path) if entry.is_dir(follow_symlinks=False) else os.remove(entry.path)
+        keeper.network.vacant.add(name)
+    return {}
+
+
 def _stop(keeper, options):
     for process in _processes(keeper, options.nodes):
         process.pause()
@@ -122,4 +135,4 @@ def _processes(keeper, names):
 
 
 _VERBS = {"up": _up, "run": _run, "host": _host, "cut": _cut, "link": nodes.link, "heal": _heal, "kill": _kill, "stop": _stop,
-          "cont": _cont, "disk": _disk, "start": _start, "clock": _clock, "show": _show, "down": _down}
+          "cont": _cont, "remove": _remove, "disk": _disk, "start": _start, "clock": _clock, "show": _show, "down": _down}
