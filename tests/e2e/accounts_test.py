@@ -332,7 +332,8 @@ class Accounts(Pasting):
 
     def test_every_block_of_the_page_is_used(self):
         text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py"))
-        text += "".join(path.read_text(encoding="utf-8") for path in pathlib.Path(ROOT, "tests/integration").rglob("*.py"))
+        text += "".join(path.read_text(encoding="utf-8") for folder in ("integration", "support/conformance/columns")
+                        for path in pathlib.Path(ROOT, "tests", folder).rglob("*.py"))
         self.assertEqual(len(BLOCKS), len(ALL_BLOCKS), "two blocks have the same name")
         for block in ALL_BLOCKS:
             kind, name, *_ = block.info.split()

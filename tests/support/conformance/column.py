@@ -68,11 +68,13 @@ class Column(Watching):
     permission = None  # a pattern for the message after revoke()
     write_check = None  # the value of the target's key; None if the system stores no data
     needs_write_check = ()  # disk faults that only the write check can see
-    untested = ()  # scenarios that apply, but have not been run on real servers
+    untested = ()  # scenarios that apply, but have no recording yet
+    disk_options = ""  # further arguments of `lab up` for the disk scenarios
     disk_megabytes = 512
     failover_seconds = 0  # how long the system may take to replace a leader whose disk has failed
 
     has_disks = False  # set by the runner for the disk scenarios
+    written_through = None  # the member of the last accepts_write()
 
     # Start.
 
@@ -80,20 +82,22 @@ class Column(Watching):
     def skip_reason(cls, scenario):
         """Why the scenario does not apply, or None."""
         if SCENARIOS[scenario].storage and not cls.write_check:
-            return "The system has no write check."
+            return "The system stores no data, or has no write check."
         if scenario in cls.untested:
-            return "Not yet tested on real servers."
+            return "The test does not yet complete on real servers."
         if scenario in cls.needs_write_check:
             return "Only the write check sees this fault."
         return cls.skips.get(scenario) or cls.skips.get(scenario.removesuffix(CHECKED))
 
     @classmethod
     def is_rebuilt_after(cls, scenario):
-        return scenario.removesuffix(CHECKED) in cls.rebuilt_after
+        """Many servers need a restart or a repair after a disk fault."""
+        return scenario.startswith(("disk_", "wiped")) or scenario.removesuffix(CHECKED) in cls.rebuilt_after
 
     def start(self):
         disk = ["--disk", str(self.disk_megabytes)] if self.has_disks else []
-        self.names = self.lab("up", *disk, *self.up.split(), skip=f"{self.system} is not available")["started"]
+        options = self.disk_options.split() if self.has_disks else []
+        self.names = self.lab("up", *disk, *self.up.split(), *options, skip=f"{self.system} is not available")["started"]
         self.prepare()
 
     def prepare(self):
@@ -166,9 +170,20 @@ class Column(Watching):
     def failing_disks(self):
         return [self.leader()]
 
+    def await_disk_check(self):
+        """Waits for a check that the servers run themselves, so that its effect is not taken for a part of the steady phase."""
+
     def accepts_write(self):
-        """Whether a client that follows the leader can write within a few seconds. The data must be large enough to use up what
-        the server has preallocated on a full disk."""
+        """Whether a client can write through any member."""
+        for name in sorted(self.names, key=lambda one: one != self.written_through):
+            with contextlib.suppress(ask.NotReady, OSError, subprocess.SubprocessError):
+                self.write_through(name, os.urandom(100_000).hex())
+                self.written_through = name
+                return True
+        return False
+
+    def write_through(self, name, data):
+        """Raises unless the data is stored within a few seconds. It is large, to use up what a server has preallocated on a full disk."""
         raise NotImplementedError
 
     def crash(self, name):
@@ -177,9 +192,13 @@ class Column(Watching):
         self.start_member(name)
         self.settle()
 
+    def store_data(self):
+        """Writes what a wipe must lose, if load() leaves nothing behind."""
+
     def wipe(self):
         """Restarts all members with empty disks, and creates the account again."""
-        raise NotImplementedError
+        self.lab("remove", *(name for name, node in self.lab("show")["nodes"].items() if node["system"] != "program"))
+        self.start()
 
     def heal(self):
         self.lab("heal")

@@ -9,6 +9,7 @@ from support.conformance import replaying, scenarios
 from support.conformance.cell import Cell
 from support.conformance.cell_daemon import INTERVAL, CellDaemon
 from support.conformance.column import repeating, wait
+from support.lab.qwlab import disks
 
 HANG_SECONDS = int(os.environ.get("QW_HANG_SECONDS") or 0)
 MAX_CONNECTIONS = 3
@@ -82,7 +83,8 @@ class Play:
         if "failover" not in self.column.skips:
             self.column.fail_over()
             self.column.settle()
-        self.column.restart(self.column.follower())
+        if "rolling_restart" not in self.column.skips:
+            self.column.restart(self.column.follower())
         self.aftermath()
         self.await_verified_writes()
 
@@ -169,19 +171,22 @@ class Play:
         for _ in range(3):
             self.column.crash(name)
             self.watched.rounds(2)
+        self.cell.steady = time.time()
         self.await_alert(fresh)
         self.restart_daemon(PAGE_OBSERVED_SECONDS)
 
     def wiped(self):
         """The second daemon is stopped while the cluster is wiped."""
+        self.column.store_data()
         fresh = self.start_daemon("fresh")
         with self.column.load():
-            fresh.rounds(5)
+            fresh.rounds(9)
         fresh.stop()
         self.column.wipe()
         if self.scenario.checks_writes:
             self.column.prepare_write_check()
         fresh.start()
+        self.cell.steady = time.time()
         self.await_alert(fresh)
         self.restart_daemon(PAGE_OBSERVED_SECONDS)
 
@@ -199,7 +204,8 @@ class Play:
 
         def write():
             if fault == "fill":
-                self.column.lab("disk", fault, *names)
+                for name in names:
+                    disks.fill(self.column.path(f"lab/data/{name}"))
             if self.column.accepts_write():
                 written.append(time.time())
 
@@ -211,11 +217,12 @@ class Play:
                  "the client's writes to fail, or an alert about the member")
             if time.time() - written[-1] > scenarios.PAGE_SECONDS:
                 self.cell.writes_failed = written[-1]
+            self.column.await_disk_check()
             seconds = PAGE_OBSERVED_SECONDS if self.cell.writes_failed else FAULT_SECONDS
             self.observe(seconds, restart=False)
             self.restart_daemon(seconds)
         self.expect(self.cell.writes_failed in (0, written[-1]), "the client's writes succeeded again during the fault")
-        self.repair(self.column.heal)
+        self.column.lab("heal")
 
     def expect(self, holds, problem):
         if not holds:

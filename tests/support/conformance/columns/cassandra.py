@@ -5,7 +5,8 @@ from support.lab.qwlab import cassandra
 class Cassandra(Column):
     system, setup, up = "cassandra", "3 nodes with authentication, and the staleness check", "cassandra --auth"
     secret, named, permission = "cassandra.password", "staleness", "GRANT SELECT ON system_views.gossip_info"
-    skips = {"failover": "The cluster has no leader."}
+    skips = {"failover": "The cluster has no leader.", "wiped": "The cluster has no identity."}
+    write_check, failover_seconds = True, 20
     rebuilt_after = ("replaced",)
 
     def prepare(self):
@@ -17,9 +18,20 @@ class Cassandra(Column):
         wait(lambda: cassandra.cql(self.addresses()[0], "SELECT * FROM system_auth.roles", cassandra.ALL), "the repair")
         self.cql(*self.statements, "CREATE TABLE quorumwatch.load (id uuid PRIMARY KEY)")
 
+    def prepare_write_check(self):
+        self.cql(*self.paste("cassandra-write-check").split(";")[:-1])
+
+    def write_through(self, name, data):
+        if not self.written_through:
+            self.cql("CREATE TABLE quorumwatch.large (id uuid PRIMARY KEY, data text)")
+        cassandra.cql(self.address(name), f"INSERT INTO quorumwatch.large (id, data) VALUES (uuid(), '{data * 3}')", cassandra.QUORUM)
+
+    def failing_disks(self):
+        return self.names
+
     def cql(self, *statements):
         for statement in statements:
-            repeatable = statement.replace("CREATE ROLE", "CREATE ROLE IF NOT EXISTS").replace("CREATE KEYSPACE", "CREATE KEYSPACE IF NOT EXISTS").replace(
+            repeatable = statement.replace(" IF NOT EXISTS", "").replace("CREATE ROLE", "CREATE ROLE IF NOT EXISTS").replace("CREATE KEYSPACE", "CREATE KEYSPACE IF NOT EXISTS").replace(
                 "CREATE TABLE", "CREATE TABLE IF NOT EXISTS")
             wait(lambda repeatable=repeatable: cassandra.cql(self.addresses()[0], repeatable), statement)
 

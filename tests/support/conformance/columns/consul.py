@@ -1,5 +1,6 @@
 import json
 import urllib.request
+from pathlib import Path
 
 from support.conformance.column import Column, wait
 from support.lab.qwlab import ask
@@ -9,9 +10,11 @@ from support.lab.qwlab.consul import TOKEN
 class Consul(Column):
     system, setup, up = "consul", "3 servers with ACLs, and a lock", "consul --acl --multiplier 2"
     leader_scope, secret, named, permission = "", "consul.token", "service/transcode/leader", "key:read"
+    skips = {"crash_loop": "The server reports no start time."}
+    write_check, failover_seconds = True, 8
 
     def prepare(self):
-        self.shell(f"ln -s $(realpath /proc/{self.node(self.names[0])['pid']}/exe) consul")
+        self.shell(f"ln -sf $(realpath /proc/{self.node(self.names[0])['pid']}/exe) consul")
         self.variables = {"CONSUL_HTTP_ADDR": self.members()[0], "CONSUL_HTTP_TOKEN": TOKEN, "PATH": f"{self.folder}:/usr/bin:/bin"}
         self.paste("consul")
         self.policy = next(one for one in self.request("GET", "acl/policies") if one["Name"] == "quorumwatch")
@@ -20,6 +23,12 @@ class Consul(Column):
         self.request("PUT", "catalog/register", {"Node": "worker", "Address": "192.0.2.1"})
         self.session = self.request("PUT", "session/create", {"Node": "worker", "Name": "transcode", "Checks": [], "LockDelay": "0s"})["ID"]
         self.restore()
+
+    def prepare_write_check(self):
+        if not any(one["Name"] == "quorumwatch-write-check" for one in self.request("GET", "acl/policies")):
+            token = next(one for one in self.request("GET", "acl/tokens") if any(policy["Name"] == "quorumwatch" for policy in one.get("Policies") or []))
+            self.variables["ACCESSOR_ID"] = token["AccessorID"]
+            self.paste("consul-write-check")
 
     def keys(self):
         return {"members": self.members(), "token_file": self.secret, "locks": [self.named]}
@@ -34,6 +43,19 @@ class Consul(Column):
 
     def write_once(self):
         self.request("PUT", "kv/load", {"n": id(object())})
+
+    def write_through(self, name, data):
+        ask.exchange("PUT", self.address(name), 8500, "/v1/kv/load", data, {"X-Consul-Token": TOKEN}, None, 3)
+
+    def wipe(self):
+        """The daemons keep their token."""
+        token = Path(self.path(self.secret)).read_text(encoding="ascii").strip()
+        super().wipe()
+        for one in self.request("GET", "acl/tokens"):
+            if any(policy["Name"] == "quorumwatch" for policy in one.get("Policies") or []):
+                self.request("DELETE", f"acl/token/{one['AccessorID']}")
+        self.request("PUT", "acl/token", {"SecretID": token, "Policies": [{"Name": "quorumwatch"}]})
+        self.write(self.secret, token)
 
     def replace(self, name):
         self.shell(f"consul leave -http-addr={self.address(name)}:8500")

@@ -1,8 +1,10 @@
+import json
 import os
 import shutil
+import time
 
 from support.conformance.column import Column, wait
-from support.lab.qwlab import elasticsearch, opensearch
+from support.lab.qwlab import ask, elasticsearch, opensearch
 
 
 class Opensearch(Column):
@@ -10,6 +12,17 @@ class Opensearch(Column):
     skips = {"deleted": "The target names nothing but its members.",
              **dict.fromkeys(("permission", "password"), "The lab's OpenSearch has no security plugin. The `elasticsearch` column covers this.")}
     load_period = 0.5
+    write_check, failover_seconds, untested = True, 65, ("disk_frozen",)
+
+    def write_through(self, name, data):
+        ask.exchange("POST", self.address(name), 9200, "/load/_doc", json.dumps({"text": data}), {"Content-Type": "application/json"}, None, 3)
+
+    def failing_disks(self):
+        return self.names
+
+    def await_disk_check(self):
+        wait(lambda: not self.leaders(), "the nodes to find their disks unhealthy", pause=5)
+        time.sleep(self.failover_seconds + 20)  # until QuorumwatchNoLeader has taken over
 
     def request(self, method, path, body=None):
         return opensearch.request(self.addresses()[0], method, path, body)
@@ -49,9 +62,10 @@ class Elasticsearch(Column):
     system, setup, up = "elasticsearch", "a yellow Elasticsearch node with TLS and authentication", "elasticsearch"
     secret, permission = "elasticsearch.password", "cluster:monitor/health"
     skips = {"deleted": "The target names nothing but its members.",
-             **dict.fromkeys(("rolling_restart", "failover", "replaced", "killed", "hung", "flaky", "partition"),
+             **dict.fromkeys(("rolling_restart", "failover", "replaced", "killed", "hung", "flaky", "partition", "disk_full", "disk_frozen", "crash_loop", "wiped"),
                              "The lab has only one Elasticsearch node. The `opensearch` column covers this.")}
     rebuilt_after = ("outage",)
+    write_check = True
     load_period = 0.5
 
     def request(self, method, path, body=None):
@@ -64,6 +78,9 @@ class Elasticsearch(Column):
         self.variables = {"ES_URL": f"https://{self.members()[0]}", "HOME": self.folder, "CURL_CA_BUNDLE": "http_ca.crt"}
         self.grant()
         self.write_once()
+
+    def prepare_write_check(self):
+        self.paste("elasticsearch-write-check")
 
     def keys(self):
         return {"members": self.members(), "tls": {"ca_file": "http_ca.crt"}, "username": "quorumwatch", "password_file": self.secret}

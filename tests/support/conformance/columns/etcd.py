@@ -11,6 +11,7 @@ class Etcd(Column):
     up = "etcd --pre-vote --flag=--bcrypt-cost=4"
     leader_scope, secret, named, permission = "", "etcd.password", "jobs/leader", "jobs/leader: permission denied"
     rebuilt_after = ("replaced",)
+    write_check, failover_seconds = True, 4
 
     def prepare(self):
         self.variables = {"ETCDCTL_ENDPOINTS": ",".join(self.members())}
@@ -21,6 +22,9 @@ class Etcd(Column):
         self.token = None
         self.restore()
 
+    def prepare_write_check(self):
+        self.paste("etcd-write-check")
+
     def keys(self):
         return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "locks": [self.named]}
 
@@ -28,6 +32,11 @@ class Etcd(Column):
         address = self.addresses()[0]
         self.token = self.token or ask.post(address, 2379, "/v3/auth/authenticate", {"name": "root", "password": "lab"}, timeout=30)["token"]
         ask.post(address, 2379, "/v3/kv/put", {"key": "bG9hZA==", "value": "MQ=="}, token=self.token, timeout=30)
+
+    def write_through(self, name, data):
+        if not self.token:
+            self.write_once()
+        ask.post(self.address(name), 2379, "/v3/kv/put", {"key": "bG9hZA==", "value": data}, token=self.token, timeout=3)
 
     def member_id(self, name):
         return re.search(rf"(?m)^(\w+), started, {name},", self.shell("etcdctl member list"))[1]

@@ -1,5 +1,6 @@
 import contextlib
 import os
+import subprocess
 
 from support.conformance.column import Column
 from support.paths import ROOT
@@ -10,12 +11,33 @@ class Kafka(Column):
     up = ("kafka --tls --sasl --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer "
           "--set super.users=User:lab;User:ANONYMOUS --set allow.everyone.if.no.acl.found=true --set replica.lag.time.max.ms=10000")
     secret, named, permission = "kafka.password", "videos", "Describe"
+    skips = {"crash_loop": "The server reports no start time."}
+    write_check, failover_seconds, disk_megabytes = True, 30, 1024
 
     def prepare(self):
+        self.has_canary_topic = False
         self.write(self.secret, "lab-monitor")
         self.client("topic create orders --partitions 3 --set min.insync.replicas=2")
         self.client("commit --group billing orders/0=0 orders/1=0 orders/2=0")
         self.restore()
+
+    def prepare_write_check(self):
+        if not self.has_canary_topic:
+            self.client("topic create quorumwatch-canary --partitions 3")
+        self.has_canary_topic = True
+
+    def accepts_write(self):
+        try:
+            return subprocess.run(self.command("produce orders --count 30 --rate 1000 --size 10000"), capture_output=True, timeout=5, check=False).returncode == 0
+        except subprocess.TimeoutExpired:
+            return False
+
+    def failing_disks(self):
+        return self.names
+
+    def wipe(self):
+        self.up += " --cluster-id d2lwZWQtd2lwZWQtd2lwZQ"
+        super().wipe()
 
     def keys(self):
         return {"bootstrap": self.members(), "controllers": self.members("controller_port"), "tls": {"ca_file": "lab/certs/ca.crt"},

@@ -10,10 +10,7 @@ class Mongodb(Column):
     load_period = 0.5
     skips = {"deleted": "The target names nothing but its members."}
     write_check, disk_megabytes = True, 1024
-    rebuilt_after = ("wiped",)
     failover_seconds = 12  # the election timeout, and one heartbeat
-    untested = ("routine_checked", "disk_frozen_checked", "disk_full_checked", "wiped", "crash_loop", "disk_frozen", "disk_full",
-                "wiped_checked", "crash_loop_checked")
 
     def prepare(self):
         self.variables = {"MONGOSH": f"{mongodb.shell()} --host {self.primary()}"}
@@ -42,18 +39,6 @@ class Mongodb(Column):
             return any(mongodb.run(primary, insert, "lab", timeout=3) for primary in mongodb.primaries(self.addresses()))
         except ask.NotReady:
             return False
-
-    def wipe(self):
-        self.lab("kill", *self.names)
-        for name in self.names:
-            self.erase(name)
-        self.lab("start", *self.names)
-        for address in self.addresses():
-            wait(lambda address=address: mongodb.hello(address), "the member to start")
-        members = [{"_id": number, "host": member} for number, member in enumerate(self.members())]
-        mongodb.run(self.addresses()[0], {"replSetInitiate": {"_id": "rs0", "members": members}}, timeout=120)
-        mongodb.run(self.primary(), {"createUser": "lab", "pwd": "lab", "roles": ["root"]}, timeout=120)
-        self.prepare()
 
     def fail_over(self):
         mongodb.run(self.primary(), {"replSetStepDown": 15})

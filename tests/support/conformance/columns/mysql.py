@@ -1,3 +1,5 @@
+import subprocess
+
 from support.conformance.column import Column, wait
 from support.lab.qwlab import mysql
 
@@ -7,10 +9,22 @@ WRITE = "INSERT INTO lab.t VALUES ();"
 class _Mysql(Column):
     system, secret, permission = "mysql", "mysql.password", "REPLICA MONITOR"
     skips = {"deleted": "The target names nothing but its members."}
+    write_check = True
 
     def prepare(self):
         self.variables = {"MYSQL": f"mariadb --no-defaults -h {self.addresses()[0]} -ulab -plab"}
         self.paste("mariadb")
+
+    def prepare_write_check(self):
+        self.paste("mysql-write-check")
+
+    def write_through(self, name, data):
+        """As a user that read_only applies to."""
+        if not self.written_through:
+            self.sql(self.names[0], "CREATE TABLE IF NOT EXISTS lab.large (id serial PRIMARY KEY, data mediumtext); "
+                                    "CREATE USER IF NOT EXISTS client; GRANT INSERT ON lab.large TO client")
+        subprocess.run(["mariadb", "--no-defaults", "-h", self.address(name), "-uclient"], input=f"INSERT INTO lab.large (data) VALUES ('{data}')",
+                       capture_output=True, text=True, timeout=3, check=True)
 
     def keys(self):
         return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret}
@@ -40,7 +54,8 @@ class _Mysql(Column):
 
 class Mariadb(_Mysql):
     setup, up = "a primary and 2 replicas", "mysql --tls"
-    split_brain, needs_history, rebuilt_after = True, ("partition",), ("failover", "partition")
+    split_brain, needs_history, rebuilt_after = True, ("partition",), ("failover", "partition", "routine")
+    disk_options = "--durable"
 
     def start_member(self, name):
         self.lab("start", name, *([] if name == self.names[0] else ["--flag=--read-only"]))
@@ -83,6 +98,10 @@ class Galera(_Mysql):
     setup, up = "3 Galera nodes", "mysql --galera --tls"
     skips = _Mysql.skips | {"failover": "The cluster has no leader.", "permission": "The probe needs no privilege in a Galera cluster."}
     rebuilt_after = ("outage",)
+    disk_options, failover_seconds = "--durable", 15
+
+    def failing_disks(self):
+        return self.names[:1]
 
     def start_member(self, name):
         self.lab("start", name)

@@ -9,10 +9,8 @@ class Postgres(Column):
     system, setup, up = "postgres", "a primary and 2 standbys, with TLS", "postgres --standbys 2 --tls --password lab --set wal_sender_timeout=10s"
     secret, permission, stop_signal, split_brain = "postgres.password", "GRANT pg_monitor", signal.SIGINT, True
     skips = {"deleted": "The target names nothing but its members."}
-    rebuilt_after = ("failover", "partition", "routine", "wiped", "disk_full")
-    write_check = True
-    untested = ("routine_checked", "disk_frozen_checked", "disk_full_checked", "wiped", "crash_loop", "disk_frozen", "disk_full",
-                "wiped_checked", "crash_loop_checked")
+    rebuilt_after = ("failover", "partition", "routine")
+    write_check, needs_write_check = True, ("disk_full",)
 
     client = None  # the psql process of accepts_write()
 

@@ -1,3 +1,5 @@
+import json
+
 from support.conformance.column import QueueColumn, wait
 from support.lab.qwlab import ask
 from support.lab.qwlab.rabbitmq import GUEST
@@ -8,11 +10,30 @@ class Rabbitmq(QueueColumn):
     leader_scope, secret, named, permission = "jobs", "rabbitmq.password", "jobs", "permissions"
     split_brain = True
     rebuilt_after = ("hung", "partition")  # Mnesia stays split after both.
+    skips = {"wiped": "The monitoring user cannot read the cluster's identity."}
+    write_check, failover_seconds, needs_write_check = True, 60, ("disk_frozen",)
 
     def prepare(self):
         self.variables = {"RABBITMQ_URL": f"http://{self.members()[0]}", "RABBITMQ_ADMIN": "guest:guest"}
         self.grant()
         self.restore()
+
+    def prepare_write_check(self):
+        self.paste("rabbitmq-write-check")
+
+    def write_through(self, name, data):
+        if not self.written_through:
+            ask.exchange("PUT", self.address(name), 15672, "/api/queues/%2F/load", '{"durable": true, "arguments": {"x-queue-type": "quorum"}}', GUEST, None, 30)
+        message = {"properties": {"delivery_mode": 2}, "routing_key": "load", "payload": data, "payload_encoding": "string"}
+        ask.exchange("POST", self.address(name), 15672, "/api/exchanges/%2F/amq.default/publish", json.dumps(message), GUEST, None, 3)
+
+    def crash(self, name):
+        """A node reports its uptime with its first statistics, about 5 s after the API has started."""
+        super().crash(name)
+        wait(lambda: "uptime" in ask.get(self.address(name), 15672, f"/api/nodes/rabbit@{self.address(name)}?columns=uptime", GUEST, timeout=5), "the uptime")
+
+    def failing_disks(self):
+        return self.names
 
     def keys(self):
         return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "queues": {"include": [self.named]}}

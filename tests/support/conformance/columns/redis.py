@@ -5,6 +5,7 @@ from support.lab.qwlab import ask
 class _Redis(Column):
     system, secret = "redis", "redis.password"
     accounts = ()  # the blocks of the README that create the account
+    write_check, failover_seconds, disk_options = True, 3, "--set appendonly=yes"
 
     def command(self, name, *words):
         with ask.Redis(self.address(name), self.node(name)["port"], timeout=30) as server:
@@ -17,6 +18,16 @@ class _Redis(Column):
         for name in self.names:
             self.command(name, "CONFIG", "REWRITE")
 
+    def prepare_write_check(self):
+        self.variables = {"REDIS_NODES": " ".join(self.members())}
+        self.paste("redis-write-check")
+        for name in self.names:
+            self.command(name, "CONFIG", "REWRITE")
+
+    def write_through(self, name, data):
+        with ask.Redis(self.address(name), self.node(name)["port"], timeout=3) as server:
+            server.ask("SET", "bar", data)  # In a Redis Cluster, the key is in the first shard.
+
     def deny(self, permission):
         for name in self.names:
             self.command(name, "ACL", "SETUSER", "quorumwatch", permission)
@@ -25,7 +36,7 @@ class _Redis(Column):
 class Redis(_Redis, QueueColumn):
     setup, up = "a primary, 2 replicas and 3 Sentinels, and a stream", "redis --down-after 3000 --sentinels-apart"
     accounts, named, permission, split_brain = ("redis", "redis-streams"), "jobs", "(?i)xinfo", True
-    rebuilt_after = ("rolling_restart", "failover", "outage", "partition")
+    rebuilt_after = ("rolling_restart", "failover", "outage", "partition", "routine")
 
     def prepare(self):
         self.names, self.sentinels = self.names[:3], self.names[3:]
@@ -34,6 +45,9 @@ class Redis(_Redis, QueueColumn):
         self.paste("sentinel")
         self.grant()
         self.restore()
+
+    def store_data(self):
+        self.command(self.leader(), "MSET", *(f"key-{number // 2}" for number in range(200)))
 
     def keys(self):
         return {"members": self.members(), "sentinels": [f"{self.address(name)}:26379" for name in self.sentinels], "streams": [self.named],
@@ -79,6 +93,7 @@ class Redis(_Redis, QueueColumn):
 class RedisCluster(_Redis):
     setup, up = "Redis Cluster with 3 shards of 2 nodes, and a lock", "redis-cluster --down-after 3000"
     accounts, named, permission, leader_scope = ("redis", "redis-cluster"), "jobs:leader", r"cluster\|nodes", "0-5460"
+    skips = {"wiped": "Slots that no node serves raise their own alert."}
 
     def prepare(self):
         self.grant()
