@@ -183,12 +183,13 @@ groups:
 
       # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
       # also a failed one. Planned elections (leadership transfer, switchover) do not count.
-      # A lock that its own holder keeps losing has no elections. It is reported here unless QuorumwatchLeaderWithoutLock names the holder.
+      # A lock that its own holder keeps losing has no elections. It is reported here unless QuorumwatchLeaderWithoutLock names the holder
+      # within a minute.
       - alert: QuorumwatchUnplannedElections
         expr: >-
           (sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
           + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
-          or max without (reason) (quorumwatch_lock_risk{reason="lapses"}) == 1
+          or max without (reason) (min_over_time(quorumwatch_lock_risk{reason="lapses"}[1m])) == 1
           unless on (instance, scope) max_over_time(quorumwatch_leader_without_lock[5m]) == 1)
           unless on (instance, system, target) max_over_time(quorumwatch_explained{cause!~"clock_skewed|process_unresponsive", member=""}[15m])
         labels: {severity: warning}

@@ -557,13 +557,14 @@ tests:
   - name: a lock that keeps expiring is reported only by its application, if that is a target
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_lock_risk{system="etcd",target="store",scope="/leader",reason="lapses"}', values: "1x8"}
-      - {series: 'quorumwatch_lock_risk{system="application",target="patroni",scope="/leader",reason="lapses"}', values: "1x8"}
-      - {series: 'quorumwatch_leader_without_lock{system="application",target="patroni",scope="/leader",member="db1:8008"}', values: "1x8"}
+      - {series: 'quorumwatch_lock_risk{system="etcd",target="store",scope="/leader",reason="lapses"}', values: "0x3 1x12"}
+      - {series: 'quorumwatch_lock_risk{system="application",target="patroni",scope="/leader",reason="lapses"}', values: "_x6 1x10"}
+      - {series: 'quorumwatch_leader_without_lock{system="application",target="patroni",scope="/leader",member="db1:8008"}', values: "0x5 1x10"}
     alert_rule_test:
       - {alertname: QuorumwatchUnplannedElections, eval_time: 1m, exp_alerts: []}
+      - {alertname: QuorumwatchUnplannedElections, eval_time: 3m, exp_alerts: []}
       - alertname: QuorumwatchLeaderWithoutLock
-        eval_time: 1m
+        eval_time: 3m
         exp_alerts:
           - exp_labels: {severity: critical, system: application, target: patroni, scope: /leader, member: "db1:8008"}
             exp_annotations:

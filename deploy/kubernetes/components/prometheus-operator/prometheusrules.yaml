@@ -677,6 +677,8 @@ spec:
             and on (instance) quorumwatch_causes_explain)
             unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
             and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) == 0
+            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
+            and on (system, target) quorumwatch_service_checked{operation="write"})
           # Longer than that of QuorumwatchQuorumLost, which must fire first.
           for: 45s
           labels: {severity: critical}
@@ -1245,6 +1247,8 @@ spec:
             and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})
             unless on (instance, system, target, scope) (ALERTS{alertname="QuorumwatchNoLeader", alertstate="firing", severity="critical", system!="redis"}
             and on () quorumwatch_causes_explain)
+            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member="", system!="redis"}
+            and on (system, target) quorumwatch_service_checked{operation="write"})
           for: 30s
           labels: {severity: critical}
           annotations:
@@ -1315,12 +1319,13 @@ spec:
 
         # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
         # also a failed one. Planned elections (leadership transfer, switchover) do not count.
-        # A lock that its own holder keeps losing has no elections. It is reported here unless QuorumwatchLeaderWithoutLock names the holder.
+        # A lock that its own holder keeps losing has no elections. It is reported here unless QuorumwatchLeaderWithoutLock names the holder
+        # within a minute.
         - alert: QuorumwatchUnplannedElections
           expr: >-
             (sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
             + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
-            or max without (reason) (quorumwatch_lock_risk{reason="lapses"}) == 1
+            or max without (reason) (min_over_time(quorumwatch_lock_risk{reason="lapses"}[1m])) == 1
             unless on (instance, scope) max_over_time(quorumwatch_leader_without_lock[5m]) == 1)
             unless on (instance, system, target) max_over_time(quorumwatch_explained{cause!~"clock_skewed|process_unresponsive", member=""}[15m])
           labels: {severity: warning}
@@ -1412,7 +1417,10 @@ spec:
 
         # Slots count as unserved once their master is suspected (PFAIL). A replica takes over within seconds, and retries after 1 minute.
         - alert: QuorumwatchSlotsUnserved
-          expr: quorumwatch_slots_unserved > 0
+          expr: >-
+            quorumwatch_slots_unserved > 0
+            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
+            and on (system, target) quorumwatch_service_checked{operation="write"})
           for: 30s
           labels: {severity: critical}
           annotations:
@@ -1741,6 +1749,8 @@ spec:
           expr: >-
             max without (instance, node, pod) (quorumwatch_postgres_commits_hanging or quorumwatch_mysql_commits_hanging
             or quorumwatch_commits_hanging) > 0
+            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
+            and on (system, target) quorumwatch_service_checked{operation="write"})
           for: 30s
           labels: {severity: critical}
           annotations:
@@ -1923,17 +1933,21 @@ spec:
   groups:
     - name: quorumwatch-service
       rules:
-        # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. The last clause keeps
-        # the page while a restarted daemon counts up to the limit again.
+        # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. Some of those wait
+        # longer than a failed write check needs, so with the check this alert fires instead of them, unless they were first. The last clause
+        # keeps the page while a restarted daemon counts up to the limit again.
         - alert: QuorumwatchWritesFailing
           expr: >-
             max without (instance, node, pod) (
             quorumwatch_service_outage_seconds{operation="write"} > quorumwatch_service_outage_limit_seconds
             unless on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0
-            or quorumwatch_quorum_failures_tolerated{scope=""} < 0 or quorumwatch_mysql_primary_components == 0
-            or quorumwatch_slots_unserved > 0 or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
-            or quorumwatch_kafka_partitions_under_min_isr > 0 or quorumwatch_alarm_active == 1 or quorumwatch_commits_hanging > 0
-            or quorumwatch_postgres_commits_hanging > 0 or quorumwatch_mysql_commits_hanging > 0)
+            or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
+            or quorumwatch_kafka_partitions_under_min_isr > 0 or quorumwatch_alarm_active == 1
+            or (quorumwatch_quorum_failures_tolerated{scope="", system!="redis"} < 0 or quorumwatch_mysql_primary_components == 0
+            or quorumwatch_slots_unserved > 0 or quorumwatch_commits_hanging > 0 or quorumwatch_postgres_commits_hanging > 0
+            or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
+            unless on (system, target) (ALERTS{alertname=~"Quorumwatch(NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
+            or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
             or quorumwatch_service_outage_seconds{operation="write"}
             and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
           keep_firing_for: 30s
@@ -1943,7 +1957,9 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: writes have been failing for at least {{ $value | humanizeDuration }}.
               {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='write'}))"
-              $labels.system $labels.target | query | sortByLabel "member" }} {{ .Labels.member }}: {{ .Labels.reason }}.{{ end }}
+              $labels.system $labels.target | query | sortByLabel "member" }} {{ with .Labels.member }}{{ . }}: {{ end }}{{ .Labels.reason }}.{{ end }}
+              {{- with printf "{__name__=~'quorumwatch_(postgres_|mysql_)?commits_hanging',system=%q,target=%q} > 0" $labels.system $labels.target
+              | query }} Commits are waiting for replicas{{ if eq $labels.system "mysql" }} or for the binary log{{ end }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
