@@ -115,6 +115,7 @@ class Etcd final : public Probe {
       if (question.includes(cluster_.name(i))) tasks.push_back(query_member(i, second_look, soon));
     }
     auto answers = co_await async::all(std::move(tasks));
+    drop_outdated_token(answers);
     co_await ask_as_user(answers, second_look, deadline);
     if (!second_look) co_await ask_for_alarms(answers, deadline);
     auto facts = cluster_.read(answers, second_look);
@@ -127,6 +128,18 @@ class Etcd final : public Probe {
   }
 
  private:
+  /// A simple token ends with the log index of its login. A cluster that was reset or restored holds requests
+  /// with that token until it reaches this index.
+  void drop_outdated_token(const std::vector<EtcdAnswer>& answers) {
+    auto& token = session_->token;
+    const auto index = parse_uint64(std::string_view(token).substr(token.rfind('.') + 1));
+    const auto is_behind = [&index](const EtcdAnswer& answer) {
+      const auto& vars = answer.vars.value;
+      return vars && vars->state == wire::EtcdState::leader && vars->commit < index;
+    };
+    if (std::ranges::any_of(answers, is_behind)) token.clear();
+  }
+
   Task<void> check_reads(const std::vector<EtcdAnswer>& answers, Facts& into, SteadyTime deadline) {
     std::vector<ReadCheck::Member> members;
     for (const auto& claim : into.claims) {

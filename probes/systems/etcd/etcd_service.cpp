@@ -108,7 +108,11 @@ Task<Result<std::string>> EtcdWriter::post(std::string path, std::string body, S
   request.headers.emplace_back("Content-Type", "application/json");
   if (!token_.empty()) request.headers.emplace_back("Authorization", token_.reveal());
   auto reply = co_await client_.exchange(std::move(request), deadline);
-  if (!reply) co_return std::unexpected(reply.error());
+  if (!reply) {
+    // The cluster may return with a shorter log, and would then hold requests with this token.
+    token_ = Secret();
+    co_return std::unexpected(reply.error());
+  }
   if (reply->status != 200) co_return std::unexpected(refusal_in(*reply));
   co_return std::move(reply->body);
 }
