@@ -369,6 +369,51 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorumwatchReadsFailing",severity="critical",target="outage"}', value: 1}
           - {labels: '{alertname="QuorumwatchReadsFailing",severity="warning",target="peer"}', value: 1}
+  - name: With the write check, hanging commits do not delay the page, and the page names them
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="t",operation="write"}', values: "60x20"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="t",operation="write"}', values: "8x20"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="etcd",target="t",operation="write"}', values: "1x20"}
+      - {series: 'quorumwatch_commits_hanging{instance="a",system="etcd",target="t"}', values: "1x20"}
+      - {series: 'quorumwatch_service_failure_info{instance="a",system="etcd",target="t",member="n1",operation="write",reason="timed out"}', values: "1x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchWritesFailing
+        eval_time: 5s
+        exp_alerts:
+          - exp_labels: {severity: critical, system: etcd, target: t, operation: write}
+            exp_annotations:
+              summary: "The cluster responds, but writes fail."
+              description: "etcd t: writes have been failing for at least 1m 0s. n1: timed out. Commits are waiting for replicas."
+              cause: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
+  - name: A reason that belongs to no member is shown alone
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="t",operation="write"}', values: "60x20"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="t",operation="write"}', values: "8x20"}
+      - {series: 'quorumwatch_service_failure_info{instance="a",system="etcd",target="t",operation="write",reason="timed out"}', values: "1x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchWritesFailing
+        eval_time: 5s
+        exp_alerts:
+          - exp_labels: {severity: critical, system: etcd, target: t, operation: write}
+            exp_annotations:
+              summary: "The cluster responds, but writes fail."
+              description: "etcd t: writes have been failing for at least 1m 0s. timed out."
+              cause: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
+  - name: A lost Sentinel quorum does not hide an outage of writes
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="redis",target="t",operation="write"}', values: "60x20"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="redis",target="t",operation="write"}', values: "8x20"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{instance="a",system="redis",target="t"}', values: "-1x20"}
+    promql_expr_test:
+      - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchWritesFailing",severity="critical",target="t"}', value: 1}
   - name: A failure of both operations is one alert
     interval: 1m
     input_series:

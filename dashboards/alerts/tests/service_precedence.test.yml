@@ -1,0 +1,88 @@
+# With the write check, QuorumwatchWritesFailing and a slower alert for the same outage page once: the first to fire hides the other.
+rule_files: [../databases.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../service.rules.yml]
+evaluation_interval: 5s
+tests:
+  - name: QuorumwatchQuorumLost
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="early",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="early",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{instance="a",system="etcd",target="early"}', values: "-1x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="etcd",target="early",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="late",operation="write"}', values: "_x16 3+5x20"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="late",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{instance="a",system="etcd",target="late"}', values: "-1x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="etcd",target="late",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="unchecked",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="unchecked",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{instance="a",system="etcd",target="unchecked"}', values: "-1x36"}
+    promql_expr_test:
+      - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchWritesFailing",severity="critical",target="early"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",severity="critical",target="late"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",severity="critical",target="unchecked"}', value: 1}
+  - name: QuorumwatchNoMajority
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="mysql",target="early",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="mysql",target="early",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_mysql_primary_components{instance="a",system="mysql",target="early"}', values: "0x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="mysql",target="early",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="mysql",target="late",operation="write"}', values: "_x16 3+5x20"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="mysql",target="late",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_mysql_primary_components{instance="a",system="mysql",target="late"}', values: "0x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="mysql",target="late",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="mysql",target="unchecked",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="mysql",target="unchecked",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_mysql_primary_components{instance="a",system="mysql",target="unchecked"}', values: "0x36"}
+    promql_expr_test:
+      - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchWritesFailing",severity="critical",target="early"}', value: 1}
+          - {labels: '{alertname="QuorumwatchNoMajority",severity="critical",target="late"}', value: 1}
+          - {labels: '{alertname="QuorumwatchNoMajority",severity="critical",target="unchecked"}', value: 1}
+  - name: QuorumwatchSlotsUnserved
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="redis",target="early",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="redis",target="early",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_slots_unserved{instance="a",system="redis",target="early"}', values: "9x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="redis",target="early",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="redis",target="late",operation="write"}', values: "_x16 3+5x20"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="redis",target="late",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_slots_unserved{instance="a",system="redis",target="late"}', values: "9x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="redis",target="late",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="redis",target="unchecked",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="redis",target="unchecked",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_slots_unserved{instance="a",system="redis",target="unchecked"}', values: "9x36"}
+    promql_expr_test:
+      - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchWritesFailing",severity="critical",target="early"}', value: 1}
+          - {labels: '{alertname="QuorumwatchSlotsUnserved",severity="critical",target="late"}', value: 1}
+          - {labels: '{alertname="QuorumwatchSlotsUnserved",severity="critical",target="unchecked"}', value: 1}
+  - name: QuorumwatchCommitsHang
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="postgres",target="early",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="postgres",target="early",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_postgres_commits_hanging{instance="a",system="postgres",target="early"}', values: "1x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="postgres",target="early",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="postgres",target="late",operation="write"}', values: "_x16 3+5x20"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="postgres",target="late",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_postgres_commits_hanging{instance="a",system="postgres",target="late"}', values: "1x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="postgres",target="late",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="postgres",target="unchecked",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="postgres",target="unchecked",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_postgres_commits_hanging{instance="a",system="postgres",target="unchecked"}', values: "1x36"}
+    promql_expr_test:
+      - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchWritesFailing",severity="critical",target="early"}', value: 1}
+          - {labels: '{alertname="QuorumwatchCommitsHang",severity="critical",target="late"}', value: 1}
+          - {labels: '{alertname="QuorumwatchCommitsHang",severity="critical",target="unchecked"}', value: 1}
