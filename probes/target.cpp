@@ -22,7 +22,7 @@ constexpr MetricFamily kProbeSuccess{
     .type = MetricType::gauge,
     .help =
         "Whether any member of the target responded in the last probe round. While this is 0, only the probe "
-        "and member reachability series are present.",
+        "and member reachability series are present, and those of a failing write check.",
     .labels = ""};
 
 constexpr MetricFamily kWarnings{
@@ -350,7 +350,13 @@ void Target::finish(Round& round) {
   round.layout = samples_.layout();
   if (round.success) return;
   // An unreachable target has no other series, not even those that the signals remember (truth rule 1).
-  round.samples.resize(always_present);
+  // The exception is the write check's verdict on this very round.
+  const auto is_remembered = [](const Sample& sample) {
+    return !sample.series->family->name.starts_with("quorumwatch_service_");
+  };
+  round.samples.erase(std::remove_if(round.samples.begin() + static_cast<std::ptrdiff_t>(always_present),
+                                     round.samples.end(), is_remembered),
+                      round.samples.end());
   round.layout = nullptr;
 }
 

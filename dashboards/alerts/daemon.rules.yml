@@ -54,6 +54,8 @@ groups:
           min without (instance, node, pod) (quorumwatch_probe_success
           unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
           and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) == 0
+          unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
+          and on (system, target) quorumwatch_service_checked{operation="write"})
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -34,7 +34,36 @@ std::string name_of(Operation operation) {
   return std::string(kOperationNames.at(std::to_underlying(operation)));
 }
 
+/// Whether the error shows that the member's host is reachable, and that the server is down or hangs.
+bool is_servers_fault(const Unanswered& member) {
+  const auto kind = member.error.kind();
+  return kind == ErrorKind::refused ||
+         (kind == ErrorKind::timeout && member.error.step() > ErrorStep::connect);
+}
+
 }  // namespace
+
+/// Without a reachable member there is no write to fail. A daemon that is cut off must not report an outage,
+/// so a connection that times out does not count.
+std::optional<ServiceResult> Service::find_total_outage(const Facts& facts) {
+  for (const auto& result : facts.service) {
+    if (result.operation != Operation::write || result.reported || result.outcome == ServiceOutcome::skipped)
+      continue;
+    checks_writes_ = true;
+    return std::nullopt;
+  }
+  if (!checks_writes_ || !facts.responded.empty() || facts.unanswered.empty() ||
+      !std::ranges::all_of(facts.unanswered, is_servers_fault))
+    return std::nullopt;
+  const auto& first = facts.unanswered.front();
+  return ServiceResult{
+      .member = {},
+      .asked = first.asked,
+      .operation = Operation::write,
+      .outcome = ServiceOutcome::unavailable,
+      .essential = true,
+      .reason = fmt::format("all members are down or hang ({}: {})", first.member, first.error.message())};
+}
 
 void Service::observe(const Facts& facts) {
   readings_.clear();
@@ -51,6 +80,10 @@ void Service::observe(const Facts& facts) {
     if (result.outcome == ServiceOutcome::unavailable)
       add_failure(result, kOutageLimit + failover, kByTimeout);
   }
+  if (const auto outage = find_total_outage(facts)) {
+    now = std::max(now, outage->asked.received);
+    add_failure(*outage, kOutageLimit + failover, kByTimeout);
+  }
   for (const auto& result : stalled) add_failure(result, kStallLimit + failover, kByStall);
   for (const auto& result : facts.service) {
     if (result.outcome != ServiceOutcome::succeeded || states_.size() >= kMostServiceStates) continue;
@@ -59,6 +92,9 @@ void Service::observe(const Facts& facts) {
     if (state.failure && state.failure->current) continue;
     state.success = result.asked;
     state.failure.reset();
+    const auto whole = states_.find({result.operation, ""});
+    if (whole != states_.end() && whole->second.failure && !whole->second.failure->current)
+      whole->second.failure.reset();
   }
   for (const auto& trip : facts.round_trips) now = std::max(now, trip.asked.received);
   forget(facts, now);

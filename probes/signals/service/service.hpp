@@ -37,11 +37,13 @@ class Service {
   };
   using Key = std::pair<Operation, std::string>;
 
+  std::optional<ServiceResult> find_total_outage(const Facts& facts);
   void add_failure(const ServiceResult& result, Nanoseconds limit, int rank);
   void forget(const Facts& facts, SteadyTime now);
   void judge(Operation operation, const Facts& facts);
 
   Stalls stalls_;
+  bool checks_writes_ = false;  ///< the write check has reached a member
   std::map<Key, State> states_;
   std::vector<Reading> readings_;
 };

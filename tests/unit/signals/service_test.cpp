@@ -203,5 +203,26 @@ TEST_F(ServiceSignal, WaitingWorkPagesOnlyIfNoneCompletes) {
   EXPECT_EQ(value(kServiceFailure, "reason", "commits wait, and none completes"), 1);
 }
 
+TEST_F(ServiceSignal, AClusterThatIsDownPagesOnlyWithTheWriteCheckAndAWorkingNetwork) {
+  const auto all_fail = [this](ErrorKind kind, ErrorStep step) {
+    return rounds_until_page([&](int) {
+      next_round({});
+      for (auto& member : facts_.unanswered) member.error = Error(kind, "failed").at(step);
+    });
+  };
+  failover_ = Nanoseconds{};
+  EXPECT_EQ(all_fail(ErrorKind::refused, ErrorStep::connect), 0);
+  next_round();
+  add("a", kWrite, ServiceOutcome::succeeded);
+  evaluate();
+  EXPECT_EQ(all_fail(ErrorKind::timeout, ErrorStep::connect), 0);
+  EXPECT_EQ(all_fail(ErrorKind::rejected, ErrorStep::login), 0);
+  EXPECT_EQ(all_fail(ErrorKind::refused, ErrorStep::connect), 2);
+  next_round();
+  add("a", kWrite, ServiceOutcome::succeeded);
+  evaluate();
+  EXPECT_EQ(all_fail(ErrorKind::timeout, ErrorStep::request), 2) << "the earlier outage does not count";
+}
+
 }  // namespace
 }  // namespace qw::signals
