@@ -16,14 +16,14 @@ groups:
           or (quorumwatch_quorum_failures_tolerated{scope="", system!="redis"} < 0 or quorumwatch_mysql_primary_components == 0
           or quorumwatch_slots_unserved > 0 or quorumwatch_commits_hanging > 0 or quorumwatch_postgres_commits_hanging > 0
           or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
-          unless on (system, target) (ALERTS{alertname=~"Quorumwatch(NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
+          unless on (system, target) (ALERTS{alertname=~"Quorumwatch(TargetDown|NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
           or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
           or quorumwatch_service_outage_seconds{operation="write"}
           and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
         keep_firing_for: 30s
         labels: {severity: critical}
         annotations:
-          summary: The cluster responds, but writes fail.
+          summary: Writes to the cluster fail.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: writes have been failing for at least {{ $value | humanizeDuration }}.
             {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='write'}))"
@@ -98,13 +98,13 @@ groups:
       # Kubernetes waits up to 5 minutes between restarts, so a crash loop has three in the window, and an upgrade with a rollback has two.
       # A restarted daemon needs time to count three again.
       - alert: QuorumwatchMemberRestarting
-        expr: max without (instance, node, pod) (increase(quorumwatch_member_restarts_total[20m])) > 2.9
+        expr: max without (instance, node, pod) (quorumwatch_member_restarts_total - min_over_time(quorumwatch_member_restarts_total[20m])) >= 3
         keep_firing_for: 15m
         labels: {severity: warning}
         annotations:
           summary: A member keeps restarting.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted about {{ $value | printf "%.0f" }} times within 20 minutes.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted {{ $value }} times within 20 minutes.
             Its log shows why it stopped.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 

@@ -20,7 +20,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: etcd, target: refused, operation: write}
             exp_annotations:
-              summary: "The cluster responds, but writes fail."
+              summary: "Writes to the cluster fail."
               description: "etcd refused: writes have been failing for at least 13s. n1: no space left on device."
               cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
@@ -58,7 +58,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: etcd, target: t, operation: write}
             exp_annotations:
-              summary: "The cluster responds, but writes fail."
+              summary: "Writes to the cluster fail."
               description: "etcd t: writes have been failing for at least 1m 30s. n1: disk full. n2: timed out."
               cause: "The path to h1 loses packets. "
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
@@ -383,7 +383,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: etcd, target: t, operation: write}
             exp_annotations:
-              summary: "The cluster responds, but writes fail."
+              summary: "Writes to the cluster fail."
               description: "etcd t: writes have been failing for at least 1m 0s. n1: timed out. Commits are waiting for replicas."
               cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
@@ -399,7 +399,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: etcd, target: t, operation: write}
             exp_annotations:
-              summary: "The cluster responds, but writes fail."
+              summary: "Writes to the cluster fail."
               description: "etcd t: writes have been failing for at least 1m 0s. timed out."
               cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
@@ -463,7 +463,7 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: loop, member: n1}
             exp_annotations:
               summary: "A member keeps restarting."
-              description: "etcd loop: n1 restarted about 3 times within 20 minutes. Its log shows why it stopped."
+              description: "etcd loop: n1 restarted 3 times within 20 minutes. Its log shows why it stopped."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting"
     promql_expr_test:
       - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
