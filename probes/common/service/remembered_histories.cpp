@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "daemon/base/percent.hpp"
-#include "daemon/base/text.hpp"
 #include "probes/common/bookmarks.hpp"
+#include "probes/common/service/stored_history.hpp"
 #include "probes/signals/service/resets.hpp"
 
 namespace qw::probes {
@@ -20,24 +20,7 @@ constexpr Nanoseconds kHistoryKept = std::chrono::hours(24);
 constexpr Nanoseconds kHistoryRefresh = std::chrono::hours(1);
 constexpr std::size_t kMostHistories = 1024;
 
-/// One bookmark: "IDENTITY,POSITION,TIME", with the time in Unix seconds. Its key is a prefix and the scope.
-struct StoredHistory {
-  std::string identity;
-  std::optional<std::uint64_t> position;
-  WallTime at;
-
-  static std::optional<StoredHistory> parse(std::string_view text) {
-    const auto fields = split(text, ',');
-    const auto at = fields.size() == 3 ? parse_uint64(fields[2]) : std::nullopt;
-    if (!at || *at >= std::uint64_t{1} << 33U) return std::nullopt;
-    return StoredHistory{percent_decode_leniently(fields[0]), parse_uint64(fields[1]),
-                         WallTime(std::chrono::seconds(*at))};
-  }
-  std::string print() const {
-    return fmt::format("{},{},{}", percent_encode(identity), position ? std::to_string(*position) : "",
-                       std::chrono::floor<std::chrono::seconds>(at).time_since_epoch().count());
-  }
-};
+/// A bookmark's key is one of these and the scope.
 constexpr std::string_view kCurrentPrefix = "current:";
 constexpr std::string_view kReplacedPrefix = "replaced:";
 
@@ -51,7 +34,8 @@ class HistoryProbe final : public Probe {
     auto facts = co_await probe_->ask(std::move(question), deadline);
     if (!facts || !is_first_poll) co_return facts;
     if (!bookmarks_.is_loaded()) {
-      if (facts->histories.empty()) co_return facts;
+      // Only systems that store data have a file.
+      if (facts->histories.empty() && facts->service.empty()) co_return facts;
       co_await bookmarks_.load();
       if (!bookmarks_.is_loaded()) co_return facts;
     }
