@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "probes/common/service/periodic_evidence.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/remembered_histories.hpp"
 #include "probes/common/service/write_check.hpp"
@@ -208,6 +209,42 @@ TEST_F(ServiceChecks, AHistoryFromLongAgoIsNoEvidence) {
   replaced_after({{.member = "a", .identity = "x"}});
   clock_.ahead = std::chrono::hours(25);
   EXPECT_THAT(replaced_after({{.member = "a", .identity = "y"}}), IsEmpty());
+}
+
+TEST_F(ServiceChecks, ADeniedWriteIsRepeatedOnlyAfterAPause) {
+  const auto check = WriteCheck::make(context(), true);
+  failing_ = "a";
+  failure_ = CheckResult::impossible(GapReason::permission, "denied");
+  write(*check, {"a"});
+  EXPECT_EQ(write(*check, {"a"}).warnings.size(), 1U);
+  EXPECT_THAT(requests_, ElementsAre("a"));
+  clock_.ahead = std::chrono::seconds(30);
+  failing_.clear();
+  EXPECT_EQ(write(*check, {"a"}).service.back().outcome, ServiceOutcome::succeeded);
+}
+
+TEST_F(ServiceChecks, ACoordinatorIsUsedUntilItFails) {
+  const auto check = WriteCheck::make(context(), true, WriteCheck::Path::any_member);
+  write(*check, {"a", "b"});
+  failing_ = "a";
+  const auto failed = write(*check, {"a", "b"}).service.at(0);
+  EXPECT_EQ(failed.member, "");
+  EXPECT_EQ(failed.reason, "no leader (through a)");
+  write(*check, {"a", "b"});
+  EXPECT_EQ(write(*check, {"a", "b"}).service.at(0).outcome, ServiceOutcome::succeeded);
+  EXPECT_THAT(requests_, ElementsAre("a", "a", "b", "b"));
+}
+
+TEST_F(ServiceChecks, ARefusalOfAllMembersIsEssential) {
+  PeriodicEvidence evidence(clock_);
+  failing_ = "b";
+  failure_ = CheckResult::refused("stopped");
+  Facts facts;
+  run(evidence.run({{"a"}, {"b"}}, requester(), facts, clock_.steady() + qw::test::kNoHang));
+  run(evidence.run({{"b"}}, requester(), facts, clock_.steady() + qw::test::kNoHang));
+  ASSERT_EQ(facts.service.size(), 2U);
+  EXPECT_FALSE(facts.service[0].essential);
+  EXPECT_TRUE(facts.service[1].essential && facts.service[1].reported);
 }
 
 }  // namespace

@@ -305,5 +305,32 @@ TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {
   EXPECT_EQ(lost_by_b({{1, left}, {3, alive}}, {{1, failed}}), 0) << "other news is";
 }
 
+TEST(Consul, AFailedConsistentReadAndUncommittedEntriesAreReported) {
+  auto leader =
+      replies(http(with(self({.state = "Leader"}), R"("raft":{)", R"("raft":{"last_log_index":"95",)")));
+  leader["GET /v1/catalog/node/quorumwatch-read-check"] =
+      http("leadership lost", "500 Internal Server Error");
+  Datacenter one({leader});
+  EXPECT_EQ(one.value("quorumwatch_service_up", "operation", "read"), 0);
+  EXPECT_EQ(one.round().facts->pending_work.at(0).waiting, 5U);
+  EXPECT_EQ(one.round().facts->histories.at(0).position, 90U);
+  one.member(0)["GET /v1/catalog/node/quorumwatch-read-check"] = http("null");
+  one.run_round();
+  EXPECT_EQ(one.value("quorumwatch_service_up", "operation", "read"), 1);
+}
+
+TEST(Consul, TheWriteCheckUsesTheLeaderAndNamesAMissingPermission) {
+  const std::string put = "PUT /v1/kv/quorumwatch/write-check HTTP/1.1";
+  auto leader = replies(http(self({.state = "Leader"})));
+  leader[put] = http("true");
+  TextCluster two(kConsul, {replies(http(self({.number = 2, .leader = 1}))), leader}, "write_check: true");
+  EXPECT_EQ(two.round().facts->service.back().member, two.name(1));
+  EXPECT_EQ(two.value("quorumwatch_service_checked", "operation", "write"), 1);
+  two.member(1)[put] = http("Permission denied", "403 Forbidden");
+  two.run_round();
+  EXPECT_THAT(two.warnings(), HasSubstr("needs key:write"));
+  EXPECT_FALSE(two.value("quorumwatch_service_up", "operation", "write"));
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -388,6 +388,34 @@ TEST(ElasticsearchReply, AFieldThatIsNotNeededMayHaveAnyType) {
   EXPECT_FALSE(es::parse_node(R"({"nodes":{"a":{"timestamp":9000000000000000000}}})").value().time);
 }
 
+TEST(Elasticsearch, ABlockRefusesWritesButAMissingPrivilegeIsAGap) {
+  const std::string put = "PUT /quorumwatch-write-check/_doc/1";
+  auto server = node({.nodes = "a", .voters = "a"});
+  server[put] =
+      http(R"({"error":{"type":"cluster_block_exception","reason":"index read-only"}})", "403 Forbidden");
+  TextCluster one(kElasticsearch, {server}, "write_check: true");
+  EXPECT_EQ(one.value("quorumwatch_service_outage_limit_seconds", "operation", "write"), 8);
+  one.member(0)[put] =
+      http(R"({"error":{"type":"security_exception","reason":"unauthorized"}})", "403 Forbidden");
+  one.run_round();
+  EXPECT_FALSE(one.value("quorumwatch_service_up", "operation", "write"));
+  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "part", "write_check"), 1);
+}
+
+TEST(Elasticsearch, QueuedWritesAndTheUptimeAreReported) {
+  auto server = node({.nodes = "a", .voters = "a"});
+  server[get(es::kNodePath)] =
+      http(R"({"nodes":{"a":{"roles":["master","data"],"jvm":{"uptime_in_millis":9000},)"
+           R"("thread_pool":{"write":{"queue":4,"completed":70},"search":{"queue":0}}}}})");
+  const TextCluster one(kElasticsearch, {server});
+  const auto& facts = *one.round().facts;
+  ASSERT_EQ(facts.pending_work.size(), 1U);
+  EXPECT_EQ(facts.pending_work[0].progress, "70");
+  EXPECT_TRUE(facts.pending_work[0].essential);
+  EXPECT_EQ(facts.processes.at(0).uptime, std::chrono::seconds(9));
+  EXPECT_EQ(facts.histories.at(0).identity, "one");
+}
+
 }  // namespace
 }  // namespace elasticsearch_test
 }  // namespace qw::probes

@@ -1035,5 +1035,31 @@ TEST(EtcdConfiguration, TakesAddressesAsEtcdctlWantsThem) {
   EXPECT_THAT(problems[0].text, HasSubstr("all members must use the same scheme"));
 }
 
+TEST_F(EtcdProbeWithUsers, DropsATokenThatIsAheadOfTheLog) {
+  guard_.token = "T.999999";
+  make("username: monitor, password_file: env:QW_TEST_ETCD_PASSWORD");
+  ask();
+  ask();
+  EXPECT_EQ(logins(), 2U) << "a real server would hold the requests with that token";
+}
+
+TEST_F(EtcdProbe, ReportsTheRevisionTheLogAndAFailedRead) {
+  auto leader = member("leader");
+  at(leader, "POST /v3/kv/range").status = 503;
+  at(leader, "POST /v3/kv/range").body = R"({"message":"etcdserver: request timed out"})";
+  at(leader, "POST /v3/kv/put").body = "{}";
+  serve(always(leader));
+  serve(always(member("follower")));
+  make("write_check: true");
+  const auto facts = ask();
+  EXPECT_THAT(facts.applied_states, SizeIs(2));
+  EXPECT_EQ(facts.histories.at(0).identity, kLineage);
+  EXPECT_EQ(facts.service.at(0).outcome, ServiceOutcome::unavailable);
+  EXPECT_THAT(facts.service.at(0).reason, HasSubstr("request timed out"));
+  EXPECT_EQ(facts.service.back().outcome, ServiceOutcome::succeeded);
+  EXPECT_EQ(servers_[0]->count("POST /v3/kv/put"), 1U);
+  EXPECT_EQ(servers_[1]->count("POST /v3/kv/put"), 0U);
+}
+
 }  // namespace
 }  // namespace qw::probes

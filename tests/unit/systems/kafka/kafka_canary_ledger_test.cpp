@@ -116,5 +116,18 @@ TEST(KafkaCanaryLedger, RemembersNotMoreThanItsCap) {
   EXPECT_EQ(ledger.counts().sent, 30'000U);
 }
 
+TEST(KafkaCanaryWrites, OneStalledPartitionIsSeenBesideWorkingOnes) {
+  KafkaCanaryLedger ledger(std::chrono::seconds(30));
+  const SteadyTime start(std::chrono::hours(1));
+  for (int i = 0; i < 6; ++i) {
+    const auto now = start + std::chrono::seconds(i);
+    const auto number = ledger.send(now, 2);
+    if (number % 2 == 0) ledger.acknowledge(number, now);
+  }
+  EXPECT_EQ(ledger.unacknowledged_since(), start + std::chrono::seconds(1));
+  ledger.acknowledge(5, start + std::chrono::seconds(6));
+  EXPECT_FALSE(ledger.unacknowledged_since());
+}
+
 }  // namespace
 }  // namespace qw::probes

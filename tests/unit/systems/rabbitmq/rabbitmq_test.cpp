@@ -345,5 +345,28 @@ TEST(Rabbitmq, AnAlarmIsReportedForEveryRunningNode) {
   EXPECT_EQ(two.value("quorumwatch_alarm_active", "member", "c"), 1);
 }
 
+TEST(Rabbitmq, AStoppedVirtualHostRefusesWrites) {
+  auto node = broker("");
+  node["GET /api/health/checks/virtual-hosts HTTP/1.1"] =
+      http(R"({"status":"failed","virtual-hosts":["shop"]})", "503 Unavailable");
+  const TextCluster one(kRabbitmq, {node}, kUser);
+  EXPECT_TRUE(one.value("quorumwatch_service_outage_seconds", "operation", "write"));
+  EXPECT_THAT(std::ranges::find(one.round().facts->service, true, &ServiceResult::reported)->reason,
+              HasSubstr("shop"));
+}
+
+TEST(Rabbitmq, TheWriteCheckNeedsARoutedMessageAndItsQueueIsNotMonitored) {
+  const std::string publish = "POST /api/exchanges/%2F/quorumwatch.write_check/publish HTTP/1.1";
+  auto node = broker(
+      R"({"name":"quorumwatch.write_check","vhost":"/","type":"quorum","messages":1,"messages_ready":1})");
+  node[publish] = http(R"({"routed":true})");
+  TextCluster one(kRabbitmq, {node}, "username: u, write_check: true");
+  EXPECT_EQ(one.value("quorumwatch_service_up", "operation", "write"), 1);
+  EXPECT_TRUE(one.round().facts->backlogs.empty());
+  one.member(0)[publish] = http(R"({"routed":false})");
+  one.run_round();
+  EXPECT_THAT(one.warnings(), HasSubstr("no queue is bound"));
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -746,5 +746,42 @@ TEST(RedisSecret, LeavesNoTellingPieceOfItself) {
   EXPECT_EQ(without_secret("anything", Secret()), "anything");
 }
 
+std::vector<ServiceResult> refusals_in(Facts facts) {
+  std::erase_if(facts.service, [](const auto& one) { return one.outcome != ServiceOutcome::refused; });
+  return facts.service;
+}
+
+TEST_F(RedisProbe, AMasterThatCannotSaveOrIsOutOfMemoryRefusesWrites) {
+  auto& server = serve(node(master_info()));
+  server.script.replies["INFO memory"] =
+      bulk("used_memory:900\r\nmaxmemory:800\r\nmaxmemory_policy:allkeys-lru\r\n");
+  EXPECT_TRUE(refusals_in(ask(*make({{"members", {server.address()}}}))).empty()) << "a cache evicts";
+  server.script.replies["INFO memory"] =
+      bulk("used_memory:900\r\nmaxmemory:800\r\nmaxmemory_policy:noeviction\r\n");
+  server.script.replies["PING"] = "-MISCONF Errors writing to the AOF file\r\n";
+  const auto refusals = refusals_in(ask(*make({{"members", {server.address()}}})));
+  ASSERT_EQ(refusals.size(), 2U);
+  EXPECT_EQ(refusals[0].reason, "MISCONF Errors writing to the AOF file");
+  EXPECT_TRUE(refusals[1].reason.starts_with("OOM") && refusals[1].essential);
+}
+
+TEST_F(RedisProbe, OnlyAMasterThatStartsEmptyHasLostItsData) {
+  auto& server = serve(node(master_info()));
+  const auto position = [&](std::string_view persistence, int keys) {
+    server.script.replies["INFO server"] = bulk("run_id:run1\r\nuptime_in_seconds:5\r\n");
+    server.script.replies["INFO persistence"] = bulk(persistence);
+    server.script.replies["INFO keyspace"] = bulk(fmt::format("db0:keys={},expires=0\r\n", keys));
+    const auto histories = ask(*make({{"members", {server.address()}}})).histories;
+    return histories.empty() ? std::nullopt : histories.front().position;
+  };
+  EXPECT_EQ(position("rdb_last_load_keys_loaded:900\r\n", 900), 32U);
+  EXPECT_EQ(position("rdb_last_load_keys_loaded:900\r\n", 0), std::nullopt)
+      << "clients have deleted the keys";
+  EXPECT_EQ(position("rdb_last_load_keys_loaded:0\r\naof_enabled:1\r\n", 5), std::nullopt) << "from the AOF";
+  EXPECT_EQ(position("rdb_last_load_keys_loaded:0\r\n", 900), std::nullopt)
+      << "nothing is meant to keep them";
+  EXPECT_EQ(position("rdb_last_load_keys_loaded:0\r\n", 5), 0U);
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -1,0 +1,74 @@
+#include "probes/systems/postgres/postgres_service.hpp"
+
+#include <gtest/gtest.h>
+
+#include "probes/systems/postgres/postgres_failover.hpp"
+#include "probes/systems/postgres/postgres_write_check.hpp"
+
+namespace qw::probes {
+namespace {
+
+class PostgresEvidence : public ::testing::Test {
+ protected:
+  Facts poll() {
+    server_.member = "a:1";
+    server_.asked.received += std::chrono::seconds(5);
+    Facts facts;
+    facts.claims.emplace_back().member = server_.member;
+    service_.add_facts({{.member = server_.member, .peer = "", .asked = server_.asked, .said = server_}},
+                       facts);
+    return facts;
+  }
+  static std::ptrdiff_t count_refusals(const Facts& facts) {
+    return std::ranges::count(facts.service, ServiceOutcome::refused, &ServiceResult::outcome);
+  }
+
+  std::vector<net::HostPort> members_{{"a", 1}};
+  PostgresService service_{members_, true, {}};
+  PostgresSaid server_;
+};
+
+TEST_F(PostgresEvidence, ExhaustedIdsRefuseWritesOnlyOnAPrimary) {
+  server_.activity.xids_exhausted = true;
+  EXPECT_EQ(count_refusals(poll()), 1);
+  server_.in_recovery = true;
+  EXPECT_EQ(count_refusals(poll()), 0);
+}
+
+TEST_F(PostgresEvidence, OneSessionThatWritesDataFilesIsNoStall) {
+  server_.activity.flushed = 100;
+  server_.activity.data_waiters = 1;
+  EXPECT_TRUE(poll().pending_work.empty());
+  server_.activity.wal_waiters = 1;
+  EXPECT_EQ(poll().pending_work.at(0).progress, "100");
+}
+
+TEST_F(PostgresEvidence, ThreeCrashesOfOnePostmasterAreAnOutage) {
+  server_.started = 1;
+  for (std::uint64_t checkpointer = 1; checkpointer <= 4; ++checkpointer) {
+    server_.activity.checkpointer_started = checkpointer;
+    EXPECT_EQ(count_refusals(poll()), checkpointer == 4 ? 1 : 0);
+  }
+}
+
+TEST(PostgresFailover, AlertsWaitOnlyIfAManagerHasAStandby) {
+  PostgresFailover failover;
+  EXPECT_FALSE(failover.failover_time(true)) << "nothing is known yet";
+  failover.observe_signs(PostgresTable{{"1", "0", "0"}}, {});
+  EXPECT_EQ(failover.failover_time(true), Nanoseconds{});
+  failover.observe_signs(PostgresTable{{"1", "1", "0"}}, {});
+  EXPECT_FALSE(failover.failover_time(true));
+  EXPECT_EQ(failover.failover_time(false), Nanoseconds{});
+}
+
+TEST(PostgresWriteFailure, OnlyTheServersStateCountsAgainstIt) {
+  const auto result = [](std::string_view state) {
+    return postgres_write_failure({ErrorKind::rejected, "failed", state});
+  };
+  EXPECT_EQ(result("53100").outcome, ServiceOutcome::refused);
+  EXPECT_EQ(result("40001").outcome, ServiceOutcome::skipped);
+  EXPECT_EQ(result("42P01").gap, GapReason::missing);
+}
+
+}  // namespace
+}  // namespace qw::probes

@@ -1,0 +1,50 @@
+#include "probes/systems/zookeeper/zookeeper_service.hpp"
+
+#include <gtest/gtest.h>
+
+namespace qw::probes {
+namespace {
+
+Facts observed(ZookeeperEvidence& evidence, std::uint64_t zxid, std::uint64_t received,
+               const wire::ZookeeperFollowers& counters = {}) {
+  Facts facts;
+  LeadershipClaim claim;
+  claim.member = "a";
+  evidence.observe(claim, true, {.mode = wire::ZookeeperMode::leader, .zxid = zxid, .received = received},
+                   counters, facts);
+  return facts;
+}
+
+TEST(ZookeeperEvidence, ARestartTakesARefusedConnectionAndNewCounters) {
+  ZookeeperEvidence evidence;
+  const auto first = observed(evidence, 1, 50).processes.at(0).run;
+  EXPECT_EQ(observed(evidence, 1, 5).processes.at(0).run, first) << "an election";
+  evidence.observe_failure({ErrorKind::refused, "refused"});
+  EXPECT_EQ(observed(evidence, 1, 6).processes.at(0).run, first) << "a firewall";
+  evidence.observe_failure({ErrorKind::refused, "refused"});
+  EXPECT_NE(observed(evidence, 1, 1).processes.at(0).run, first);
+}
+
+TEST(ZookeeperEvidence, OnlyProposalsSinceTheLastCommitWait) {
+  ZookeeperEvidence evidence;
+  const auto pending = [&evidence](std::uint64_t proposals, std::uint64_t commits) {
+    return observed(evidence, 1, 1, {.voters = 3, .synced = 2, .proposals = proposals, .commits = commits})
+        .pending_work;
+  };
+  EXPECT_TRUE(pending(20, 15).empty());
+  EXPECT_TRUE(pending(20, 15).empty()) << "abandoned in an earlier epoch";
+  EXPECT_EQ(pending(23, 15).at(0).waiting, 3U);
+  EXPECT_TRUE(pending(23, 18).empty());
+}
+
+TEST(ZookeeperEvidence, TheLogOfTheFirstEpochIsItsCounter) {
+  ZookeeperEvidence evidence;
+  EXPECT_TRUE(observed(evidence, 0x1'0000'0040, 1).histories.empty())
+      << "a new leader may report an old epoch";
+  EXPECT_EQ(observed(evidence, 0x1'0000'0040, 2).histories.at(0).position, 0x40U);
+  observed(evidence, 0x2'0000'0000, 3);
+  EXPECT_EQ(observed(evidence, 0x2'0000'0000, 4).histories.at(0).position, 0x2'0000'0000U);
+}
+
+}  // namespace
+}  // namespace qw::probes
