@@ -57,14 +57,7 @@ void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
   if (!in_use_) first_read_ = grant.asked.sent;
   if (last_) {
     if (const auto changes = count_changes(grant); changes > 0) {
-      auto cause = explain(grant);
-      // The holder has not changed. Processes may share a name, so the change still counts.
-      if (cause == ElectionCause::unplanned && changes == 1 && grant.holder == hold_->grant.holder) {
-        lapses_.add(grant.asked.received);
-        cause = ElectionCause::unknown;
-      }
-      elections_.add(cause, 1, grant.asked.received);
-      elections_.add(ElectionCause::unknown, changes - 1, grant.asked.received);
+      count_elections(grant, changes);
       if (hold_) hold_->succeeded = true;
     }
     in_use_ = in_use_ || grant.renewed != last_->renewed || grant.tenure != last_->tenure;
@@ -76,6 +69,22 @@ void Lock::observe(const Grant& grant, Nanoseconds clock_error) {
   clock_error_ = clock_error;
   last_ = grant;
   current_ = true;
+}
+
+// A holder that acquires its own expired lock again is no new leader. The first lapses still count as
+// elections, because a restarted process may have the same name.
+void Lock::count_elections(const Grant& grant, std::uint64_t changes) {
+  using enum ElectionCause;
+  const auto now = grant.asked.received;
+  const auto cause = explain(grant);
+  const bool same_holder = hold_ && !hold_->succeeded && changes == 1 && grant.holder == hold_->grant.holder;
+  if (same_holder && (cause == unplanned || (cause == unknown && hold_->lasts))) {
+    lapses_.add(now);
+    if (!lapses_.are_repeating(now, kLapseWindow)) elections_.add(unknown, 1, now);
+    return;
+  }
+  elections_.add(cause, 1, now);
+  elections_.add(unknown, changes - 1, now);
 }
 
 // The lock was in use before the restart, however long it has been without a holder since.

@@ -40,6 +40,7 @@ class Lock {
   };
 
   std::uint64_t count_changes(const Grant& grant);
+  void count_elections(const Grant& grant, std::uint64_t changes);
   ElectionCause explain(const Grant& next) const;
   void follow_hold(const Grant& grant);
   bool is_delayed() const;

@@ -48,8 +48,12 @@ bool LockClaims::led_when_lock_was_read(const LockClaim& claim) const {
 
 void LockClaims::report(Samples& out) {
   follow_claimants();
-  const auto leaders =
-      std::ranges::count_if(claims_, [this](const auto& claim) { return led_when_lock_was_read(claim); });
+  // A member's last claim is the present. An earlier one describes a gap between two reads of the lock.
+  const auto is_last = [this](const LockClaim& claim) {
+    return &claim == &claims_.back() || std::next(&claim)->member != claim.member;
+  };
+  const auto leaders = std::ranges::count_if(
+      claims_, [&](const auto& claim) { return is_last(claim) && led_when_lock_was_read(claim); });
   bool any_proven = false, any_lapses = false;
   for (const auto& claim : claims_) {
     if (!claim.holds) continue;
@@ -66,6 +70,7 @@ void LockClaims::report(Samples& out) {
             leaders > 1 || claim.lock_asked.sent - *claimant.without_since > ttl_.value_or(kUsualTtl);
       }
     }
+    if (!is_last(claim)) continue;
     const bool proven = claim.leads && claimants_.at(claim.member).proven;
     const bool lapses =
         claim.leads &&
@@ -75,11 +80,11 @@ void LockClaims::report(Samples& out) {
     any_lapses = any_lapses || lapses;
     has_lapsed_ = has_lapsed_ || lapses;
   }
-  if (has_lapsed_ && !claims_.empty() && claims_.front().holds)
+  if (has_lapsed_ && !claims_.empty() && claims_.back().holds.has_value())
     out.add(kLockRisk, any_lapses && !any_proven ? 1 : 0,
-            {{"reason", "lapses"}, {"scope", claims_.front().scope}});
-  if (claims_.empty() || claims_.front().holder.empty()) return;
-  out.add(kTrueHolder, 1, {{"holder", claims_.front().holder}, {"scope", claims_.front().scope}});
+            {{"reason", "lapses"}, {"scope", claims_.back().scope}});
+  if (claims_.empty() || claims_.back().holder.empty()) return;
+  out.add(kTrueHolder, 1, {{"holder", claims_.back().holder}, {"scope", claims_.back().scope}});
 }
 
 std::span<const MetricFamily* const> LockClaims::families() {

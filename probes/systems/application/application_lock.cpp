@@ -15,6 +15,12 @@ const Grant* find_grant(const Round* keeper, std::string_view scope) {
   return found == keeper->facts->grants.end() ? nullptr : &*found;
 }
 
+/// Whether the holder's earlier hold may have expired, and it now has a new one.
+bool was_acquired_again(const Grant& before, const Grant& now) {
+  return before.holder == now.holder && before.tenure != now.tenure && before.left &&
+         now.asked.received >= before.asked.sent + *before.left;
+}
+
 }  // namespace
 
 bool names_holder(std::string_view holder, std::string_view name) {
@@ -86,8 +92,16 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
       one.holder = holders.size() == 1 ? *holders.begin() : grant->holder;
       one.ttl = grant->ttl ? grant->ttl : grant->left;
     }
+    // A holder that watches its key acquires it again too fast for a poll to find it free.
+    if (one.holds.value_or(false) && previous_ && was_acquired_again(*previous_, *grant)) {
+      auto& between = facts.lock_claims.emplace_back(one);
+      between.holds = false;
+      between.holder.clear();
+      between.lock_asked.sent = previous_->asked.sent;
+    }
     facts.lock_claims.push_back(std::move(one));
   }
+  if (grant) previous_ = *grant;
 }
 
 }  // namespace qw::probes

@@ -18,7 +18,8 @@ class ApplicationLock {
   ApplicationLock(LockReference lock, const Access& access, const ProbeMemory& memory = {});
 
   void observe(const std::string& member, const std::string& instance) { names_[member] = instance; }
-  /// Adds a LockClaim for each claim in `facts`. `keeper`: the last round of the lock's target, or null.
+  /// Adds a LockClaim for each claim in `facts`, preceded by one for the gap if its member acquired the lock
+  /// again since the last read. `keeper`: the last round of the lock's target, or null.
   void add_claims(const Round* keeper, Facts& facts);
 
  private:
@@ -31,6 +32,7 @@ class ApplicationLock {
   LockReference lock_;
   std::map<std::string, std::string> names_;  ///< by member: its instance, else its host
   std::shared_ptr<Naming> naming_;
+  std::optional<Grant> previous_;  ///< the last read of the lock
   bool polled_ = false;
 };
 

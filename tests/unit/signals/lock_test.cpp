@@ -222,9 +222,20 @@ TEST_F(LockTest, AnExpiredLockThatItsHolderAcquiresAgainIsALapse) {
     see(10 * number + 5, held_by("", std::nullopt));
   }
   EXPECT_EQ(story_.value("lock_risk{reason=lapses,scope=l}"), 1);
-  EXPECT_EQ(causes(), (Causes{0, 0, 3}));
+  EXPECT_EQ(causes(), (Causes{0, 0, 2}));
   for (int second = 40; second <= 100; second += 5) see(second, hold(4, 4s));
   EXPECT_EQ(story_.value("lock_risk{reason=lapses,scope=l}"), 0);
+}
+
+TEST_F(LockTest, ALockThatIsAcquiredAgainAtEveryPollIsNoElectionStorm) {
+  auto grant = expiring("a", 4s);
+  grant.ttl = 5s;
+  for (int second = 0; second < 120; second += 5) {
+    grant.tenure = std::to_string(second);
+    see(second, grant);
+  }
+  EXPECT_EQ(story_.value("lock_risk{reason=lapses,scope=l}"), 1);
+  EXPECT_EQ(causes(), (Causes{0, 0, 2}));
 }
 
 /// Of the members a and b, those that lead without the lock, which was read a second before.
