@@ -1,5 +1,7 @@
 #include "probes/systems/redis/redis_group.hpp"
 
+#include <algorithm>
+
 #include "probes/systems/redis/redis_facts.hpp"
 #include "probes/systems/redis/redis_following.hpp"
 #include "probes/systems/redis/redis_warnings.hpp"
@@ -13,6 +15,19 @@ constexpr Nanoseconds kDefaultDownAfter = std::chrono::seconds(30);
 // it, which was measured at 11.3 s. In a Redis Cluster, it stops accepting writes after cluster-node-timeout,
 // 15 s by default.
 constexpr Nanoseconds kDemotion = std::chrono::seconds(15);
+
+/// Sentinel replaces a master that cannot save, but is slow to demote it. It accepts no writes meanwhile.
+void withdraw_claims_of_replaced_masters(const std::vector<RedisResponse>& responses, Facts& facts) {
+  for (const auto& response : responses) {
+    const auto* node = std::get_if<RedisNodeState>(&response);
+    if (node == nullptr || !node->leads() || node->disk_error.empty() || node->info.clustered) continue;
+    if (std::ranges::count(facts.claims, Claim::leader, &LeadershipClaim::claim) < 2) return;
+    auto& claim = *std::ranges::find(facts.claims, node->member, &LeadershipClaim::member);
+    claim.claim = Claim::not_leader;
+    claim.tenure = {};
+    claim.names_leader = false;
+  }
+}
 
 }  // namespace
 
@@ -29,6 +44,7 @@ Facts RedisGroup::read(std::vector<RedisResponse> responses, bool by_shard) {
   facts.traits = traits();
   const bool unknown_shards = !by_shard && shards_.several();
   add_facts(responses, names_, unknown_shards, facts);
+  withdraw_claims_of_replaced_masters(responses, facts);
   names_.servers().join(facts);
   add_warnings(responses, names_, options_.sentinel_master, unknown_shards, facts);
   return facts;

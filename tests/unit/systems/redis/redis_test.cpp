@@ -783,5 +783,14 @@ TEST_F(RedisProbe, OnlyAMasterThatStartsEmptyHasLostItsData) {
   EXPECT_EQ(position("rdb_last_load_keys_loaded:0\r\n", 5), 0U);
 }
 
+TEST_F(RedisProbe, AReplacedMasterThatCannotSaveIsNoSecondLeader) {
+  auto& replaced = serve(node(master_info()));
+  auto& promoted = serve(node(master_info()));
+  replaced.script.replies["PING"] = "-MISCONF Errors writing to the AOF file\r\n";
+  const auto facts = ask(*make({{"members", {replaced.address(), promoted.address()}}}));
+  EXPECT_EQ(claim_of(facts, replaced.address())->claim, Claim::not_leader);
+  EXPECT_EQ(claim_of(facts, promoted.address())->claim, Claim::leader);
+}
+
 }  // namespace
 }  // namespace qw::probes
