@@ -34,6 +34,14 @@ std::string name_of(Operation operation) {
   return std::string(kOperationNames.at(std::to_underlying(operation)));
 }
 
+/// How long a failover may delay a request. A fenced leader that is being replaced steps down after an
+/// election timeout, and the rest of the failover is no longer its failure.
+Nanoseconds failover_allowance(const ServiceResult& result, const Traits& traits) {
+  const auto failover = traits.failover_time.value_or(Nanoseconds{});
+  const bool is_of_leader = result.essential && !result.member.empty() && traits.fencing == Fencing::fenced;
+  return is_of_leader && traits.election_timeout ? std::min(failover, *traits.election_timeout) : failover;
+}
+
 /// Whether the error shows that the member's host is reachable, and that the server is down or hangs.
 bool is_servers_fault(const Unanswered& member) {
   const auto kind = member.error.kind();
@@ -72,19 +80,19 @@ void Service::observe(const Facts& facts) {
     if (!state.failure) continue;
     state.failure->interrupted = !std::exchange(state.failure->current, false);
   }
-  const auto failover = facts.traits.failover_time.value_or(Nanoseconds{});
   SteadyTime now;
   for (const auto& result : facts.service) {
     now = std::max(now, result.asked.received);
     if (result.outcome == ServiceOutcome::refused) add_failure(result, kOutageLimit, kByRefusal);
     if (result.outcome == ServiceOutcome::unavailable)
-      add_failure(result, kOutageLimit + failover, kByTimeout);
+      add_failure(result, kOutageLimit + failover_allowance(result, facts.traits), kByTimeout);
   }
   if (const auto outage = find_total_outage(facts)) {
     now = std::max(now, outage->asked.received);
-    add_failure(*outage, kOutageLimit + failover, kByTimeout);
+    add_failure(*outage, kOutageLimit + failover_allowance(*outage, facts.traits), kByTimeout);
   }
-  for (const auto& result : stalled) add_failure(result, kStallLimit + failover, kByStall);
+  for (const auto& result : stalled)
+    add_failure(result, kStallLimit + failover_allowance(result, facts.traits), kByStall);
   for (const auto& result : facts.service) {
     if (result.outcome != ServiceOutcome::succeeded || states_.size() >= kMostServiceStates) continue;
     auto& state = states_[{result.operation, result.member}];

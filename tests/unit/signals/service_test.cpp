@@ -224,5 +224,15 @@ TEST_F(ServiceSignal, AClusterThatIsDownPagesOnlyWithTheWriteCheckAndAWorkingNet
   EXPECT_EQ(all_fail(ErrorKind::timeout, ErrorStep::request), 2) << "the earlier outage does not count";
 }
 
+TEST_F(ServiceSignal, AFencedLeaderThatStaysGetsOnlyTheElectionTimeout) {
+  failover_ = std::chrono::seconds(40);
+  next_round();
+  facts_.traits.fencing = Fencing::fenced;
+  facts_.traits.election_timeout = std::chrono::seconds(10);
+  add("a", kWrite, ServiceOutcome::unavailable).essential = true;
+  evaluate();
+  EXPECT_EQ(value(kServiceOutageLimit), 18);
+}
+
 }  // namespace
 }  // namespace qw::signals
