@@ -5,7 +5,7 @@ groups:
     rules:
       # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. Some of those wait
       # longer than a failed write check needs, so with the check this alert fires instead of them, unless they were first. The last clause
-      # keeps the page while a restarted daemon counts up to the limit again.
+      # keeps the page while a restarted daemon counts up to the limit again, and until QuorumwatchNoLeader takes over.
       - alert: QuorumwatchWritesFailing
         expr: >-
           max without (instance, node, pod) (
@@ -18,7 +18,8 @@ groups:
           or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
           unless on (system, target) (ALERTS{alertname=~"Quorumwatch(TargetDown|NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
           or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
-          or quorumwatch_service_outage_seconds{operation="write"}
+          or (quorumwatch_service_outage_seconds{operation="write"} or last_over_time(quorumwatch_service_outage_seconds{operation="write"}[3m])
+          and on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0 <= quorumwatch_leader_absent_limit_seconds))
           and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
         keep_firing_for: 30s
         labels: {severity: critical}

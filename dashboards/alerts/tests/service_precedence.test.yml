@@ -1,5 +1,5 @@
 # With the write check, QuorumwatchWritesFailing and a slower alert for the same outage page once: the first to fire hides the other.
-rule_files: [../databases.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../service.rules.yml]
+rule_files: [../daemon.rules.yml, ../databases.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../service.rules.yml]
 evaluation_interval: 5s
 tests:
   - name: QuorumwatchQuorumLost
@@ -86,3 +86,31 @@ tests:
           - {labels: '{alertname="QuorumwatchWritesFailing",severity="critical",target="early"}', value: 1}
           - {labels: '{alertname="QuorumwatchCommitsHang",severity="critical",target="late"}', value: 1}
           - {labels: '{alertname="QuorumwatchCommitsHang",severity="critical",target="unchecked"}', value: 1}
+  - name: QuorumwatchTargetDown
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="checked",operation="write"}', values: "3+5x36"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="checked",operation="write"}', values: "8x36"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="etcd",target="checked",operation="write"}', values: "1x36"}
+      - {series: 'quorumwatch_probe_success{instance="a",system="etcd",target="checked"}', values: "0x36"}
+      - {series: 'quorumwatch_probe_success{instance="a",system="etcd",target="unchecked"}', values: "0x36"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchWritesFailing",target="checked"}', value: 1}
+          - {labels: '{alertname="QuorumwatchTargetDown",target="unchecked"}', value: 1}
+  - name: The page stays while the check pauses for a lost leader, until QuorumwatchNoLeader fires
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="t",operation="write"}', values: "3+5x5 stale"}
+      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="t",operation="write"}', values: "8x5 stale"}
+      - {series: 'quorumwatch_leader_absent_seconds{instance="a",system="etcd",target="t"}', values: "0x5 5+5x30"}
+      - {series: 'quorumwatch_leader_absent_limit_seconds{instance="a",system="etcd",target="t"}', values: "80x36"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 100s
+        exp_samples: [{labels: '{alertname="QuorumwatchWritesFailing"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{labels: '{alertname="QuorumwatchNoLeader"}', value: 1}]
