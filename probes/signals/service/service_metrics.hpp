@@ -13,9 +13,10 @@ inline constexpr MetricFamily kServiceUp{
     {.when = journal::FaultWhen::zero,
      .kind = journal::Kind::target,
      .severity = journal::Severity::warning,
+     .alert = "QuorumwatchWritesFailing",
      .what = "requests_fail",
      .label = "operation",
-     .text = "requests fail on this member",
+     .text = "requests fail",
      .flickers = true}};
 inline constexpr MetricFamily kServiceChecked{
     "quorumwatch_service_checked", MetricType::gauge,
@@ -37,6 +38,7 @@ inline constexpr MetricFamily kServiceOutage{
     {.when = journal::FaultWhen::not_zero,
      .kind = journal::Kind::target,
      .severity = journal::Severity::critical,
+     .alert = "QuorumwatchWritesFailing",
      .what = "outage",
      .label = "operation",
      .text = "the cluster does not serve these requests",

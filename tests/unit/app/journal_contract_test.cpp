@@ -17,8 +17,8 @@ namespace qw {
 namespace {
 
 /// The severity label of each built-in alert, by the metrics that it reads.
-std::map<std::string, std::map<std::string, std::string>> alerts_by_metric() {
-  std::map<std::string, std::map<std::string, std::string>> out;
+std::map<std::string, std::multimap<std::string, std::string>> alerts_by_metric() {
+  std::map<std::string, std::multimap<std::string, std::string>> out;
   for (const auto& file : builtin_rule_files()) {
     const auto read = rules::read_rule_file(file.text, std::string(file.name));
     for (const auto& group : read.groups) {
@@ -26,7 +26,7 @@ std::map<std::string, std::map<std::string, std::string>> alerts_by_metric() {
         const auto severity = std::ranges::find(rule->labels, "severity", &rules::NamedTemplate::name);
         if (severity == rule->labels.end()) continue;
         for (const auto& selector : rules::selectors_of(*rule->expr))
-          out[std::string(selector.name())][rule->name] = severity->text.text();
+          out[std::string(selector.name())].emplace(rule->name, severity->text.text());
       }
     }
   }
@@ -37,6 +37,7 @@ TEST(JournalContract, AFaultHasTheSeverityOfItsAlert) {
   const std::map<std::string_view, std::string_view> routine{
       {"quorumwatch_dns_behind_seconds",
        "every failover leaves stale answers; the alert waits for the budget"},
+      {"quorumwatch_member_restarts_total", "one restart is planned work; the alert is for three"},
       {"quorumwatch_pacemaker_maintenance_nodes", "maintenance is planned; the alert is for a forgotten one"},
       {"quorumwatch_pacemaker_unclean_nodes",
        "every lost node is unclean until it is fenced; the alert is for failed fencing"}};
@@ -64,8 +65,11 @@ TEST(JournalContract, AFaultNamesEachSeriesOfItsFamily) {
     const auto& fault = family.fault;
     if (fault.when == journal::FaultWhen::never) continue;
     EXPECT_FALSE(fault.what.empty() || fault.text.empty()) << family.name;
-    for (const auto label : split(family.labels, ' '))
+    for (const auto label : split(family.labels, ' ')) {
+      // A scope has one reset at a time, so its reason distinguishes nothing.
+      if (family.name == "quorumwatch_cluster_reset" && label == "reason") continue;
       EXPECT_TRUE(label.empty() || label == "member" || label == fault.label) << family.name << ": " << label;
+    }
   }
 }
 
