@@ -88,7 +88,8 @@ file(GLOB columns CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/replay/
 foreach(column IN LISTS columns)
   qw_script_test(replay/conformance/${column} replay/conformance_test.py ${column})
 endforeach()
-qw_script_test(integration/conformance integration/conformance/run etcd.hung mariadb.failover postgres.rolling_restart redis.partition)
+qw_script_test(integration/conformance integration/conformance/run etcd.hung mariadb.failover postgres.rolling_restart redis.partition
+  consul.disk_frozen_checked)
 qw_script_test(integration/prometheus/differential integration/prometheus/differential --queries=2000 --show=3 NEEDS promql_answers)
 # The proof that a difference would be found.
 qw_script_test(integration/prometheus/other_version integration/prometheus/differential --queries=250 --show=3 --other-version NEEDS promql_answers)

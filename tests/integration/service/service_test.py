@@ -1,0 +1,78 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""Servers that answer every probe, but do not do their clients' work. The conformance suite has the disk faults."""
+import json
+import re
+import struct
+import subprocess
+from pathlib import Path
+
+from support.lab.qwlab import ask
+from support.pasting import BLOCKS
+from support.waiting import PATIENCE, until
+from support.watching import Watching, main
+
+
+def target(system, hosts, port, keys=""):
+    return f"  - {{system: {system}, name: cluster, members: {json.dumps([f'{host}:{port}' for host in hosts])}, {keys}}}\n"
+
+
+class Service(Watching):
+    def test_an_etcd_member_that_has_skipped_writes_is_named(self):
+        hosts = self.servers("etcd", "--pre-vote")
+        daemon = self.watch(target("etcd", hosts, 2379))
+        daemon.shows("q_member_diverged", 0, 0, 0)
+        daemon.says("Writes are not verified on 1 target")
+
+        # The database has no consistent index before its first write.
+        ask.post(hosts[2], 2379, "/v3/kv/put", {"key": "YQ=="}, timeout=30)
+        # SIGINT hands the leadership over, so the other members keep working.
+        self.lab("kill", "--in-order", "etcd-3")
+        for _ in range(20):
+            until(lambda: ask.post(hosts[0], 2379, "/v3/kv/put", {"key": "YQ=="}, timeout=5), PATIENCE, "a write", ignoring=ask.NotReady)
+        applied = struct.pack(">Q", int(ask.post(hosts[0], 2379, "/v3/maintenance/status", timeout=30)["raftAppliedIndex"]))
+        database = Path(self.path("lab/data/etcd-3/member/snap/db"))
+        database.write_bytes(re.sub(rb"(?s)(?<=consistent_index).{8}", lambda _: applied, database.read_bytes()))
+        self.lab("start", "etcd-3")
+        daemon.raises("MemberDiverged", f"{hosts[2]}:2379")
+        daemon.shows("q_member_diverged", 0, 0, 1)
+
+    def test_redis_at_its_memory_limit_pages_without_the_write_check(self):
+        host, = self.servers("redis", "--replicas", "0", "--sentinels", "0")
+        daemon = self.watch(target("redis", [host], 6379))
+        daemon.shows("q_probe_success", 1)
+        with ask.Redis(host, 6379, timeout=30) as redis:
+            redis.ask("CONFIG", "SET", "maxmemory", "1")
+            daemon.raises("WritesFailing", "maxmemory is reached")
+            redis.ask("CONFIG", "SET", "maxmemory", "0")
+        daemon.shows("q_service_outage_seconds")
+
+    def test_a_nats_stream_that_is_gone_pages_with_the_write_check(self):
+        hosts = self.servers("nats")
+        daemon = self.watch(target("nats", hosts, 8222, "write_check: true"))
+        daemon.shows('q_target_incomplete{part="write_check", reason="missing"}', 1)
+        self.variables = {"NATS_HOST": hosts[0]}
+        self.paste("nats-write-check")
+        daemon.shows('q_service_up{operation="write"}', 1)
+        self.shell(BLOCKS["sh nats-write-check"].replace("STREAM.CREATE", "STREAM.DELETE").replace("exec 3", "stream=; exec 3"))
+        daemon.raises("WritesFailing", "no stream responds")
+
+    def test_postgres_without_its_synchronous_standby_pages_once(self):
+        hosts = self.servers("postgres", "--sync")
+        self.variables = {"PGHOST": hosts[0], "PGUSER": "postgres"}
+        self.shell("psql -Xc 'CREATE ROLE quorumwatch LOGIN IN ROLE pg_monitor'")
+        self.paste("postgres-write-check")
+        daemon = self.watch(target("postgres", hosts, 5432, "username: quorumwatch, write_check: true"))
+        daemon.shows('q_service_up{operation="write"}', 1)
+        once = subprocess.run([self.daemon, "once", "--config.file=" + self.path("quorumwatch.yml")], capture_output=True, text=True, check=False)
+        self.assertIn("writes: verified", once.stdout, once.stderr)
+
+        self.lab("kill", "postgres-2")
+        daemon.raises("WritesFailing", "Commits are waiting for replicas")
+        until(lambda: not daemon.alerts("CommitsHang"), PATIENCE, "the slower page to be hidden")
+        self.assertEqual(daemon.values("q_postgres_commits_hanging > 0"), [1], "only one write is outstanding")
+        self.lab("start", "postgres-2")
+        daemon.shows('q_service_up{operation="write"}', 1)
+
+
+if __name__ == "__main__":
+    main()
