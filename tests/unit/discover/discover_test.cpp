@@ -79,6 +79,8 @@ TEST(Discover, AnEtcdWithMembersElsewhere) {
                              HasSubstr("member two, peer address 10.0.0.2:2380"),
                              HasSubstr("requires a client certificate")));
   EXPECT_THAT(printed, Not(HasSubstr("10.0.0.2:2379"))) << "no port is guessed";
+  EXPECT_THAT(printed, HasSubstr("# write_check: true"));
+  EXPECT_FALSE(found.contains("etcd/control-plane write_check"));
 }
 
 TEST(Discover, AnEtcdWithAConfigurationFileListensToNothingElse) {

@@ -1038,8 +1038,7 @@ TEST(EtcdConfiguration, TakesAddressesAsEtcdctlWantsThem) {
 TEST_F(EtcdProbeWithUsers, DropsATokenThatIsAheadOfTheLog) {
   guard_.token = "T.999999";
   make("username: monitor, password_file: env:QW_TEST_ETCD_PASSWORD");
-  ask();
-  ask();
+  for (int round = 0; round < 3; ++round) ask();
   EXPECT_EQ(logins(), 2U) << "a real server would hold the requests with that token";
 }
 

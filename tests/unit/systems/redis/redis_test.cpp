@@ -223,8 +223,10 @@ TEST_F(RedisProbe, ReadsClaimPositionRoundTripAndClockOfAMasterFromOnePipeline) 
 
   EXPECT_TRUE(facts.unanswered.empty());
   EXPECT_EQ(server.connections, 1u);
-  EXPECT_EQ(server.commands, (std::vector<std::string>{"PING", "TIME", "ROLE", "INFO replication",
-                                                       "INFO server", "INFO persistence"}));
+  EXPECT_EQ(
+      server.commands,
+      (std::vector<std::string>{"PING", "TIME", "ROLE", "INFO replication", "INFO server", "INFO persistence",
+                                "INFO memory", "INFO persistence", "INFO errorstats", "INFO keyspace"}));
   EXPECT_EQ(facts.traits.fencing, Fencing::unfenced);
   EXPECT_EQ(facts.traits.settling, 0s);
   EXPECT_EQ(facts.traits.failure_detection, 30s);
@@ -244,7 +246,7 @@ TEST_F(RedisProbe, OpensANewConnectionWhenTheKeptOneWasClosed) {
   auto& server = serve(script);
   const auto probe = make({{"members", {server.address()}}});
   for (int i = 0; i < 4; ++i) EXPECT_EQ(ask(*probe).claims.size(), 1u) << i;
-  EXPECT_EQ(server.connections, 4u);
+  EXPECT_EQ(server.connections, 5u) << "the first round also requests the storage's state";
 }
 
 TEST_F(RedisProbe, ListsRespondingMembersAndAttributesAClosedPortToConnect) {
