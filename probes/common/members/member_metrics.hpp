@@ -26,7 +26,9 @@ inline constexpr MetricFamily kQuorumExpectedMembers{
     "quorumwatch_quorum_expected_members", MetricType::gauge,
     "Number of voters that a cluster should have, if it removes voters by itself. For Consul, this is the "
     "higher of bootstrap_expect and the most voters seen since bootstrap_expect last changed. For "
-    "Elasticsearch, it is the number of master-eligible members, and is absent without voting exclusions.",
+    "Elasticsearch, it is the number of master-eligible members, and is absent without voting exclusions. "
+    "For single-primary Group Replication, it is the number of the target's members that may be in the "
+    "group.",
     ""};
 
 }  // namespace qw::probes
