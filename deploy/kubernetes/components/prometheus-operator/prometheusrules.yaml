@@ -406,6 +406,8 @@ spec:
             min without (instance, node, pod) (quorumwatch_probe_success
             unless on (instance, system, target) (quorumwatch_explained{cause="monitor_isolated", member=""}
             and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing", severity="critical"})) == 0
+            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
+            and on (system, target) quorumwatch_service_checked{operation="write"})
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -1935,7 +1937,7 @@ spec:
       rules:
         # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. Some of those wait
         # longer than a failed write check needs, so with the check this alert fires instead of them, unless they were first. The last clause
-        # keeps the page while a restarted daemon counts up to the limit again.
+        # keeps the page while a restarted daemon counts up to the limit again, and until QuorumwatchNoLeader takes over.
         - alert: QuorumwatchWritesFailing
           expr: >-
             max without (instance, node, pod) (
@@ -1946,14 +1948,15 @@ spec:
             or (quorumwatch_quorum_failures_tolerated{scope="", system!="redis"} < 0 or quorumwatch_mysql_primary_components == 0
             or quorumwatch_slots_unserved > 0 or quorumwatch_commits_hanging > 0 or quorumwatch_postgres_commits_hanging > 0
             or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
-            unless on (system, target) (ALERTS{alertname=~"Quorumwatch(NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
+            unless on (system, target) (ALERTS{alertname=~"Quorumwatch(TargetDown|NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
             or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
-            or quorumwatch_service_outage_seconds{operation="write"}
+            or (quorumwatch_service_outage_seconds{operation="write"} or last_over_time(quorumwatch_service_outage_seconds{operation="write"}[3m])
+            and on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0 <= quorumwatch_leader_absent_limit_seconds))
             and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
           keep_firing_for: 30s
           labels: {severity: critical}
           annotations:
-            summary: The cluster responds, but writes fail.
+            summary: Writes to the cluster fail.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: writes have been failing for at least {{ $value | humanizeDuration }}.
               {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='write'}))"
@@ -2028,13 +2031,13 @@ spec:
         # Kubernetes waits up to 5 minutes between restarts, so a crash loop has three in the window, and an upgrade with a rollback has two.
         # A restarted daemon needs time to count three again.
         - alert: QuorumwatchMemberRestarting
-          expr: max without (instance, node, pod) (increase(quorumwatch_member_restarts_total[20m])) > 2.9
+          expr: max without (instance, node, pod) (quorumwatch_member_restarts_total - min_over_time(quorumwatch_member_restarts_total[20m])) >= 3
           keep_firing_for: 15m
           labels: {severity: warning}
           annotations:
             summary: A member keeps restarting.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted about {{ $value | printf "%.0f" }} times within 20 minutes.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted {{ $value }} times within 20 minutes.
               Its log shows why it stopped.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
