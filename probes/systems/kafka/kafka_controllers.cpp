@@ -58,9 +58,10 @@ Task<KafkaControllers::Said> KafkaControllers::ask_one(Controller& controller, b
   Said said;
   said.controller = &controller;
   const SteadyTime since = clock_.steady();
-  const bool is_new = !controller.connection.is_open();
+  // The controller may return in another cluster, and cannot report that while it is starting.
+  if (!controller.connection.is_open()) controller.cluster_id.clear();
   auto done = co_await controller.connection.open(deadline);
-  if (done && !second_look && (is_new || controller.cluster_id.empty()))
+  if (done && !second_look && controller.cluster_id.empty())
     done = co_await query_cluster(controller, deadline);
   if (done && !controller.connection.version(kafka::Api::describe_quorum))
     done = fail_at(ErrorStep::request,
