@@ -27,6 +27,7 @@ bool Restarts::has_restarted(const Member& member, const MemberProcess& process)
 }
 
 void Restarts::observe(const Facts& facts) {
+  for (auto& [name, member] : members_) member.is_listed = false;
   for (const auto& process : facts.processes) {
     const bool is_known = members_.contains(process.member);
     if (!is_known && members_.size() >= kMostProcesses) continue;
@@ -36,17 +37,24 @@ void Restarts::observe(const Facts& facts) {
     if (member.runs.size() > kRunsKept) member.runs.pop_front();
     member.last = process;
     member.last_probed = process.asked.received;
+    member.is_listed = true;
+  }
+  for (const auto& one : facts.responded) {
+    if (const auto known = members_.find(one.member); known != members_.end()) known->second.is_listed = true;
   }
   for (const auto& one : facts.unanswered) {
-    if (const auto known = members_.find(one.member); known != members_.end())
-      known->second.last_probed = one.asked.received;
+    const auto known = members_.find(one.member);
+    if (known == members_.end()) continue;
+    known->second.last_probed = one.asked.received;
+    known->second.is_listed = true;
   }
 }
 
 void Restarts::report(SteadyTime now, Samples& out) {
   std::erase_if(members_, [now](const auto& entry) { return now - entry.second.last_probed > kProcessKept; });
-  for (const auto& [name, member] : members_)
-    out.add(kMemberRestarts, static_cast<double>(member.restarts), {{"member", name}});
+  for (const auto& [name, member] : members_) {
+    if (member.is_listed) out.add(kMemberRestarts, static_cast<double>(member.restarts), {{"member", name}});
+  }
 }
 
 }  // namespace qw::signals

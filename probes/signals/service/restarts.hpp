@@ -21,6 +21,8 @@ class Restarts {
     SteadyTime last_probed;
     std::deque<std::string> runs;  ///< recent values of MemberProcess::run
     std::uint64_t restarts = 0;
+    /// A member that has left has no series, but keeps its count: discovery may drop a crashing Pod.
+    bool is_listed = true;
   };
   static bool has_restarted(const Member& member, const MemberProcess& process);
 

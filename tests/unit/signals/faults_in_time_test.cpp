@@ -47,6 +47,21 @@ TEST(MemberRestarts, SeveralServersBehindOneAddressAreNoCrashLoop) {
   EXPECT_EQ(restarts_after({{0, "x", {}}, {5, "y", {}}, {10, "x", {}}, {15, "y", {}}}), 1);
 }
 
+TEST(MemberRestarts, AMemberThatLeavesHasNoSeriesButKeepsItsCount) {
+  Restarts restarts;
+  const auto samples_after = [&restarts](const std::string& run) {
+    Facts facts;
+    if (!run.empty()) facts.processes.push_back({.member = "a", .run = run});
+    restarts.observe(facts);
+    Samples out("system", "target");
+    restarts.report({}, out);
+    return out.take();
+  };
+  samples_after("x");
+  EXPECT_TRUE(samples_after("").empty());
+  EXPECT_EQ(samples_after("y").at(0).value, 1);
+}
+
 TEST(ClusterResets, ALostTailIsNoReset) {
   EXPECT_TRUE(continues({.member = "a", .identity = "x", .position = 900}, "x", 1000));
   EXPECT_TRUE(continues({.member = "a"}, "x", 1000));
