@@ -20,6 +20,7 @@ constexpr std::uint64_t kOldEpochRounds = 10;
 
 constexpr std::size_t kConfigsAtOnce = 500;
 constexpr std::uint64_t kConfigRounds = 60;
+constexpr std::uint64_t kConfigRetryRounds = 5;
 constexpr std::size_t kMostName = 255;
 constexpr std::int32_t kMostPartitions = 1'000'000;  // of one topic; real ones have thousands
 
@@ -127,7 +128,8 @@ void KafkaCluster::want(KafkaTopic& topic) {
 std::vector<std::string_view> KafkaCluster::due_configs() {
   std::array<std::vector<KafkaTopic*>, 3> due;
   for (auto& [name, topic] : topics_) {
-    if (topic.configs_round != 0 && round_ - topic.configs_round < kConfigRounds) continue;
+    const auto pause = topic.awaits_configs ? kConfigRetryRounds : kConfigRounds;
+    if (topic.configs_round != 0 && round_ - topic.configs_round < pause) continue;
     const bool lacks = std::ranges::any_of(topic.partitions, &KafkaPartition::lacks_replicas);
     due[topic.wanted == round_ ? 0 : lacks ? 1 : 2].push_back(&topic);
   }
@@ -136,6 +138,7 @@ std::vector<std::string_view> KafkaCluster::due_configs() {
     for (auto* const topic : some) {
       if (names.size() >= kConfigsAtOnce) return names;
       topic->configs_round = round_;
+      topic->awaits_configs = true;
       names.push_back(topic->name);
     }
   }
@@ -144,8 +147,10 @@ std::vector<std::string_view> KafkaCluster::due_configs() {
 
 void KafkaCluster::update(const kafka::DescribeConfigsReply::Topic& said) {
   const auto found = topics_.find(said.name);
-  if (found == topics_.end() || said.error != kafka::ErrorCode::none) return;
+  if (found == topics_.end()) return;
   auto& topic = found->second;
+  topic.awaits_configs = false;
+  if (said.error != kafka::ErrorCode::none) return;
   topic.compacted = said.compacts.value_or(false);
   topic.deletes = said.deletes.value_or(true);
   topic.producers_stamp = said.producers_stamp;

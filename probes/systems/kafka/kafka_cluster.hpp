@@ -50,6 +50,7 @@ struct KafkaTopic {
   std::uint64_t seen = 0;           ///< the round in which it was last told of
   std::uint64_t wanted = 0;         ///< the round in which a group had last to do with it
   std::uint64_t configs_round = 0;  ///< when its configuration was last asked; 0: never
+  bool awaits_configs = false;      ///< that request has had no response
   std::optional<Nanoseconds> retention;
   std::optional<std::uint64_t> retention_bytes;
   std::optional<bool> producers_stamp;

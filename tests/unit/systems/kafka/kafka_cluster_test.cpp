@@ -43,6 +43,24 @@ TEST(KafkaClusterTest, ABrokerThatIsCutOffDoesNotBringBackTheOldLeader) {
   EXPECT_EQ(leader_of(cluster), 1);
 }
 
+TEST(KafkaClusterTest, AConfigurationWithoutAResponseIsRequestedAgainSoon) {
+  KafkaCluster cluster{NameFilter()};
+  const auto requests_in_six_rounds = [&cluster] {
+    std::size_t requests = 0;
+    for (int round = 0; round < 6; ++round) {
+      cluster.begin_round();
+      cluster.update(saying(1, 1));
+      requests += cluster.due_configs().size();
+    }
+    return requests;
+  };
+  EXPECT_EQ(requests_in_six_rounds(), 2U);
+  wire::kafka::DescribeConfigsReply::Topic response;
+  response.name = "orders";
+  cluster.update(response);
+  EXPECT_EQ(requests_in_six_rounds(), 0U);
+}
+
 TEST(KafkaClusterTest, ATopicThatWasMadeAgainBeginsAtAnyEpoch) {
   KafkaCluster cluster{NameFilter()};
   cluster.begin_round();
