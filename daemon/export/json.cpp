@@ -380,7 +380,10 @@ json::array consumers(const Round& round) {
     if (const auto owners = stalled.of(row.group, row.topic); !owners.empty())
       one["stalled_owners"] = owners_json(owners);
     one["lag_messages"] = number_or_null(row.messages);
-    one["lag_seconds"] = number_or_null(row.seconds);
+    // The series is absent for a lower bound of 0, but this field has always been a number then.
+    const bool is_lower_bound = std::isinf(row.error_seconds.value_or(0));
+    one["lag_seconds"] = number_or_null(is_lower_bound ? row.seconds.value_or(0) : row.seconds);
+    one["lag_is_lower_bound"] = is_lower_bound;
     one["lag_error_seconds"] = number_or_null(row.error_seconds);
     out.push_back(std::move(one));
   }
