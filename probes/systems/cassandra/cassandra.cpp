@@ -86,7 +86,8 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
     Facts facts;
     facts.traits.clock_profile = clock_profile_;
     // Until gossip has convicted a dead node, requests can wait for it, for example to check a permission.
-    facts.traits.failover_time = std::chrono::seconds(20);
+    // That takes about 20 s, of which the limit for an outage already covers 8.
+    facts.traits.failover_time = std::chrono::seconds(15);
     for (const auto& answer : answers) {
       same_.observe(answer.member, answer.state.local["host_id"]);
       facts.append(Facts(answer.state.other_facts));

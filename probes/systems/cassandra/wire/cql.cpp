@@ -99,7 +99,8 @@ Result<SqlRows> read_body(const Head& head, std::string_view body, const Secret&
   if (head.opcode == Opcode::error) {
     const auto code = fmt::format("{:#06x}", in.int32());
     const auto text = in.text();
-    const bool outage = code == kBadCredentials && text.contains("Unable to perform authentication");
+    const bool outage = (code == kBadCredentials && text.contains("Unable to perform authentication")) ||
+                        (code == kUnauthorized && text.contains("Unable to perform authorization"));
     return fail(ErrorKind::rejected, fmt::format("{} ({})", mask_secrets(text, password), code),
                 outage ? kAuthenticationUnavailable : std::string_view(code));
   }

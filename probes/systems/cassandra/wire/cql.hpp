@@ -21,7 +21,8 @@ enum class Consistency : std::uint8_t { one = 1, quorum = 4, local_quorum = 6 };
 
 /// Values of Error::code().
 inline constexpr std::string_view kBadCredentials = "0x0100";
-/// A node also reports "bad credentials" when too few replicas of system_auth are available.
+/// A node also reports "bad credentials" or "unauthorized" when too few replicas of system_auth are
+/// available.
 inline constexpr std::string_view kAuthenticationUnavailable = "0x0100-unavailable";
 inline constexpr std::string_view kUnavailable = "0x1000";  ///< too few replicas for the consistency level
 inline constexpr std::string_view kUnauthorized = "0x2100";

@@ -61,6 +61,12 @@ TEST_F(CassandraServer, AWrongPasswordDiffersFromUnavailableAuthentication) {
   EXPECT_EQ(outage.message(), "Unable to perform authentication (0x0100)");
 }
 
+TEST_F(CassandraServer, UnavailablePermissionsAreNoMissingPermission) {
+  const auto error =
+      failure_with(frame(Opcode::ready), refusal(0x2100, "Unable to perform authorization of permissions"));
+  EXPECT_EQ(error.code(), wire::cql::kAuthenticationUnavailable);
+}
+
 TEST_F(CassandraServer, ARefusedStatementHasItsCode) {
   const auto error = failure_with(frame(Opcode::ready), refusal(0x2100, "No SELECT permission"));
   EXPECT_EQ(error.step(), ErrorStep::request);
