@@ -114,3 +114,13 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 3m
         exp_samples: [{labels: '{alertname="QuorumwatchNoLeader"}', value: 1}]
+    alert_rule_test:
+      - alertname: QuorumwatchWritesFailing
+        eval_time: 100s
+        exp_alerts:
+          - exp_labels: {severity: critical, system: etcd, target: t, operation: write}
+            exp_annotations:
+              summary: Writes to the cluster fail.
+              description: "etcd t: writes have been failing for at least 28s."
+              cause: ""
+              runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
