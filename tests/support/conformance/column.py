@@ -86,7 +86,7 @@ class Column(Watching):
         if scenario in cls.untested:
             return "The test does not yet complete on real servers."
         if scenario in cls.needs_write_check:
-            return "Only the write check sees this fault."
+            return "Only the write check detects this fault."
         return cls.skips.get(scenario) or cls.skips.get(scenario.removesuffix(CHECKED))
 
     @classmethod

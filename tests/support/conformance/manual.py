@@ -46,7 +46,7 @@ def _generated():
         "## Scenarios", _table(("Scenario", "What happens", "Expected"), [(f"`{name}`", one.title, one.expected) for name, one in described.items()]),
         "## Setups", _table(("System", "Setup", "Servers"), [(_link(column.system), f"`{name}`", column.setup) for name, column in columns]
                             + [(_link(system), "none", reason) for system, reason in ABSENT.items()]),
-        "## Results", "✓ passes. ✓* passes, but only history proves the fault, so a restarted or new daemon may only warn. A number explains why there is no result.",
+        "## Results", "✓ means that the test passes. With ✓*, a daemon that starts during the fault may raise only a warning. A number refers to a note below.",
         cells, "\n".join(f"{number}. {reason}" for number, reason in enumerate(notes, 1)),
         *(["## Known gaps", _table(("Setup", "Scenario", "Gap"), gaps)] if gaps else [])]) + "\n"
 

@@ -6,8 +6,8 @@ from support.paths import ROOT
 
 class Certificates(Column):
     system, setup = "certificates", "2 TLS servers"
-    skips = {"replaced": "The instances have no disk.", **dict.fromkeys(("failover", "partition"), "The cluster has no leader."),
-             **dict.fromkeys(("permission", "password"), "The probe needs no account."), "deleted": "The target names nothing but its members.",
+    skips = {"replaced": "The servers store no data.", **dict.fromkeys(("failover", "partition"), "The cluster has no leader."),
+             **dict.fromkeys(("permission", "password"), "The probe needs no account."), "deleted": "The setup has no lock, queue or stream to delete.",
              "flaky": "The probe contacts a member only every 30 or 60 s, which is too rare for this test."}
 
     def start(self):

@@ -8,7 +8,7 @@ from support.conformance.column import Column
 class Dns(Column):
     system, setup = "dns", "2 dnsmasq resolvers and an authoritative server"
     named = "orders.db.example"
-    skips = {"replaced": "The instances have no disk.", "partition": "The cluster has no leader.",
+    skips = {"replaced": "The servers store no data.", "partition": "The cluster has no leader.",
              **dict.fromkeys(("permission", "password"), "The probe needs no account."), "ca": "The probe does not use TLS.",
              "flaky": "The probe contacts a member only every 30 or 60 s, which is too rare for this test."}
 

@@ -10,7 +10,7 @@ _COMMON = "global\n maxconn 50\n nbthread 1\ndefaults\n mode http\n timeout clie
 class Haproxy(Column):
     system, setup = "haproxy", "2 proxies in front of a primary and a standby"
     secret, named, split_brain = "haproxy.password", "orders", True
-    skips = {"replaced": "The instances have no disk.", "permission": "The statistics page has no permissions besides its password."}
+    skips = {"replaced": "The servers store no data.", "permission": "HAProxy has no separate permission for reading statistics."}
 
     def start(self):
         self.names = ["proxy-1", "proxy-2"]

@@ -7,7 +7,7 @@ class Kubernetes(Column):
     system, setup, up = "kubernetes", "an API server, and the Lease of 2 schedulers", "kubernetes --schedulers 2"
     secret, named, permission = "kubernetes.token", "kube-system/kube-scheduler", "lacks a Role with 'get'"
     skips = {**dict.fromkeys(("replaced", "killed", "hung", "flaky"), "The lab has only one server of this system."),
-             "partition": "A Lease does not show whether its former holder still works. The `application` column covers this."}
+             "partition": "A Lease does not show whether its former holder still works. The `application` setup tests this fault."}
     rebuilt_after = ("outage",)
 
     def prepare(self):
@@ -52,7 +52,7 @@ class Kubernetes(Column):
 
 class Application(Kubernetes):
     system, setup = "application", "2 Kubernetes schedulers (client-go)"
-    skips = {"replaced": "The instances have no disk.", "deleted": "The target names nothing but its members.",
+    skips = {"replaced": "The servers store no data.", "deleted": "The setup has no lock, queue or stream to delete.",
              **dict.fromkeys(("permission", "password"), "The probe needs no account.")}
     rebuilt_after = ()
 

@@ -8,7 +8,7 @@ WRITE = "INSERT INTO lab.t VALUES ();"
 
 class _Mysql(Column):
     system, secret, permission = "mysql", "mysql.password", "REPLICA MONITOR"
-    skips = {"deleted": "The target names nothing but its members."}
+    skips = {"deleted": "The setup has no lock, queue or stream to delete."}
     write_check = True
 
     def prepare(self):

@@ -6,7 +6,7 @@ from support.conformance.column import Column, wait
 class Pacemaker(Column):
     system, setup, up = "pacemaker", "3 nodes with fencing, each with a daemon", "pacemaker --members 3 --fencing"
     leader_scope = "vip"
-    skips = {"deleted": "The target names nothing but its members.", "replaced": "The lab's nodes start with an empty disk, so `rolling_restart` covers this.",
+    skips = {"deleted": "The setup has no lock, queue or stream to delete.", "replaced": "The lab's nodes start with an empty disk, so `rolling_restart` covers this.",
              **dict.fromkeys(("password", "ca"), "The probe runs Pacemaker's local tools, which need no password or CA.")}
     rebuilt_after = ("killed", "hung", "outage", "partition")
     permission = "(?i)permission|haclient|ACL"

@@ -93,7 +93,7 @@ class Redis(_Redis, QueueColumn):
 class RedisCluster(_Redis):
     setup, up = "Redis Cluster with 3 shards of 2 nodes, and a lock", "redis-cluster --down-after 3000"
     accounts, named, permission, leader_scope = ("redis", "redis-cluster"), "jobs:leader", r"cluster\|nodes", "0-5460"
-    skips = {"wiped": "Slots that no node serves raise their own alert."}
+    skips = {"wiped": "An emptied Redis Cluster raises `QuorumwatchSlotsUnserved` instead."}
 
     def prepare(self):
         self.grant()

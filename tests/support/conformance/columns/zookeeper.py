@@ -8,7 +8,7 @@ from support.lab.qwlab import ask
 
 class Zookeeper(Column):
     system, setup, up = "zookeeper", "3 members", "zookeeper --words srvr,mntr --tick 500"
-    skips = {"deleted": "The target names nothing but its members.",
+    skips = {"deleted": "The setup has no lock, queue or stream to delete.",
              **dict.fromkeys(("permission", "password"), "The probe needs no account.")}
     write_check, failover_seconds = True, 24
 
