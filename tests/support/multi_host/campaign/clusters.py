@@ -301,7 +301,8 @@ class Kafka(kafka.Kafka, Cluster):
         for partition in range(3):
             producer.produce("orders", base64.b64encode(os.urandom(1800)), partition=partition, on_delivery=lambda error, _: errors.append(error))
         producer.flush(5)
-        return errors == [None] * 3
+        # Comparing a KafkaError with == leaves an exception pending, which would end the client's thread.
+        return len(errors) == 3 and all(error is None for error in errors)
 
     def is_whole(self):
         partitions = self._client().list_topics("orders", timeout=3).topics["orders"].partitions.values()

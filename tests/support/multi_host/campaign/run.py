@@ -29,6 +29,7 @@ class Run(Machines):
         self.plan, self.clusters = plan, {}
         self._daemon_hosts = self.machines if plan.layout == "every_node" else ("monitor",)
         self._attempts = {}  # target: [(time, whether the client was served)]
+        self._clients = []
         self._stalls = []  # seconds by which this process woke up late
         self._stopped = threading.Event()
 
@@ -41,6 +42,8 @@ class Run(Machines):
             injections = self._act()
             recovered = time.time() if self.await_recovery() else None
             time.sleep(_WATCHED_SECONDS)
+            if not all(client.is_alive() for client in self._clients):
+                raise AssertionError("a client has stopped, which would count as an outage")
             record = {"plan": dataclasses.asdict(self.plan), "title": str(self.plan), "began": began, "daemons_started": self._daemons_started,
                       "recovered": recovered, "ended": time.time(), "longest_stall": max(self._stalls, default=0),
                       "machines": {machine: self.address[machine] for machine in self.machines},
@@ -109,7 +112,8 @@ class Run(Machines):
                 cluster.paste("passwords")
             cluster.set_up(self, homes, self.plan)
             self._attempts[cluster.name] = [(time.time(), False)]
-            threading.Thread(target=self._use, args=(cluster,), daemon=True).start()
+            self._clients.append(threading.Thread(target=self._use, args=(cluster,), daemon=True))
+            self._clients[-1].start()
         if not self.await_recovery():
             raise AssertionError("the clients are not served before the first fault")
         if self.plan.uses(resource="resolver"):
