@@ -153,6 +153,7 @@ COMMANDS = [
     (r"apt(-get)? install (-\S+ )*\S*quorumwatch\S*\.deb$", Elsewhere("tests/packaging/booted", '"apt-get", "install", "-y"')),
     (r"apt(-get)? (remove|purge) quorumwatch$", Elsewhere("tests/packaging/booted", '"apt-get", "remove", "-y"')),
     (r"systemctl (status|enable|start|stop|reload|restart)( --now)? quorumwatch", Elsewhere("tests/packaging/booted", '"systemctl", "reload", UNIT')),
+    (r"(apt install|systemctl restart) prometheus-alertmanager$", ByHand("it changes this machine's services")),
     (r"systemctl daemon-reload$", Elsewhere("tests/packaging/booted", '"systemctl", "daemon-reload"')),
     (r"install .* /etc/", ByHand("it changes this machine's /etc")),
     (r"amtool --alertmanager", ByHand("it silences an alert of an Alertmanager that pages")),
