@@ -39,7 +39,7 @@ def _generated():
         return _table(("Setup", *names), [(f"`{name}`", *(mark(name, column, scenario) for scenario in names))
                                           for name, column in columns if column.write_check or not storage])
 
-    cells = "\n\n".join([results(False), f"For the systems that store data, a name that ends in `{CHECKED}` is the scenario with `write_check: true`.", results(True)])
+    cells = "\n\n".join([results(False), f"Scenarios that end in `{CHECKED}` run with `write_check: true`.", results(True)])
     described = {name: one for name, one in SCENARIOS.items() if not name.endswith(CHECKED) or name.removesuffix(CHECKED) not in SCENARIOS}
     gaps = [(f"`{name}`", f"`{scenario}`", reason) for name, column in columns for scenario, (_, reason) in column.known_gaps.items()]
     return "\n\n".join([
