@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "daemon/base/rfc3339.hpp"
 #include "daemon/status/sections.hpp"
@@ -36,6 +37,12 @@ std::vector<Section> sections(const View& view) {
     }
     out.push_back({std::string(id), html.take()});
   }
+  return out;
+}
+
+std::vector<SeriesPtr> wanted_trends(const store::Snapshot& snapshot) {
+  auto out = wanted_replica_trends(snapshot);
+  std::ranges::move(wanted_consumer_trends(snapshot), std::back_inserter(out));
   return out;
 }
 

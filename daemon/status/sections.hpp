@@ -36,6 +36,8 @@ void write_target_consumers(const View& view, const Round& round, Html& html);
 void write_raw_facts(const View& view, const Round& round, Html& html);
 /// The heat map of a `nodes` target.
 void write_mesh_map(const Round& round, Html& html);
+/// The clock offsets of one target's members.
+void write_target_clocks(const Round& round, Html& html);
 /// As write_alert_list(), unfolded and with more rows.
 void write_all_alerts(const View& view, Html& html);
 /// What has just happened and is no trouble that lasts: who leads now, a clock that was set, what was lost.
@@ -56,6 +58,9 @@ std::string replicas_behind(const View& view);
 
 /// The series whose history the sections want to draw: the lag of what is behind, as line prefixes.
 std::vector<SeriesPtr> wanted_trends(const store::Snapshot& snapshot);
+/// Its two parts.
+std::vector<SeriesPtr> wanted_replica_trends(const store::Snapshot& snapshot);
+std::vector<SeriesPtr> wanted_consumer_trends(const store::Snapshot& snapshot);
 /// The same for the page of one target.
 std::vector<SeriesPtr> wanted_trends(const Round& round);
 

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <ranges>
 #include <tuple>
 
 #include "daemon/model/consumers.hpp"
 #include "daemon/model/metric_names.hpp"
-#include "daemon/model/replicas.hpp"
 #include "daemon/model/stalled_owners.hpp"
 #include "daemon/model/tuning.hpp"
-#include "daemon/status/drawings.hpp"
+#include "daemon/status/lag_cells.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/status/words.hpp"
@@ -18,49 +18,19 @@
 namespace qw::status {
 namespace {
 
-constexpr RowList::Limits kReplicas{.rows = 20, .bytes = 5'000};
 constexpr RowList::Limits kConsumers{.rows = 20, .bytes = 5'000};
 constexpr RowList::Limits kPurposes{.rows = 20, .bytes = 5'000};
-constexpr std::string_view kReplicaLag = metric::kReplicationLagSeconds;
-constexpr std::string_view kConsumerLag = metric::kConsumerLagSeconds;
 
-struct Replica {
-  const Round* round;
-  ReplicaRow row;
-  std::string wrong;
-};
 struct Consumer {
   const Round* round;
   ConsumerRow row;
   std::optional<double> exceeded;  ///< the highest lag threshold that the consumer is past
-};
-
-struct Replicas {
-  std::vector<Replica> behind;
-  std::size_t all = 0;
 };
 struct Consumers {
   std::vector<Consumer> behind;
   std::vector<Consumer> special;  ///< queues that are not plain work queues
   std::size_t all = 0;
 };
-
-Replicas find_replicas(const store::Snapshot& snapshot) {
-  Replicas out;
-  for (const auto& round : snapshot.rounds) {
-    for (auto& row : replicas_of(round->samples)) {
-      ++out.all;
-      auto wrong = describe(row);
-      if (!wrong.empty()) out.behind.push_back({round.get(), std::move(row), std::move(wrong)});
-    }
-  }
-  std::ranges::sort(out.behind, {}, [](const Replica& replica) {
-    return std::tuple<bool, double, const TargetId&, const std::string&>(
-        replica.row.link_up != 0.0, -replica.row.seconds.value_or(0), replica.round->target,
-        replica.row.member);
-  });
-  return out;
-}
 
 std::optional<double> exceeded_threshold(const Round& round, const ConsumerRow& row) {
   const auto set = round.tuning ? round.tuning->thresholds_of(row.group, row.topic) : Thresholds();
@@ -82,10 +52,10 @@ Consumers find_consumers(const store::Snapshot& snapshot) {
       if (row.queue && (row.purpose_inferred || row.purpose != purpose_name(QueueUse::work)))
         out.special.push_back({.round = round.get(), .row = row, .exceeded = std::nullopt});
       if (row.status < ConsumerStatus::parked || exceeded)
-        out.behind.push_back({round.get(), std::move(row), exceeded});
+        out.behind.push_back({.round = round.get(), .row = std::move(row), .exceeded = exceeded});
     }
   }
-  // Of thousands only the first are shown.
+  // There may be thousands, so only those that are shown are sorted.
   const auto shown = std::min(out.behind.size(), kConsumers.rows);
   const auto end = out.behind.begin() + static_cast<std::ptrdiff_t>(shown);
   std::ranges::partial_sort(out.behind, end, {}, [](const Consumer& consumer) {
@@ -96,60 +66,9 @@ Consumers find_consumers(const store::Snapshot& snapshot) {
   return out;
 }
 
-/// The series of the row, or null; only called for the few rows that are shown.
-SeriesPtr find_series(const Round& round, std::string_view family,
-                      std::initializer_list<std::pair<std::string_view, std::string_view>> labels) {
-  for (const auto& [series, value] : round.samples) {
-    if (series->family->name != family) continue;
-    const auto same = [&](const auto& label) { return series->labels.get(label.first) == label.second; };
-    if (std::ranges::all_of(labels, same)) return series;
-  }
-  return nullptr;
-}
-SeriesPtr series_of(const Replica& replica) {
-  return find_series(*replica.round, kReplicaLag,
-                     {{"member", replica.row.member}, {"scope", replica.row.scope}});
-}
 SeriesPtr series_of(const Consumer& consumer) {
-  return find_series(*consumer.round, kConsumerLag,
+  return find_series(*consumer.round, metric::kConsumerLagSeconds,
                      {{"consumer_group", consumer.row.group}, {"topic", consumer.row.topic}});
-}
-
-const Trend* trend_of(const View& view, const SeriesPtr& series) {
-  if (!series) return nullptr;
-  const auto found = view.trends.find(series);
-  return found == view.trends.end() ? nullptr : &found->second;
-}
-
-void write_trend(Html& html, const Trend* trend) {
-  const auto cell = html.in("td", {{"data-n", "trend"}});
-  if (trend) write_sparkline(html, *trend, "lag");
-}
-
-void write_catch_up(Html& html, const std::optional<double>& seconds) {
-  html.leaf("td", {{"data-n", "time to catch up"}, {"class", "number"}},
-            seconds ? "about " + duration(seconds) : "not catching up");
-}
-
-std::string describe_lag(const std::optional<double>& seconds, bool lower_bound) {
-  if (!seconds || !lower_bound) return duration(seconds);
-  return *seconds > 0 ? "at least " + duration(seconds) : duration(std::nullopt);
-}
-
-void write_replica(Html& html, const Replica& replica, const View& view) {
-  const auto line = html.in("tr");
-  {
-    const auto cell = html.in("th", {{"scope", "row"}});
-    write_target(html, replica.round->target);
-    html.leaf("div", {{"class", "member"}}, name_in_scope(replica.row.member, replica.row.scope));
-  }
-  html.leaf("td", {{"data-n", "lag"}, {"class", "number"}},
-            describe_lag(replica.row.seconds, replica.row.lower_bound == 1.0));
-  const auto* trend = trend_of(view, series_of(replica));
-  write_trend(html, trend);
-  write_catch_up(html, trend ? seconds_to_zero(*trend) : std::nullopt);
-  const auto cell = html.in("td", {{"data-n", "reason"}});
-  html.leaf("span", {{"class", "bad"}}, replica.wrong);
 }
 
 std::string describe_purpose(const ConsumerRow& row) {
@@ -217,35 +136,6 @@ void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& s
   const auto owners = describe_owners(stalled.of(row.group, row.topic));
   if (!owners.empty()) html.leaf("p", {{"class", "soft"}}, "Stalled " + owners);
 }
-
-}  // namespace
-
-void write_replicas(const View& view, Html& html) {
-  const auto found = find_replicas(*view.snapshot);
-  if (found.all == 0) return;
-  if (found.behind.empty())
-    return write_healthy_section(html, "replicas", "Replication lag",
-                                 count(found.all, "replica") + " keeping up.");
-  const auto section = begin_section(html, "replicas", "Replication lag");
-  if (found.all > found.behind.size()) {
-    html.leaf(
-        "p", {{"class", "soft"}},
-        fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "replica")));
-  }
-  RowList rows(html, kReplicas);
-  {
-    const auto table = html.in("table");
-    write_table_head(html, {"replica", "lag", "trend", "time to catch up", "reason"});
-    const auto body = html.in("tbody");
-    for (const auto& replica : found.behind) {
-      const auto write = [&](Html& row) { write_replica(row, replica, view); };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, found.behind.size(), " lagging replicas");
-}
-
-namespace {
 
 void write_consumer_lag(const Consumers& found, const View& view, Html& html) {
   if (found.all == 0) return;
@@ -349,38 +239,12 @@ void write_consumers(const View& view, Html& html) {
   write_purposes(std::move(found.special), html);
 }
 
-std::string replicas_behind(const View& view) {
-  auto behind = find_replicas(*view.snapshot).behind;
-  // What is a trouble by now is told as one.
-  std::erase_if(behind, [&](const Replica& replica) {
-    return std::ranges::any_of(view.conditions, [&](const journal::Condition& condition) {
-      return condition.kind == journal::Kind::replication && condition.severity != journal::Severity::info &&
-             condition.target == replica.round->target && condition.subject == replica.row.member;
-    });
-  });
-  if (behind.empty()) return {};
-  const auto& worst = behind.front();
-  const auto& target = worst.round->target;
-  // What is no trouble of its own: somebody has paused it.
-  const auto reason = std::ranges::find_if(view.conditions, [&](const journal::Condition& condition) {
-    return condition.kind == journal::Kind::replication && condition.severity == journal::Severity::info &&
-           condition.target == target && condition.subject == worst.row.member;
-  });
-  return fmt::format("{} {} lagging: {} {} {}{}{}.", count(behind.size(), "replica"),
-                     behind.size() == 1 ? "is" : "are", target.system, target.name, worst.row.member,
-                     behind.size() == 1 ? "" : " is furthest behind",
-                     reason == view.conditions.end() ? "" : ": " + reason->text);
-}
-
-std::vector<SeriesPtr> wanted_trends(const store::Snapshot& snapshot) {
+std::vector<SeriesPtr> wanted_consumer_trends(const store::Snapshot& snapshot) {
+  const auto behind = find_consumers(snapshot).behind;
   std::vector<SeriesPtr> out;
-  const auto take = [&out](const auto& behind, std::size_t most) {
-    for (std::size_t i = 0; i < std::min(most, behind.size()); ++i) {
-      if (auto series = series_of(behind[i])) out.push_back(std::move(series));
-    }
-  };
-  take(find_replicas(snapshot).behind, kReplicas.rows);
-  take(find_consumers(snapshot).behind, kConsumers.rows);
+  for (const auto& one : behind | std::views::take(kConsumers.rows)) {
+    if (auto series = series_of(one)) out.push_back(std::move(series));
+  }
   return out;
 }
 
