@@ -5,10 +5,8 @@
 #include <tuple>
 
 #include "daemon/base/rfc3339.hpp"
-#include "daemon/model/role_words.hpp"
-#include "daemon/status/plots.hpp"
+#include "daemon/status/plot_rows.hpp"
 #include "daemon/status/sections.hpp"
-#include "daemon/status/week.hpp"
 #include "daemon/status/words.hpp"
 
 namespace qw::status {
@@ -19,15 +17,6 @@ using Reach = History::Reach;
 
 /// Of each kind of plot. All other hosts or targets share one more plot, which shows the worst of them.
 constexpr std::size_t kMostStrips = 4, kMostAreas = 2;
-
-/// The history of one host or target, or the worst of several.
-template <class Value>
-struct Plot {
-  std::string name;
-  History::Slots<Value> slots;
-  const History::Target* target = nullptr;  ///< for the names of leaders; null in a shared plot
-  double interest = 0;                      ///< 0: nothing happened
-};
 
 /// Keeps the `most` plots of greatest interest, and merges the others into one with `worse`.
 template <class Value, class Worse>
@@ -48,40 +37,18 @@ void condense(std::vector<Plot<Value>>& plots, std::size_t most, std::string_vie
   plots.resize(own + 1);
 }
 
-/// Grows with the time of the last slot that `is_bad`, so that current problems come first. 0: there is none.
-template <class Value, class IsBad>
-double recency(const History::Slots<Value>& slots, IsBad is_bad) {
-  return static_cast<double>(slots.rend() - std::find_if(slots.rbegin(), slots.rend(), is_bad));
-}
-
-std::string lasted(std::ptrdiff_t slots, const TimeAxis& axis) {
-  const auto length = axis.span / static_cast<std::int64_t>(axis.slots) * slots;
-  // A long slot shows a short problem as if it had filled the slot.
-  if (axis.span > History::kSlot * History::kSlots) return "at most " + duration(seconds(length));
-  return length < std::chrono::minutes(1) ? "under 1 min" : "about " + age(length);
-}
-
 std::string name_of(const TargetId& id) {
   return id.system + " " + id.name;
-}
-
-/// A row: the name, what `draw` writes, and the summary.
-void write_row(Html& html, std::string_view name, std::string_view summary, std::string_view style,
-               const std::function<void(std::string_view description)>& draw) {
-  const auto row = html.in("div", {{"class", "plot"}});
-  html.leaf("span", name);
-  html.leaf("span", {{"class", style}}, summary);
-  draw(fmt::format("{}: {}", name, summary));
 }
 
 Shade shade_of(Reach reach) {
   switch (reach) {
     case Reach::all:
-      return {.style = "up", .text = "", .tip = "reachable"};
+      return {.style = "up", .text = "", .tip = "all probes succeeded"};
     case Reach::some:
-      return {.style = "some", .text = "partly"};
+      return {.style = "some", .text = "partly", .tip = "some probes failed"};
     case Reach::none:
-      return {.style = "down", .text = "unreachable"};
+      return {.style = "down", .text = "failed", .tip = "all probes failed"};
     case Reach::unknown:
       break;
   }
@@ -103,56 +70,15 @@ void write_reachability(Html& html, const History& history, const TimeAxis& axis
     std::ranges::transform(plot.slots, shades.begin(), [](Reach reach) { return shade_of(reach); });
     const auto down = std::ranges::count(plot.slots, Reach::none);
     const auto partly = std::ranges::count(plot.slots, Reach::some);
-    const auto summary = down > 0     ? "unreachable for " + lasted(down, axis)
-                         : partly > 0 ? "partly unreachable for " + lasted(partly, axis)
-                                      : "always reachable";
-    write_row(html, plot.name, summary,
-              down > 0     ? "bad"
-              : partly > 0 ? "part"
-                           : "soft",
-              [&](std::string_view description) { write_strip(html, axis, shades, description); });
+    const auto summary = down > 0     ? "all probes failed for " + lasted(down, axis)
+                         : partly > 0 ? "some probes failed for " + lasted(partly, axis)
+                                      : "no probe failed";
+    write_plot_row(html, plot.name, summary,
+                   down > 0     ? "bad"
+                   : partly > 0 ? "part"
+                                : "soft",
+                   [&](std::string_view description) { write_strip(html, axis, shades, description); });
   }
-}
-
-/// Marks each slot in which another member has become leader.
-History::Slots<bool> leader_changes(const History::Slots<History::Leader>& slots) {
-  History::Slots<bool> out{};
-  const History::Leader* last = nullptr;
-  for (std::size_t i = 0; i < slots.size(); ++i) {
-    if (slots[i].count != Leaders::one) continue;
-    out[i] = last != nullptr && last->name != slots[i].name;
-    last = &slots[i];
-  }
-  return out;
-}
-
-void write_leader(Html& html, const Plot<History::Leader>& plot, const TimeAxis& axis) {
-  const bool shared = plot.target == nullptr;
-  const auto changed = shared ? History::Slots<bool>() : leader_changes(plot.slots);
-  History::Slots<Shade> shades;
-  std::size_t changes = 0;
-  for (std::size_t i = 0; i < shades.size(); ++i) {
-    const auto leader = plot.slots[i];
-    if (changed[i]) ++changes;
-    if (leader.count == Leaders::none) shades[i] = {.style = "down", .text = "no leader"};
-    if (leader.count == Leaders::several) shades[i] = {.style = "down", .text = "two leaders"};
-    if (leader.count != Leaders::one) continue;
-    shades[i].style = changes % 2 == 0 ? "up" : "next";
-    if (shared) {
-      shades[i].tip = "one leader each";
-    } else {
-      shades[i].text = plot.target->leader_names[leader.name];
-    }
-  }
-  const auto several = std::ranges::count(plot.slots, Leaders::several, &History::Leader::count);
-  const auto none = std::ranges::count(plot.slots, Leaders::none, &History::Leader::count);
-  std::string summary = several > 0 ? "two leaders for " + lasted(several, axis)
-                        : none > 0  ? "no leader for " + lasted(none, axis)
-                                    : "";
-  if (changes > 0) summary += (summary.empty() ? "" : ", ") + count(changes, "change");
-  if (summary.empty()) summary = plot.interest > 0 ? "leaders changed" : "no change seen";
-  write_row(html, plot.name, summary, several + none > 0 ? "bad" : "soft",
-            [&](std::string_view description) { write_strip(html, axis, shades, description); });
 }
 
 void write_leaders(Html& html, const History& history, const TimeAxis& axis) {
@@ -170,7 +96,7 @@ void write_leaders(Html& html, const History& history, const TimeAxis& axis) {
     return History::Leader{.count = std::max(one.count, other.count)};
   });
   html.leaf("h3", "Leader");
-  for (const auto& plot : plots) write_leader(html, plot, axis);
+  for (const auto& plot : plots) write_leader_plot(html, plot, axis);
 }
 
 struct Quantity {
@@ -200,7 +126,7 @@ void write_quantity(Html& html, std::vector<Plot<float>> plots, const Quantity& 
   for (const auto& plot : plots) {
     const float peak = std::ranges::max(plot.slots);
     const auto summary = peak == 0 ? "none" : "peak " + quantity.print(static_cast<double>(peak));
-    write_row(html, plot.name, summary, "soft", [&](std::string_view description) {
+    write_plot_row(html, plot.name, summary, "soft", [&](std::string_view description) {
       write_area(html, axis, plot.slots, std::max(peak, quantity.notable), quantity.print, description);
     });
   }
@@ -223,80 +149,7 @@ void write_quantities(Html& html, const History& history, const TimeAxis& axis) 
   write_quantity(html, std::move(lags), lag, axis);
 }
 
-struct Range {
-  std::string_view name, title;
-  Nanoseconds span, step;
-};
-constexpr Range kRanges[] = {
-    {.name = "30m", .title = "30 minutes", .span = std::chrono::minutes(30), .step = std::chrono::minutes(5)},
-    {.name = "6h", .title = "6 hours", .span = std::chrono::hours(6), .step = std::chrono::hours(1)},
-    {.name = "24h", .title = "24 hours", .span = std::chrono::hours(24), .step = std::chrono::hours(4)},
-    {.name = "7d", .title = "7 days", .span = std::chrono::days(7), .step = std::chrono::days(1)}};
-
-void write_availability(Html& html, const History::Target& target, const TimeAxis& axis) {
-  constexpr Shade kShades[] = {{},
-                               {.style = "up", .text = "", .tip = "all members respond"},
-                               {.style = "some", .text = "degraded"},
-                               {.style = "down", .text = "failing"}};
-  History::Slots<Shade> shades;
-  std::ranges::transform(target.service, shades.begin(),
-                         [&kShades](Reach one) { return kShades[std::to_underlying(one)]; });
-  const auto failing = std::ranges::count(target.service, Reach::none);
-  const auto degraded = std::ranges::count(target.service, Reach::some);
-  const auto summary = failing > 0    ? "failing for " + lasted(failing, axis)
-                       : degraded > 0 ? "degraded for " + lasted(degraded, axis)
-                                      : "no failure seen";
-  write_row(html, "Availability", summary,
-            failing > 0    ? "bad"
-            : degraded > 0 ? "part"
-                           : "soft",
-            [&](std::string_view description) { write_strip(html, axis, shades, description); });
-}
-
 }  // namespace
-
-void write_target_history(const View& view, const TargetId& id, std::string_view range_name, Html& html) {
-  const auto* range = std::ranges::find(kRanges, range_name, &Range::name);
-  if (range == std::end(kRanges)) range = std::begin(kRanges);
-  const auto end = view.history ? view.wall + (view.history->end - view.now) : view.wall;
-  const auto target = history_of(id, view.week.get(), view.history.get(), end, range->span);
-  const auto axis = time_axis(end, range->span, range->step);
-  const auto section = begin_section(html, "week", "History");
-  {
-    const auto nav = html.in("nav", {{"class", "choices"}, {"aria-label", "time range"}});
-    for (const auto& one : kRanges) {
-      html.leaf("a",
-                {{"href", fmt::format("{}?range={}#week", path_of(id), one.name)},
-                 {"aria-current", &one == range ? "true" : "false"}},
-                one.title);
-    }
-  }
-  if (recency(target.service, [](Reach one) { return one != Reach::unknown; }) == 0)
-    return html.leaf("p", {{"class", "soft"}}, "There is no data for this period yet.");
-  write_availability(html, target, axis);
-  if (recency(target.leader, [](History::Leader one) { return one.count != Leaders::unknown; }) > 0)
-    write_leader(html,
-                 {.name = sentence(std::string(role_words(id.system).leader)),
-                  .slots = target.leader,
-                  .target = &target},
-                 axis);
-  if (const float peak = std::ranges::max(target.lag_seconds); peak >= 0) {
-    const auto print = [](double value) { return duration(value); };
-    write_row(html, "Lag", peak == 0 ? "none" : "peak " + print(static_cast<double>(peak)), "soft",
-              [&](std::string_view description) {
-                write_area(html, axis, target.lag_seconds, std::max(peak, 5.0F), print, description);
-              });
-  }
-  {
-    const auto row = html.in("div", {{"class", "plot"}});
-    write_time_axis(html, axis);
-  }
-  const auto note = html.in("p", {{"class", "more"}});
-  html.text(fmt::format("Each plot shows the worst value of every {}, and a gap means no data. See also the ",
-                        duration(seconds(range->span / History::kSlots))));
-  html.leaf("a", {{"href", "/incident/"}}, "list of incidents");
-  html.text(".");
-}
 
 void write_history(const View& view, Html& html) {
   if (!view.history || (view.history->hosts.empty() && view.history->targets.empty())) return;
