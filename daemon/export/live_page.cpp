@@ -15,6 +15,7 @@
 #include "daemon/export/shared_builds.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/status/history.hpp"
+#include "daemon/status/history_ranges.hpp"
 #include "daemon/status/page.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/store/track.hpp"
@@ -46,6 +47,15 @@ struct Built {
   std::atomic<bool> done = false;  ///< all of it is the worker's until then
 };
 
+/// The series that the page of a target draws. Finding them reads every queue, so it is done once for each
+/// probe round, however many pages are open.
+struct DrawnSeries {
+  explicit DrawnSeries(const RoundPtr& round_) : round(round_) {}
+  const std::weak_ptr<const Round> round;
+  std::vector<SeriesPtr> series;
+  std::atomic<bool> done = false;  ///< `series` belongs to the worker until then
+};
+
 std::string join(const Built& built, WallTime wall) {
   auto out = status::page_head("quorumwatch", "/", "/events?since=" + std::to_string(built.number), wall);
   for (const auto& section : built.sections) out += section.html;
@@ -60,10 +70,10 @@ status::Trend trend_in(const store::Track& track, SteadyTime now) {
   return trend;
 }
 
-const Round* find_round(const store::Snapshot& snapshot, const TargetId& id) {
+RoundPtr find_round(const store::Snapshot& snapshot, const TargetId& id) {
   const auto found = std::ranges::find(
       snapshot.rounds, id, [](const RoundPtr& round) -> const TargetId& { return round->target; });
-  return found == snapshot.rounds.end() ? nullptr : found->get();
+  return found == snapshot.rounds.end() ? nullptr : *found;
 }
 
 }  // namespace
@@ -80,6 +90,7 @@ struct LivePage::Impl {
   SharedBuilds::Plan plan(bool compressed);
   SharedBuilds::Plan plan_target(const TargetId& id, const status::TargetQuery& query,
                                  const std::vector<SeriesPtr>& drawn, bool compressed);
+  std::shared_ptr<DrawnSeries> drawn_in(const RoundPtr& round);
   void release(bool all);
   status::Trends trends();
   void find_tracks();
@@ -101,6 +112,7 @@ struct LivePage::Impl {
   std::uint64_t tracks_version = 0;
   /// The number by which `targets` knows a target; given once.
   std::map<TargetId, unsigned> keys;
+  std::map<TargetId, std::shared_ptr<DrawnSeries>> drawn_by_target;
   bool hurry = false;  ///< since the last renewal
   async::ConditionVariable hurried;
   async::ConditionVariable opened;  ///< a stream was opened
@@ -277,28 +289,44 @@ SharedBuilds::Plan LivePage::Impl::plan_target(const TargetId& id, const status:
   }
   const auto generation = taken->snapshot->generation;
   return {generation, [taken = std::move(taken), id, query, compressed] {
-            const auto* round = find_round(*taken->snapshot, id);
+            const auto round = find_round(*taken->snapshot, id);
             if (round == nullptr) return std::string();
             auto page = status::target_page(*taken, *round, query);
             return compressed ? gzip(page) : page;
           }};
 }
 
+std::shared_ptr<DrawnSeries> LivePage::Impl::drawn_in(const RoundPtr& round) {
+  std::erase_if(drawn_by_target, [](const auto& one) { return one.second->round.expired(); });
+  auto& drawn = drawn_by_target[round->target];
+  if (!drawn || drawn->round.lock() != round) drawn = std::make_shared<DrawnSeries>(round);
+  return drawn;
+}
+
 Task<Result<LivePage::Body>> LivePage::target(TargetId id, status::TargetQuery query, bool compressed) {
   auto& impl = *impl_;
   const auto snapshot = impl.store.snapshot();
-  const auto* const round = find_round(*snapshot, id);
+  const auto round = find_round(*snapshot, id);
   if (round == nullptr) co_return Body();
-  auto finding =
-      async::run(&impl.pool, [snapshot, round] { return status::wanted_trends(*round); }, {.lane = "trends"});
-  const auto drawn = co_await std::move(finding);
-  if (!drawn) co_return std::unexpected(drawn.error());
-  constexpr std::string_view kVariants[] = {"6h", "24h", "7d"};
-  const auto range = static_cast<unsigned>(std::ranges::find(kVariants, query.range) - std::begin(kVariants));
+  const auto drawn = impl.drawn_in(round);
+  if (!query.raw && !drawn->done) {
+    auto find = [drawn, round] {
+      // The jobs of a lane run one at a time, and an earlier request may have done the work.
+      if (!drawn->done) drawn->series = status::wanted_trends(*round);
+      drawn->done = true;
+      return true;
+    };
+    auto finding = async::run(&impl.pool, std::move(find), {.lane = "trends"});
+    const auto found = co_await std::move(finding);
+    if (!found) co_return std::unexpected(found.error());
+  }
+  // Each target has a page for each range, and the raw page.
+  constexpr auto kRaw = static_cast<unsigned>(status::kHistoryRanges.size());
+  const auto variant = query.raw ? kRaw : static_cast<unsigned>(status::index_of_range(query.range));
   const auto known = impl.keys.emplace(id, static_cast<unsigned>(impl.keys.size())).first->second;
-  const auto key = (known * 5 + (query.raw ? 4 : range)) * 2 + (compressed ? 1U : 0U);
-  std::function<SharedBuilds::Plan()> plan = [&impl, id, query, series = *drawn, compressed] {
-    return impl.plan_target(id, query, series, compressed);
+  const auto key = (known * (kRaw + 1) + variant) * 2 + (compressed ? 1U : 0U);
+  std::function<SharedBuilds::Plan()> plan = [&impl, id, query, drawn, compressed] {
+    return impl.plan_target(id, query, query.raw ? std::vector<SeriesPtr>() : drawn->series, compressed);
   };
   auto body = co_await impl.targets.get(key, snapshot->generation, std::move(plan));
   // It may have gone meanwhile.
