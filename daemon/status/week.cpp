@@ -123,6 +123,17 @@ std::string_view name_of_leader(const Target& target, History::Leader leader) {
   return leader.count == History::Leaders::one ? std::string_view(target.leader_names.at(leader.name)) : "";
 }
 
+/// The beginning of the first slot with data.
+std::optional<WallTime> oldest_sample(const History& history, WallTime end) {
+  for (std::size_t i = 0; i < History::kSlots; ++i) {
+    const auto has_data = [i](const auto& one) {
+      return one.second.service.at(i) != History::Reach::unknown;
+    };
+    if (std::ranges::any_of(history.targets, has_data)) return end_of_slot(i, end) - History::kSlot;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 void add_history(Week& week, const History& history, WallTime end) {
@@ -130,6 +141,10 @@ void add_history(Week& week, const History& history, WallTime end) {
   // After a step of the clock, what lies in the future cannot be placed.
   week.until = std::min(week.until, complete);
   drop_old_slots(week, slot_at(complete));
+  if (const auto oldest = oldest_sample(history, end); oldest && *oldest > week.until) {
+    week.stopped = week.until;
+    week.started = *oldest;
+  }
   for (const auto& [id, recent] : history.targets) {
     if (week.targets.size() >= Week::kMostTargets && !week.targets.contains(id)) continue;
     auto& target = week.targets[id];
@@ -162,9 +177,12 @@ History::Target history_of(const TargetId& target, const Week* week, const Histo
     for (const auto& [first, slots, state] : kept.runs) {
       const WallTime from(Week::kSlot * first);
       const auto to = std::min<WallTime>({from + Week::kSlot * slots, fine_from, week->until});
-      if (from < to)
-        plot.add(from, to, state.service, state.leader.count, name_of_leader(kept, state.leader),
-                 lag_of_level(state.lag));
+      for (const auto& [begins, ends] :
+           {std::pair(from, std::min(to, week->stopped)), std::pair(std::max(from, week->started), to)}) {
+        if (begins < ends)
+          plot.add(begins, ends, state.service, state.leader.count, name_of_leader(kept, state.leader),
+                   lag_of_level(state.lag));
+      }
     }
   }
   if (!is_recent) return std::move(plot.out);

@@ -41,6 +41,8 @@ struct Week {
 
   WallTime until;  ///< the end of the newest sample
   std::map<TargetId, Target> targets;
+  /// The time before this process started in which no daemon ran. It may be part of a slot. Not saved.
+  WallTime stopped = {}, started = {};
   bool operator==(const Week&) const = default;
 };
 using WeekPtr = std::shared_ptr<const Week>;

@@ -66,6 +66,17 @@ TEST_F(StatusWeek, AnOutageOfLastWeekSurvivesARestart) {
   EXPECT_THAT(week.targets.at(id).leader_names, testing::ElementsAre("b:1"));
 }
 
+TEST_F(StatusWeek, ShowsNothingBeforeTheDaemonStarted) {
+  // The daemon started a minute ago, in the middle of a slot of the week.
+  History history;
+  history.began = history.end - 1min;
+  auto& service = history.targets[id].service;
+  std::fill(service.end() - 4, service.end(), History::Reach::none);
+  const WallTime end = kNoon + 4min;
+  add_history(week, history, end);
+  EXPECT_EQ(std::ranges::count(history_of(id, &week, &history, end, 30min).service, History::Reach::none), 4);
+}
+
 TEST_F(StatusWeek, OneBadSampleMarksItsSlot) {
   auto target = half_hour(History::Reach::all, "a:1", 0);
   target.service.at(110) = History::Reach::some;
