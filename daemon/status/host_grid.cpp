@@ -4,6 +4,7 @@
 #include <set>
 #include <tuple>
 
+#include "daemon/model/role_words.hpp"
 #include "daemon/status/host_states.hpp"
 #include "daemon/status/problems.hpp"
 #include "daemon/status/row_list.hpp"
@@ -80,7 +81,7 @@ Appearance appearance_of(Health health) {
 }
 
 /// A phone shows only the marks.
-void write_cell(Html& html, const HostCell& cell) {
+void write_cell(Html& html, const TargetId& target, const HostCell& cell) {
   constexpr std::string_view kStar = "\xE2\x98\x85";
   const auto [style, mark] = appearance_of(cell.state.health);
   const bool good = cell.state.health == Health::good;
@@ -90,7 +91,9 @@ void write_cell(Html& html, const HostCell& cell) {
   if (cell.down > 0 && cell.down < cell.members) {
     html.leaf("span", fmt::format(" {} of {} down", cell.down, cell.members));
   } else {
-    html.leaf("span", fmt::format(" {}", !good ? cell.state.word : cell.leader ? "leader" : "ok"));
+    html.leaf("span", fmt::format(" {}", !good         ? cell.state.word
+                                         : cell.leader ? role_words(target.system).leader
+                                                       : "ok"));
   }
 }
 
@@ -108,7 +111,7 @@ void write_host(Html& html, const HostState& host, const Grid& grid) {
     if (cell == host.cells.end()) {
       html.leaf("td", "");
     } else {
-      write_cell(html, cell->second);
+      write_cell(html, target, cell->second);
     }
   }
 }

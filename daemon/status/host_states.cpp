@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "daemon/model/facts.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/tuning.hpp"
+#include "daemon/status/probe_failure.hpp"
 
 namespace qw::status {
 namespace {
@@ -21,6 +23,8 @@ void worsen(HealthState& state, HealthState to) {
 }
 
 CellsByMember add_members(const Round& round, HostMap& hosts) {
+  std::map<std::string_view, ProbeFailure> failures;
+  for (const auto& one : round.facts->unanswered) failures[one.member] = failure_of(one.error);
   CellsByMember out;
   for (const auto& [series, value] : round.samples) {
     if (series->family->name != metric::kMemberUp) continue;
@@ -31,7 +35,9 @@ CellsByMember add_members(const Round& round, HostMap& hosts) {
     ++cell.members;
     if (value == 0) {
       ++cell.down;
-      cell.state = kNoReply;
+      const auto failure = failures[member];
+      cell.state = {.health = Health::failed, .word = failure.word};
+      cell.host_responded = cell.host_responded || failure.host_responded;
     }
     out[member] = &cell;
   }
@@ -64,7 +70,7 @@ void add_condition(const Condition& condition, const CellsByMember& cells) {
   const auto health = condition.severity == Severity::critical ? Health::failed : Health::degraded;
   if (condition.kind == journal::Kind::split_brain && condition.subject.empty()) {
     for (const auto& [member, cell] : cells) {
-      if (cell->leader) worsen(cell->state, {.health = health, .word = "also leader"});
+      if (cell->leader) worsen(cell->state, {.health = health, .word = "split brain"});
     }
   } else if (auto* cell = find_cell(cells, condition.subject)) {
     worsen(cell->state, {.health = health, .word = word_for(condition)});
@@ -102,15 +108,23 @@ void add_cause(const causes::Cause& cause, std::string_view name, HostMap& hosts
   worsen(host->second.state, of_host);
   for (auto& [target, cell] : host->second.cells) {
     const auto* affected = cause.find(target);
-    if (affected != nullptr && !affected->members.empty()) worsen(cell.state, of_members);
+    if (affected == nullptr) continue;
+    if (!affected->members.empty()) worsen(cell.state, of_members);
+    // A timeout says nothing about the host, but the cause has other evidence.
+    if (cause.kind == causes::Kind::process_unresponsive && cell.state.word == kNoReply.word)
+      cell.host_responded = true;
   }
 }
 
 /// An isolated daemon cannot know whether a host that it does not reach is down.
 void conclude(HostState& host, bool isolated) {
   constexpr HealthState kUnknown{.health = Health::unknown, .word = "unknown"};
-  const bool unreachable =
+  const bool all_down =
       std::ranges::all_of(host.cells, [](const auto& one) { return one.second.down == one.second.members; });
+  const bool unreachable =
+      all_down && std::ranges::none_of(host.cells, [](const auto& one) { return one.second.host_responded; });
+  if (all_down && !unreachable)
+    worsen(host.state, {.health = Health::degraded, .word = "responds, but probes fail"});
   if (unreachable)
     host.state = isolated ? kUnknown : HealthState{.health = Health::failed, .word = "unreachable"};
   host.worst = host.state.health;

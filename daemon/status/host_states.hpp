@@ -22,6 +22,7 @@ struct HostCell {
   HealthState state;
   unsigned members = 0, down = 0;
   bool leader = false;
+  bool host_responded = false;  ///< although a probe failed: it refused the connection, for example
 };
 
 struct HostState {

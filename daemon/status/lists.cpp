@@ -195,7 +195,7 @@ class ListWriter {
         write_severity(html, severity);
       } else {
         html.leaf("span", {{"class", round.success ? "good" : "bad"}},
-                  round.success ? "\xE2\x9C\x93 no problem found" : "\xE2\x9C\x95 unreachable");
+                  round.success ? "\xE2\x9C\x93 no problem found" : "\xE2\x9C\x95 all probes failed");
       }
     }
     html.leaf("td", {{"data-n", "leader"}}, cluster.whole ? name_leaders(*cluster.whole) : "");
@@ -225,9 +225,12 @@ class ListWriter {
       if (members.state.health == Health::good && shown >= kMostTargetsOfHost) continue;
       const auto item = html.in("li");
       write_target(html, target);
-      if (members.leader) html.text(" \xE2\x98\x85 leader");
-      if (!members.state.word.empty())
-        html.leaf("span", {{"class", "bad"}}, fmt::format(" {}", members.state.word));
+      if (members.leader) html.text(fmt::format(" \xE2\x98\x85 {}", role_words(target.system).leader));
+      if (!members.state.word.empty()) {
+        const bool has_failed = members.state.health == Health::failed;
+        html.leaf("span", {{"class", has_failed ? "bad" : "part"}},
+                  fmt::format(" {} {}", has_failed ? "\xE2\x9C\x95" : "!", members.state.word));
+      }
       ++shown;
     }
     if (shown < host.cells.size())

@@ -163,7 +163,29 @@ TEST(HostGrid, ADeadHostIsOneRedRow) {
               HasSubstr("<tr><th scope=\"row\" class=\"bad\"><strong>a</strong><span> unreachable</span></th>"
                         "<td class=\"bad\">✕<span> no reply</span></td><td class=\"bad\">✕<span> no "
                         "reply</span></td></tr>"));
-  EXPECT_THAT(text_in(dead_host(), "part-hosts"), HasSubstr("b★ leader★ leaderc✓ ok! link down"));
+  EXPECT_THAT(text_in(dead_host(), "part-hosts"), HasSubstr("b★ leader★ primaryc✓ ok! link down"));
+}
+
+TEST(HostGrid, AHostThatRefusesConnectionsIsNotUnreachable) {
+  const auto hosts_after = [](const Error& error) {
+    auto round = std::make_shared<Round>(*cluster(kEtcd, "a"));
+    round->facts->unanswered.front().error = error;
+    return text_in(view_with({round}), "part-hosts");
+  };
+  EXPECT_THAT(hosts_after(Error(ErrorKind::refused, "x").at(ErrorStep::connect)),
+              HasSubstr("a responds, but probes fail✕ connection refused"));
+  EXPECT_THAT(hosts_after(Error(ErrorKind::rejected, "x").at(ErrorStep::login)),
+              HasSubstr("a responds, but probes fail✕ login rejected"));
+  EXPECT_THAT(hosts_after(Error(ErrorKind::refused, "x", "ECONNRESET")), HasSubstr("✕ connection closed"));
+  EXPECT_THAT(hosts_after(Error(ErrorKind::unreachable, "x")), HasSubstr("a unreachable✕ no route"));
+  EXPECT_THAT(hosts_after(Error(ErrorKind::refused, "x").at(ErrorStep::resolve)),
+              HasSubstr("a unreachable✕ name not resolved"));
+}
+
+TEST(HostGrid, AHostWhoseOnlyProcessHangsIsNotUnreachable) {
+  auto view = view_with({cluster(kEtcd, "a")});
+  view.causes = {cause_on_a(causes::Kind::process_unresponsive, "The process hangs, but its host responds.")};
+  EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("a responds, but probes fail✕ no reply"));
 }
 
 TEST(HostGrid, APartitionedHostIsRedAlthoughItResponds) {
