@@ -10,9 +10,11 @@
 // the long run (signals/burst_budget), and never more than 1000 a second to one address.
 
 #include <algorithm>
+#include <set>
 
 #include "daemon/base/log.hpp"
 #include "daemon/base/node_name.hpp"
+#include "daemon/model/fact_members.hpp"
 #include "probes/common/members/own_clock.hpp"
 #include "probes/network/nodes/departed_peers.hpp"
 #include "probes/network/nodes/icmp.hpp"
@@ -54,7 +56,14 @@ constexpr MetricFamily kReflectorUp{
         "Whether the STAMP reflector of a reachable peer replied in the last probe round. Present only for "
         "peers from an SRV record, and for those whose reflector has replied before.",
     .labels = "member"};
-constexpr const MetricFamily* kFamilies[]{&kPeers, &kProbed, &kZonePairs, &kSharing, &kReflectorUp};
+constexpr MetricFamily kPeerZone{.name = "quorumwatch_mesh_zone_info",
+                                 .type = MetricType::gauge,
+                                 .help =
+                                     "The zone from `zones` of this node, of the peers that it probes, and "
+                                     "of the nodes in their shared observations. Always 1.",
+                                 .labels = "peer zone"};
+constexpr const MetricFamily* kFamilies[]{&kPeers,   &kProbed,      &kZonePairs,
+                                          &kSharing, &kReflectorUp, &kPeerZone};
 
 /// Of the time, for the names.
 constexpr int kResolvePercent = 25;
@@ -104,6 +113,7 @@ class Nodes final : public Probe {
     if (question.only.empty()) co_await check_reflectors(deadline, facts);
     if (question.only.empty()) kept_->departed.leave_out_gone(facts, peers, context_.clock.steady());
     add_reflector_states(facts);
+    add_zones(peers, own_member, facts);
     // A node without peers to probe has not failed, and neither has a mesh of two nodes that has lost the
     // other one. A failed round has no readings.
     const bool is_pair = !own_member.empty() && peers.size() == 1 && facts.unanswered.size() == 1;
@@ -196,6 +206,29 @@ class Nodes final : public Probe {
     }
     for (const auto& [member, up] : is_up)
       facts.readings.push_back({&kReflectorUp, {{"member", std::string(member)}}, up ? 1.0 : 0.0});
+  }
+
+  /// Only for the nodes on the status page's map, because a series for every node on every node would undo
+  /// the savings of a sparse mesh.
+  void add_zones(const std::vector<Peer>& probed, const std::string& own_member, Facts& facts) const {
+    const auto add = [&facts](const std::string& name, const std::string& zone) {
+      if (!zone.empty())
+        facts.readings.push_back(
+            {.family = &kPeerZone, .labels = {{"peer", name}, {"zone", zone}}, .value = 1});
+    };
+    std::set<std::string_view> shared;
+    for (const auto& one : facts.observations) {
+      if (one.step == Step::echo) shared.insert({one.member, one.observer});
+    }
+    for (const auto& peer : probed) add(peer.name, peer.zone);
+    for (const auto& node : nodes_) {
+      if (node.name == own_name_) {
+        add(own_member, node.zone);
+      } else if ((shared.contains(node.name) || shared.contains(host_of(node.name))) &&
+                 std::ranges::find(probed, node.name, &Peer::name) == probed.end()) {
+        add(node.name, node.zone);
+      }
+    }
   }
 
   Task<void> send_round(SteadyTime deadline, Facts& facts) {

@@ -53,7 +53,7 @@ void declare(config::Fields& fields, Written& written) {
       "SRV records (_stamp._udp.nodes.example). Use the same list on every node.");
   fields.optional("zones", &written.zones,
                   "Zone (rack, availability zone, region) of each member, so that a sparse mesh covers every "
-                  "pair of zones.");
+                  "pair of zones. The status page shows a large mesh by zone.");
   fields.optional("self", &written.self,
                   "The member that is this node. Defaults to the member that has a local address.");
   fields.optional(

@@ -104,8 +104,10 @@ TEST(TuningContract, AShippedRuleReadsEachThresholdAndFallsBackToItsDefault) {
 TEST(TuningContract, EveryLabelOfAMetricIsReserved) {
   for (const auto& family : all_families()) {
     for (const auto label : split(family.labels, ' ')) {
-      // Release 0.2.0 accepts `operation` as a target's label, so the metric's own value wins instead.
-      EXPECT_TRUE(label.empty() || label == "operation" || config::is_reserved_label(label))
+      // Release 0.2.0 accepts `operation` and `zone` as a target's labels, so the metric's own value wins
+      // instead.
+      EXPECT_TRUE(label.empty() || label == "operation" || label == "zone" ||
+                  config::is_reserved_label(label))
           << "add '" << label << "' of " << family.name << " to kMetricLabels in config/tuning_fields.cpp";
     }
   }

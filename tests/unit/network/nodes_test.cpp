@@ -112,6 +112,31 @@ TEST_F(NodesTest, MeasuresEveryPeerOverEverySourcePort) {
   EXPECT_EQ(reading(facts, "quorumwatch_mesh_zone_pairs_covered_ratio"), 1);
 }
 
+TEST_F(NodesTest, ReportsTheZonesOfItselfAndOfTheProbedPeersOnly) {
+  const auto port = reflect("127.0.0.2");
+  std::string members = "127.0.0.2", zones = "127.0.0.2: a";
+  for (int i = 3; i < 14; ++i) {
+    const auto address = fmt::format("127.0.0.{}", i);
+    reflect(address);
+    members += ", " + address;
+    zones += fmt::format(", {}: {}", address, i < 8 ? "a" : "b");
+  }
+  make(fmt::format(
+      "members: [{}], zones: {{{}}}, self: 127.0.0.2, methods: [stamp], port: {}, packets: 4, spacing: 2ms, "
+      "full_mesh_up_to: 2, degree: 2",
+      members, zones, port));
+  const auto facts = ask();
+  std::map<std::string, std::string> reported, expected{{"127.0.0.2", "a"}};
+  for (const auto& one : facts.readings) {
+    if (one.family->name == "quorumwatch_mesh_zone_info")
+      reported[one.labels.at(0).second] = one.labels.at(1).second;
+  }
+  for (const auto& train : facts.trains)
+    expected[train.member] = make_address(train.member) < make_address("127.0.0.8") ? "a" : "b";
+  EXPECT_EQ(reported, expected);
+  EXPECT_THAT(reported.size(), testing::AllOf(testing::Gt(2U), testing::Lt(12U)));
+}
+
 TEST_F(NodesTest, MorePacketsGoWhereASignalWantsThem) {
   const auto port = reflect("127.0.0.2");
   make(fmt::format(
