@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "daemon/rules/links.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/status/words.hpp"
@@ -41,7 +42,7 @@ void write_alert(Html& html, const AlertView& alert, WallTime now) {
     const auto cell = html.in("th", {{"scope", "row"}});
     write_severity(html, alert.severity);
     html.text(" ");
-    html.leaf("span", {{"class", "name"}}, alert.name);
+    html.leaf("a", {{"class", "name"}, {"href", rules::alert_path(alert.name)}}, alert.name);
     if (!alert.target.name.empty()) {
       const auto target = html.in("div");
       write_target(html, alert.target);
@@ -75,8 +76,8 @@ void write_alerts(const View& view, bool may_fold, RowList::Limits limits, Html&
     return;
   }
   html.leaf("p", {{"class", "soft"}},
-            fmt::format("{} firing, {} pending, {} of them unknown.", alerts.firing, alerts.pending,
-                        alerts.unknown));
+            fmt::format("{} firing, {} pending{}.", alerts.firing, alerts.pending,
+                        alerts.unknown == 0 ? "" : fmt::format(", {} of them unknown", alerts.unknown)));
   RowList rows(html, limits);
   {
     const auto table = html.in("table");

@@ -40,7 +40,7 @@ std::string text_of_problem(const journal::Event& event) {
   auto text = std::string(evidence_named(event, "description"));
   if (text.empty()) text = journal::timeline_entry(event).text;
   if (event.subject.empty()) return sentence(std::move(text));
-  return text.empty() ? event.subject : event.subject + ": " + text;
+  return brief_subject(event) + (text.empty() ? "" : ": " + text);
 }
 
 void write_incident_period(Html& html, WallTime since, std::optional<WallTime> ended, WallTime now) {
@@ -133,13 +133,27 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
   return out;
 }
 
+/// The rules put commands in backquotes.
+void write_step_text(Html& html, std::string_view text) {
+  bool is_code = false;
+  for (const auto part : std::views::split(text, '`')) {
+    if (is_code) {
+      html.leaf("code", std::string_view(part));
+    } else {
+      html.text(std::string_view(part));
+    }
+    is_code = !is_code;
+  }
+  html.text(" ");
+}
+
 void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps) {
   if (steps.empty()) return;
   const auto section = begin_section(html, "steps", "Steps to take");
   const auto list = html.in("ol", {{"class", "steps"}});
   for (const auto& step : steps | std::views::take(kMostIncidentSteps)) {
     const auto item = html.in("li");
-    if (!step.text.empty()) html.text(fmt::format("{} ", step.text));
+    if (!step.text.empty()) write_step_text(html, step.text);
     if (is_web_link(step.runbook)) {
       html.leaf("a", {{"href", step.runbook}, {"rel", "noreferrer"}},
                 fmt::format("Follow the runbook for {}.", step.alert));
@@ -272,7 +286,11 @@ IncidentProblems problems_of_incident(const IncidentDetails& details) {
 void write_incident(Html& html, const View& view, const IncidentDetails& details) {
   const auto& record = details.record;
   const auto problems = problems_of_incident(details);
-  html.leaf("h1", "Incident " + record.id);
+  {
+    const auto heading = html.in("h1");
+    html.text("Incident ");
+    html.leaf("span", {{"class", "soft"}}, record.id);
+  }
   write_diagnosis(html, record, problems, view.wall);
   write_incident_steps(html, find_incident_steps(record, problems));
   write_problem_table(html, problems, false, view.wall);

@@ -17,7 +17,8 @@ void write_event(Html& html, const journal::Event& event, bool with_target, Wall
   const auto entry = journal::timeline_entry(event);
   if (!entry.label.empty()) html.leaf("b", entry.label);
   bool first = entry.label.empty();
-  for (const auto* part : {&event.subject, &entry.text}) {
+  const auto subject = brief_subject(event);
+  for (const auto* part : {&subject, &entry.text}) {
     if (part->empty()) continue;
     if (!first) html.text(": ");
     html.text(*part);

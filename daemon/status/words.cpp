@@ -97,6 +97,16 @@ std::string count(std::size_t number, std::string_view noun) {
   return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
 
+std::string brief_subject(const journal::Event& event) {
+  auto subject = event.subject;
+  if (event.kind != journal::Kind::alert) return subject;
+  for (const auto* label : {" instance=", " job="}) {
+    if (const auto at = subject.find(label); at != std::string::npos)
+      subject.erase(at, subject.find(' ', at + 1) - at);
+  }
+  return subject;
+}
+
 std::string sentence(std::string text) {
   if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') text[0] = static_cast<char>(text[0] - 'a' + 'A');
   return text;

@@ -31,6 +31,8 @@ std::string duration(const std::optional<double>& seconds);
 std::string percent(const std::optional<double>& ratio);
 /// "1 target", "2 targets".
 std::string count(std::size_t number, std::string_view noun);
+/// The subject of an event. That of an alert loses the labels `instance` and `job`, which name this daemon.
+std::string brief_subject(const journal::Event& event);
 /// The first letter as a capital.
 std::string sentence(std::string text);
 

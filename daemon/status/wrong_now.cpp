@@ -342,6 +342,12 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
     if (cause.find(target) != nullptr)
       summaries.add([&](Html& row) { row.leaf("p", {{"class", "behind"}}, cause.summary); });
   }
+  // These are no problems, but they explain lag: a paused replay, for example.
+  for (const auto& condition : view.conditions) {
+    if (condition.target == target && condition.kind == journal::Kind::replication &&
+        condition.severity == Severity::info)
+      summaries.add([&](Html& row) { write_condition(row, condition, view.wall); });
+  }
   write_warnings(view, &target, html);
   if (fine) return;
   RowList lines(html, {.rows = 100, .bytes = 20'000});
@@ -350,11 +356,15 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
     const auto write = [&](Html& row) { write_condition(row, *condition, view.wall); };
     if (!lines.add(write)) break;
   }
-  for (const auto* alert : found->alerts) {
-    const auto write = [&](Html& row) { write_alert(row, *alert, says_more(*alert, *found), view.wall); };
-    if (!lines.add(write)) break;
-  }
-  lines.finish(html, found->conditions.size() + found->alerts.size());
+  // Without their descriptions, alerts of the same name would be identical lines.
+  std::vector<const AlertView*> described, named;
+  for (const auto* alert : found->alerts) (says_more(*alert, *found) ? described : named).push_back(alert);
+  for (const auto* alert : described)
+    lines.add([&](Html& row) { write_alert(row, *alert, true, view.wall); });
+  const auto groups = by_name(named);
+  for (const auto& same : groups)
+    lines.add([&](Html& row) { write_alert(row, *same.newest, false, view.wall, same.count - 1); });
+  lines.finish(html, found->conditions.size() + described.size() + groups.size());
 }
 
 }  // namespace qw::status
