@@ -1,5 +1,6 @@
 #include "probes/signals/round_trip/loss_spread.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 #include "probes/signals/round_trip/loss_test.hpp"
@@ -9,6 +10,9 @@ namespace {
 
 constexpr int kLeastLossyMinutes = 6;
 constexpr double kStandardErrors = 2.5;
+/// If losses continue at random times, a pause is longer than the last 11 together once in 2,000 times.
+constexpr std::size_t kRecentLosses = 12;
+constexpr Nanoseconds kShortestRecovery = std::chrono::seconds(90);
 
 }  // namespace
 
@@ -16,6 +20,18 @@ void LossSpread::look(SteadyTime now, std::uint64_t sent, std::uint64_t lost) {
   auto& minute = minutes_.at(now);
   minute.sent += sent;
   minute.lost += lost;
+  if (lost > 0) {
+    if (recent_losses_.size() == kRecentLosses) recent_losses_.erase(recent_losses_.begin());
+    recent_losses_.push_back(now);
+  } else if (has_recovered(now)) {
+    *this = {};
+  }
+}
+
+bool LossSpread::has_recovered(SteadyTime now) const {
+  return recent_losses_.size() == kRecentLosses &&
+         now - recent_losses_.back() >
+             std::max(kShortestRecovery, Nanoseconds(recent_losses_.back() - recent_losses_.front()));
 }
 
 bool LossSpread::confirmed(SteadyTime now) {

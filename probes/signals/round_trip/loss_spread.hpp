@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <vector>
 
 #include "daemon/base/time.hpp"
 #include "probes/signals/round_trip/time_slots.hpp"
@@ -18,10 +19,14 @@ class LossSpread {
   std::uint64_t packets(SteadyTime now);
 
  private:
+  /// Whether the losses have stopped for much longer than they used to pause.
+  bool has_recovered(SteadyTime now) const;
+
   struct Minute {
     std::uint64_t sent = 0, lost = 0;
   };
   TimeSlots<Minute, 30> minutes_{std::chrono::minutes(1)};
+  std::vector<SteadyTime> recent_losses_;  ///< the latest polls that lost packets, oldest first
 };
 
 }  // namespace qw::signals

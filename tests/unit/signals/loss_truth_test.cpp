@@ -137,6 +137,18 @@ TEST(LossTruth, AVerdictGoesWithTheLoss) {
   }
 }
 
+TEST(LossTruth, AVerdictEndsSoonAfterALossOfManyMinutes) {
+  for (const double loss : {0.02, 0.3}) {
+    LossyLink lossy(3, loss), repaired(1, 0);
+    DefaultWatch watch(0);
+    double repaired_at = 0;
+    while (repaired_at < 600) repaired_at = watch.round(lossy);
+    ASSERT_TRUE(watch.confirmed());
+    while (watch.round(repaired) < repaired_at + 100) continue;
+    EXPECT_FALSE(watch.confirmed()) << loss;
+  }
+}
+
 /// Once it is called, a lossy link is not tested without end.
 TEST(LossTruth, AConfirmedLossCostsFewPackets) {
   LossyLink link(5, 0.2);
