@@ -43,6 +43,12 @@ Resource presumed_disk(std::string_view host) {
   return {.type = Type::disk, .first = host, .mode = Mode::some};
 }
 
+/// The member, and for an observer on another host also a firewall in front of the member.
+void add_process(const Observation& one, std::vector<Resource>& out) {
+  out.push_back({.type = Type::process, .first = one.member});
+  if (is_remote(one)) out.push_back({.type = Type::process, .first = one.member, .mode = Mode::remote});
+}
+
 bool hangs(const Observation& one) {
   return one.step == Step::request && one.outcome == Outcome::timed_out;
 }
@@ -163,8 +169,7 @@ std::vector<Resource> Dependencies::suspects_of_probe(const Observation& failure
   std::vector<Resource> out;
   const bool is_refused = failure.outcome == Outcome::refused;
   const bool is_filtered = failure.step == Step::connect && !is_refused && still_replicates(failure);
-  if (failure.outcome != Outcome::one_way && !is_filtered)
-    out.push_back({.type = Type::process, .first = failure.member});
+  if (failure.outcome != Outcome::one_way && !is_filtered) add_process(failure, out);
   if (is_remote(failure))
     out.push_back({.type = Type::port, .first = failure.observer, .second = failure.member});
   if (!is_refused) add_if_evident(degraded_network(failure), out);
@@ -186,8 +191,11 @@ std::vector<Resource> Dependencies::suspects_of_probe(const Observation& failure
 
 std::vector<Resource> Dependencies::suspects_of_report(const Observation& failure) const {
   std::vector<Resource> out{{.type = Type::peering, .first = failure.reporter},
-                            {.type = Type::peering, .first = failure.member},
-                            {.type = Type::process, .first = failure.member}};
+                            {.type = Type::peering, .first = failure.member}};
+  add_process(failure, out);
+  // Either member may have opened the connection.
+  out.push_back({.type = Type::port, .first = failure.observer, .second = failure.member});
+  out.push_back({.type = Type::port, .first = failure.host, .second = failure.reporter});
   add_cut_suspects(failure, out);
   // Replication suffers from less loss than a probe does. Loss that no mesh measures can stall it too.
   for (const auto& resource : degraded_network(failure)) {
@@ -198,6 +206,8 @@ std::vector<Resource> Dependencies::suspects_of_report(const Observation& failur
       {{.type = Type::disk, .first = failure.observer}, {.type = Type::disk, .first = failure.host}}, out);
   if (failure.outcome == Outcome::stalled) {
     out.push_back(presumed_disk(failure.observer));
+    // Heartbeats do not show that a replica applies what it receives.
+    out.push_back({.type = Type::peering, .first = failure.reporter, .mode = Mode::data});
   } else if (stalling_.contains(presumed_disk(failure.host))) {
     out.push_back(presumed_disk(failure.host));
   }
@@ -244,11 +254,11 @@ std::vector<Resource> Dependencies::suspects_of(const Observation& failure) cons
 void Dependencies::add_proven_by_probe(const Observation& one, std::vector<Resource>& out) const {
   if (has_reply(one) || one.outcome == Outcome::one_way)
     out.push_back({.type = Type::host, .first = one.host});
-  if (!has_reply(one) || !is_remote(one)) return;
+  if (!has_reply(one)) return;
   add_network(one, Mode::all, out);
-  if (one.observer == site_->own) out.push_back({.type = Type::monitor});
+  if (is_remote(one) && one.observer == site_->own) out.push_back({.type = Type::monitor});
   if (one.failed() || one.step == Step::connect) return;
-  out.push_back({.type = Type::process, .first = one.member});
+  add_process(one, out);
   if (one.step == Step::echo) add_network(one, Mode::some, out);
   if (one.step == Step::large_echo) add_network(one, Mode::large, out);
 }

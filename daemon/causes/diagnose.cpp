@@ -134,6 +134,9 @@ std::vector<Finding> diagnose(std::span<const Observation* const> observations, 
     if (!cause) continue;
     auto& finding = findings.emplace_back(std::move(*cause), std::move(diagnosis.failures));
     for (const auto& suspect : diagnosis.suspects) finding.suspects.push_back(suspect.resource);
+    // With too few hosts to show that the daemon is isolated, only its failed lookups are certain.
+    if (finding.cause.kind == Kind::resolver_failing)
+      finding.suspects.push_back({.type = Resource::Type::resolver});
   }
   keep_unreachable_hosts(findings, before);
   join_equal(findings);

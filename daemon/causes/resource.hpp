@@ -18,7 +18,7 @@ struct Resource {
     port,      ///< from host `first` to member `second`
     disk,      ///< of host `first`
     clock,     ///< of host `first`
-    process,   ///< member `first`, including a firewall in front of it
+    process,   ///< member `first`; with Mode::remote, a firewall in front of it
     peering,   ///< the connections of member `first` to its peers
   };
   /// What a link or a path fails to carry. A disk has `some` if only stalls point to it.
@@ -28,6 +28,7 @@ struct Resource {
     data,     ///< replicated data, while heartbeats pass
     large,    ///< large packets
     some,     ///< a part of the packets, or all of them in time
+    remote,   ///< the connections from other hosts
   };
 
   Type type = Type::host;

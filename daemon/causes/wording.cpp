@@ -16,6 +16,8 @@ namespace {
 
 /// As for QuorumwatchHeavyPacketLoss, which the cause replaces.
 constexpr double kPagingLoss = 0.2;
+/// A replica whose connection is cut stalls only until its timeout, which is 60 s in PostgreSQL and Redis.
+constexpr Nanoseconds kCutIsNoticed = std::chrono::seconds(90);
 
 /// Two significant digits, so that measurement noise does not change the summary.
 std::string offset_in_words(double seconds) {
@@ -39,15 +41,16 @@ class Wording {
     if (diagnosis_->find(resolver) != nullptr) return failing_resolver();
     if (const auto* found = diagnosis_->find(host)) return unreachable_host(*found);
     if (diagnosis_->find(monitor) != nullptr && diagnosis_->find(path) == nullptr) return isolated_monitor();
-    if (const auto* found = diagnosis_->find(process); found != nullptr && any(is_by_daemon)) {
+    if (const auto found = all(process, {Mode::all}); !found.empty() && any(is_by_daemon)) {
       const auto reported = all(disk, {Mode::all});
-      return reported.empty() ? unresponsive_process(*found) : faulty_disk(reported.front());
+      return reported.empty() ? unresponsive_process(found.front()) : faulty_disk(reported.front());
     }
-    if (const auto* found = diagnosis_->find(peering); found != nullptr && !any(is_by_daemon))
-      return isolated_member(*found);
+    if (diagnosis_->find(peering) != nullptr && !any(is_by_daemon)) return isolated_member();
     if (diagnosis_->find(path) != nullptr || diagnosis_->find(link) != nullptr) return network_fault();
     if (const auto* found = diagnosis_->find(disk)) return faulty_disk(*found);
-    if (const auto* found = diagnosis_->find(port)) return blocked_port(*found);
+    if (!any(is_by_daemon)) return std::nullopt;
+    if (diagnosis_->find(port) != nullptr) return blocked_port();
+    if (const auto* found = diagnosis_->find(process)) return firewalled_process(*found);
     return std::nullopt;
   }
 
@@ -98,13 +101,13 @@ class Wording {
             .critical = true};
   }
 
-  /// QuorumwatchTargetDown states the same for one target.
   std::optional<Cause> rejected_logins() const {
-    if (count_targets() < 2 || distinct(&Observation::member).size() < 2) return std::nullopt;
-    return Cause{
-        .kind = Kind::login_rejected,
-        .host = {},
-        .summary = "Several targets respond, but reject the login or the TLS handshake of quorumwatch."};
+    if (distinct(&Observation::member).size() < 2) return std::nullopt;
+    return Cause{.kind = Kind::login_rejected,
+                 .host = {},
+                 .summary = fmt::format(
+                     "Several {} respond, but reject the login or the TLS handshake of quorumwatch.",
+                     count_targets() > 1 ? "targets" : "members")};
   }
 
   Cause failing_resolver() const {
@@ -177,22 +180,41 @@ class Wording {
                  .summary = fmt::format("The {} process at {} {}.", probe.system, process.first, state)};
   }
 
-  /// A single lost link is only the symptom again.
-  std::optional<Cause> isolated_member(const Resource& peering) const {
+  Cause firewalled_process(const Resource& process) const {
+    const auto& probe = *first(is_by_daemon);
+    return Cause{
+        .kind = Kind::process_unresponsive,
+        .host = probe.host,
+        .member = std::string(process.first),
+        .summary = fmt::format("The {} process at {} responds only on its own host {}. A firewall may "
+                               "block it, or it may listen on the wrong address.",
+                               probe.system, process.first, probe.host)};
+  }
+
+  std::optional<Cause> isolated_member() const {
+    const auto& report = *diagnosis_->failures.front();
+    auto suspects = all(Type::peering, {Mode::data});
+    if (suspects.empty()) suspects = all(Type::peering, {Mode::all});
+    if (suspects.size() != 1) return std::nullopt;
+    const auto member = suspects.front().first;
     std::set<std::string_view> peers;
-    std::string host;
-    for (const auto* one : diagnosis_->failures) {
-      const bool reports = one->reporter == peering.first;
-      peers.insert(reports ? one->host : one->observer);
-      host = reports ? one->observer : one->host;
-    }
-    if (peers.size() < 2) return std::nullopt;
+    for (const auto* one : diagnosis_->failures)
+      peers.insert(one->reporter == member ? one->host : one->observer);
+    // A single lost link is only the symptom again, unless the network as a whole is ruled out.
+    if (peers.size() < 2 && !all(Type::path, {Mode::all}).empty()) return std::nullopt;
+    const bool reports = report.reporter == member;
     return Cause{
         .kind = Kind::member_isolated,
-        .host = std::move(host),
-        .member = std::string(peering.first),
-        .summary = fmt::format("The {} member {} is not exchanging data with its peers on {}.",
-                               diagnosis_->failures.front()->system, peering.first, name_some(peers, 3))};
+        .host = reports ? report.observer : report.host,
+        .member = std::string(member),
+        .summary = peers.size() > 1
+                       ? fmt::format("The {} member {} is not exchanging data with its peers on {}.",
+                                     report.system, member, name_some(peers, 3))
+                       : fmt::format(
+                             "The {} member {} is not exchanging data with {}, although other traffic "
+                             "passes between {} and {}.",
+                             report.system, member, reports ? report.member : report.reporter,
+                             std::min(report.observer, report.host), std::max(report.observer, report.host))};
   }
 
   std::optional<Cause> faulty_disk(const Resource& disk) const {
@@ -221,13 +243,15 @@ class Wording {
     return {.kind = kind, .host = std::string(one), .peer = std::string(other)};
   }
 
-  std::optional<Cause> blocked_port(const Resource& port) const {
-    const auto& probe = *diagnosis_->failures.front();
+  std::optional<Cause> blocked_port() const {
+    const auto& probe = *first(is_by_daemon);
     if (probe.step == Step::echo) return std::nullopt;
-    auto cause = between(Kind::link_fault, port.first, probe.host);
-    cause.summary =
-        fmt::format("{} gets no response from {}, although other hosts do.",
-                    port.first.empty() ? "quorumwatch" : fmt::format("Host {}", port.first), port.second);
+    auto cause = between(Kind::link_fault, probe.observer, probe.host);
+    cause.summary = fmt::format(
+        "{} gets no response from {}, although {}.",
+        probe.observer.empty() ? "quorumwatch" : fmt::format("Host {}", probe.observer), probe.member,
+        diagnosis_->find(Type::process) != nullptr ? "that server responds on its own host"
+                                                   : "other hosts do");
     return cause;
   }
 
@@ -263,18 +287,24 @@ class Wording {
     return fmt::format("{} and {}", path.first.empty() ? "quorumwatch" : path.first, path.second);
   }
 
-  Cause cut_link(const Resource& link) const {
+  std::optional<Cause> cut_link(const Resource& link) const {
+    const auto fits_cut = [](const Observation& one) {
+      return one.outcome != Outcome::stalled || one.at - one.since < kCutIsNoticed;
+    };
+    const bool is_cut = any(is_by_daemon) || count_targets(fits_cut) > 1;
+    if (!is_cut && !all(Type::link, {Mode::cluster}).empty()) return std::nullopt;
     if (all(Type::link, {Mode::all, Mode::cluster}).empty())
-      return {.kind = Kind::link_fault,
-              .host = std::string(link.first),
-              .summary = fmt::format(
-                  "Replication to or from host {} fails in several clusters, although heartbeats pass. {}",
-                  link.first, guess_about_data())};
-    return {.kind = Kind::host_partitioned,
-            .host = std::string(link.first),
-            .summary = fmt::format("Host {} is running, but is cut off from the other hosts of its clusters.",
-                                   link.first),
-            .critical = true};
+      return Cause{
+          .kind = Kind::link_fault,
+          .host = std::string(link.first),
+          .summary = fmt::format(
+              "Replication to or from host {} fails in several clusters, although heartbeats pass. {}",
+              link.first, guess_about_data())};
+    return Cause{.kind = Kind::host_partitioned,
+                 .host = std::string(link.first),
+                 .summary = fmt::format(
+                     "Host {} is running, but is cut off from the other hosts of its clusters.", link.first),
+                 .critical = true};
   }
 
   std::string guess_about_data() const {
@@ -300,6 +330,9 @@ class Wording {
       cause.kind = Kind::host_unreachable;
       cause.summary =
           fmt::format("Host {} is unreachable from quorumwatch, but its peers still reach it.", path.second);
+    } else if (const auto* port = diagnosis_->find(Type::port); port != nullptr && any(is_by_daemon)) {
+      cause.summary = fmt::format("The network path between {} is cut, or blocks the port of {}.",
+                                  ends_of(path), port->second);
     } else if (any(is_by_daemon)) {
       cause.summary = fmt::format("The network path between {} is cut.", ends_of(path));
     } else if (all(Type::path, {Mode::cluster}).empty() || !any(Outcome::lost)) {

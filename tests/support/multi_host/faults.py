@@ -159,9 +159,10 @@ FAULTS = {
                       summary="between node-1 and node-2", every_node_summary="all packets to node-2", never=(*_ALL_RUNNING, "all packets to node-1")),
     "mtu": _light(lambda estate: _drop_between(estate, "node-1", "node-2", "meta length > 1400"), 160, both=["LinkFault node-1/node-2"],
                   summary="between node-1 and node-2", every_node_summary="large packets", never=_ALL_RUNNING, seen_by_once=False),
-    # One broken replication link does not tell the single daemon whether the path or the standby is at fault.
+    # One broken replication link does not tell the single daemon whether a firewall or the standby is at fault.
     "port-blocked": _light(lambda estate: estate.drop(["node-3"], ["node-1"], "tcp dport 5432"), 160,
                            single=["ReplicationLinkDown orders", "ReplicationLag orders"], every_node=["LinkFault node-1/node-3"],
+                           summary="although other traffic passes between node-1 and node-3", seen_by_once=False,
                            every_node_summary=":5432, although other hosts do", never=_ALL_RUNNING),
     "lossy-host": _light(lambda estate: estate.drop(["node-2"], _BESIDES_NODE_2, "numgen random mod 100 < 30"), 130, both=["LinkFault node-2"],
                          summary="node-2", never=_ALL_RUNNING, seen_by_once=False),

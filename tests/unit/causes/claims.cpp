@@ -29,15 +29,13 @@ std::string Claims::subject() const {
   const auto name = [this](Defect defect, Index other = kNobody) {
     return resource_of(*site_, {.defect = defect, .host = find_host(cause_->host), .other = other});
   };
-  const auto suspects_only = [&listed](std::string_view type) {
-    return std::ranges::all_of(listed, [type](const auto& one) { return one.starts_with(type); });
-  };
   if (cause_->kind == Kind::resolver_failing) return name(Defect::resolver);
   if (cause_->kind == Kind::login_rejected) return name(Defect::account);
   if (cause_->kind == Kind::clock_skewed) return name(Defect::clock);
   if (cause_->kind == Kind::disk_fault) return name(Defect::disk_full);
   if (!cause_->member.empty()) return "process " + cause_->member;
-  if (suspects_only("port ")) return listed.front();
+  if (cause_->summary.contains("gets no response from"))
+    return *std::ranges::find_if(listed, [](const auto& one) { return one.starts_with("port "); });
   // The labels have no name for the host of a single daemon.
   const bool begins_at_monitor = std::ranges::count(listed, "path quorumwatch " + cause_->host) > 0 &&
                                  std::ranges::count(listed, "host " + cause_->host) == 0;
@@ -72,6 +70,14 @@ bool Claims::is_member_impaired(Index member, const Physics& physics) const {
          physics.has(Defect::host_cut, own) || physics.has(Defect::lossy_link, own);
 }
 
+/// Whether the two hosts that end the summary, "between a and b.", are connected.
+bool Claims::is_on_working_path(const Physics& physics) const {
+  const auto words = split(cause_->summary, ' ');
+  const Index one = find_host(words[words.size() - 3]);
+  const Index other = find_host(words.back().substr(0, words.back().size() - 1));
+  return std::max(one, other) < site_->hosts.size() && physics.connects(one, other);
+}
+
 bool Claims::is_impaired(std::string_view resource, const Faults& faults) const {
   const Physics physics(*site_, faults);
   auto words = split(resource, ' ');
@@ -79,7 +85,10 @@ bool Claims::is_impaired(std::string_view resource, const Faults& faults) const 
   const auto type = words[0];
   if (type == "process" || type == "peering") {
     const Index member = find_member(words[1]);
-    return member != kNobody && is_member_impaired(member, physics);
+    if (member == kNobody) return false;
+    const Index own = site_->members[member].host;
+    return is_member_impaired(member, physics) || physics.has(Defect::peers_rejected, own, member) ||
+           physics.has(Defect::replica_stuck, own, member);
   }
   const Index host = find_host(words[1]);
   if (type == "resolver") return physics.has(Defect::resolver, host);
@@ -121,6 +130,8 @@ std::string_view Claims::false_phrase(const Faults& faults) const {
       {"is full or hangs", physics.disk(host) != Disk::fine},
       {"is not running", member != kNobody && !physics.is_running(member)},
       {"hangs or is firewalled", member != kNobody && is_member_impaired(member, physics)},
+      {"on its own host", member == kNobody || (physics.is_running(member) && !physics.hangs(member))},
+      {"other traffic passes", cause_->kind == Kind::member_isolated && is_on_working_path(physics)},
       {"but its host", physics.is_up(host)},
       {"is running, but", physics.is_up(host)},
       {"both hosts are running", physics.is_up(host) && physics.is_up(peer)},

@@ -25,6 +25,7 @@ class Claims {
  private:
   Index find_host(std::string_view name) const;
   Index find_member(std::string_view name) const;
+  bool is_on_working_path(const Physics& physics) const;
   bool is_impaired(std::string_view resource, const Faults& faults) const;
   bool is_path_impaired(Index one, Index other, const Physics& physics) const;
   bool is_member_impaired(Index member, const Physics& physics) const;

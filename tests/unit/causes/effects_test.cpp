@@ -74,6 +74,7 @@ void check_against_model(const SimulatedCase& simulated, Index daemon, const Cau
   const auto& site = simulated.site;
   const Index from = site.daemons[daemon].host;
   const auto subject = Claims(site, from, cause).subject();
+  const bool joins_paths = cause.summary.contains("several network paths");
   for (const auto& fault : {simulated.faults.first, simulated.faults.second}) {
     // A disk can stop any server on its host, although it stops only some in the model.
     if (resource_of(site, fault) != subject || cause.kind == Kind::disk_fault) continue;
@@ -81,7 +82,9 @@ void check_against_model(const SimulatedCase& simulated, Index daemon, const Cau
       const auto member = std::ranges::find(site.members, name, &Member::name);
       if (member == site.members.end()) continue;
       const auto index = static_cast<Index>(member - site.members.begin());
-      EXPECT_NE(Physics(site, {fault}).probe(from, index).reply, Reply::normal) << name;
+      EXPECT_NE(Physics(site, joins_paths ? simulated.faults : Faults{fault}).probe(from, index).reply,
+                Reply::normal)
+          << name;
     }
   }
 }

@@ -289,6 +289,19 @@ TEST_F(Estate, APartitionNeedsTwoClusters) {
   EXPECT_THAT(found(), ElementsAre("host_partitioned c"));
 }
 
+TEST_F(Estate, ASingleLostLinkIsLocatedOnceOtherTrafficRulesOutThePath) {
+  run(2);
+  links_down_ = {"c:1"};
+  run(12);
+  ASSERT_THAT(found(), ElementsAre("member_isolated c:1"));
+  EXPECT_EQ(
+      finder_.causes()[0].summary,
+      "The toy member c:1 is not exchanging data with a:1, although other traffic passes between a and c.");
+  EXPECT_THAT(explained(), IsEmpty());
+  finder_.forget({.system = "toy", .name = "two"});
+  EXPECT_THAT(found(), IsEmpty());
+}
+
 TEST_F(Estate, ALeaderThatAllReplicasHaveLostIsPartitioned) {
   links_down_ = {"b:1", "c:1", "b:2", "c:2"};
   run(3);
@@ -525,6 +538,18 @@ TEST_F(Estate, RejectedLoginsInSeveralTargetsAreOneCause) {
   for (const auto* host : {"a", "b", "c"}) fail_host(host, ErrorKind::rejected);
   run(3);
   EXPECT_THAT(found(), ElementsAre("login_rejected "));
+}
+
+TEST_F(Estate, RejectedLoginsInOneTargetAreACauseThatLeavesTheAlertToTheTarget) {
+  run(2);
+  for (const auto* member : {"a:1", "b:1", "c:1"}) failures_[member] = ErrorKind::rejected;
+  run(3);
+  EXPECT_THAT(found(), ElementsAre("login_rejected "));
+  std::set<std::string_view> families;
+  for (const auto& [series, value] : series_->samples) families.insert(series->family->name);
+  EXPECT_THAT(families, Contains(metric::kCauseInfo));
+  EXPECT_THAT(families, Not(Contains(metric::kCauseLevel)));
+  EXPECT_THAT(families, Not(Contains(metric::kCauseSymptomSeconds)));
 }
 
 TEST_F(Estate, WithoutExplainThereAreCausesButNothingIsFolded) {

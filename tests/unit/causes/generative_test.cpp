@@ -206,17 +206,17 @@ void expect_within(const Score& score, const ScoreLimits& limits) {
 
 TEST(GeneratedFaults, SingleDaemonWithFewHosts) {
   expect_within(run_cases(Layout::single_daemon, 2, 6, 1000),
-                {.exact = 89, .wrong = 0.5, .false_summaries = 0.3, .disagreeing = 0});
+                {.exact = 93, .wrong = 0.5, .false_summaries = 0.3, .disagreeing = 0});
 }
 
 TEST(GeneratedFaults, SingleDaemonWithManyHosts) {
   expect_within(run_cases(Layout::single_daemon, 7, 50, 1000),
-                {.exact = 80, .wrong = 0.5, .false_summaries = 0.3, .disagreeing = 0});
+                {.exact = 90, .wrong = 0.5, .false_summaries = 0.3, .disagreeing = 0});
 }
 
 TEST(GeneratedFaults, DaemonsOnFewHosts) {
   expect_within(run_cases(Layout::daemon_on_every_host, 2, 5, 300),
-                {.exact = 91, .wrong = 0.5, .false_summaries = 0, .disagreeing = 0});
+                {.exact = 95, .wrong = 0, .false_summaries = 0, .disagreeing = 0});
 }
 
 TEST(GeneratedFaults, DaemonsInAFullMesh) {

@@ -202,8 +202,10 @@ std::vector<Fault> possible_faults(const Installation& site) {
   for (const auto& [from, member] : traffic.ports) out.push_back({port_blocked, from, member});
   for (Index member = 0; member < site.members.size(); ++member) {
     servers.insert(site.members[member].host);
-    for (const auto defect : {process_down, process_hung})
+    for (const auto defect : {process_down, process_hung, peers_rejected})
       out.push_back({defect, site.members[member].host, member});
+    if (member != site.clusters[site.members[member].cluster].first)
+      out.push_back({replica_stuck, site.members[member].host, member});
   }
   for (const auto host : networked) {
     for (const auto defect : {host_cut, lossy_link}) out.push_back({defect, host});
@@ -250,9 +252,9 @@ std::string resource_of(const Installation& site, const Fault& fault) {
 }
 
 std::string describe(const Installation& site, const Faults& faults) {
-  static constexpr std::array kDefects{"",      "down",   "cut",   "lossy",  "full", "hung",
-                                       "wrong", "silent", "wrong", "down",   "hung", "blocked",
-                                       "cut",   "MTU",    "lossy", "one-way"};
+  static constexpr std::array kDefects{"",      "down",    "cut",   "lossy", "full",  "hung",
+                                       "wrong", "silent",  "wrong", "down",  "hung",  "alone",
+                                       "stuck", "blocked", "cut",   "MTU",   "lossy", "one-way"};
   std::string out;
   for (const auto& fault : {faults.first, faults.second}) {
     if (fault.defect == Defect::none) continue;
@@ -309,6 +311,7 @@ bool Physics::talks(Index one, Index other) const {
   const Index from = members_[one].host, to = members_[other].host;
   if (!is_running(one) || !is_running(other) || hangs(one) || hangs(other) || !connects(from, to))
     return false;
+  if (has(Defect::peers_rejected, from, one) || has(Defect::peers_rejected, to, other)) return false;
   // A replica connects to its primary, whereas voters connect in both directions.
   const bool is_mutual = clusters_[members_[one].cluster].system == System::etcd;
   return !has(Defect::port_blocked, from, other) && !(is_mutual && has(Defect::port_blocked, to, one));
@@ -346,8 +349,8 @@ Replication Physics::replication(Index member, Index leader) const {
   const Index from = members_[leader].host, to = members_[member].host;
   const auto& cluster = clusters_[members_[member].cluster];
   if (disk(from) != Disk::fine) return Replication::idle;
-  const bool stalls =
-      disk(to) != Disk::fine || drops_large(from, to) || (cluster.is_busy && is_lossy(from, to));
+  const bool stalls = has(Defect::replica_stuck, to, member) || disk(to) != Disk::fine ||
+                      drops_large(from, to) || (cluster.is_busy && is_lossy(from, to));
   return stalls ? Replication::stalled : Replication::flowing;
 }
 

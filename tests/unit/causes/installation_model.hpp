@@ -80,8 +80,10 @@ enum class Defect : std::uint8_t {
   account,
   process_down,  ///< from here on, `other` is a member
   process_hung,
-  port_blocked,  ///< from `host` to that member
-  path_cut,      ///< from here on, `other` is a host
+  peers_rejected,  ///< it responds to probes, but connects to no peer, as with an expired peer certificate
+  replica_stuck,   ///< it stays connected, but applies nothing
+  port_blocked,    ///< from `host` to that member
+  path_cut,        ///< from here on, `other` is a host
   mtu,
   lossy_path,
   one_way,  ///< drops the packets from `host` to `other`
