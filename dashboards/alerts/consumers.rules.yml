@@ -225,7 +225,9 @@ groups:
             data's owner.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
       - alert: QuorumwatchPartitionsUnderReplicated
-        expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_replicated) > 0
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_kafka_partitions_under_replicated
+          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

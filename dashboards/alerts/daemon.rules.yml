@@ -285,7 +285,7 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: monitoring of {{ $labels.part | reReplaceAll "_" " " }} has been incomplete for more than
             5 minutes, so related alerts may not fire.
-            {{ if eq $labels.reason "permission" }}The monitoring account lacks a permission. Grant it.
+            {{ if eq $labels.reason "permission" }}The server denies access. Check the credentials and permissions of the monitoring account.
             {{- else if eq $labels.reason "timeout" }}The server does not reply in time. Raise the target's timeout or reduce the server's load.
             {{- else if eq $labels.reason "limit" }}A size limit was reached. Raise it, exclude what you do not need, or split the target.
             {{- else if eq $labels.reason "missing" }}Something named in the configuration does not exist. Correct the name or remove it.
@@ -308,10 +308,13 @@ groups:
             measurements were delayed.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
       # Keeps the configured labels of a target. For a target without any, the alert has only `system` and `target`.
+      # One or two pauses of the daemon, as in a migration of its virtual machine, are reported for only 90 s.
       - alert: QuorumwatchRoundsMissed
         expr: >-
           (sum without (instance, node, pod) (increase(quorumwatch_probe_rounds_missed_total[15m])) and on (system, target) quorumwatch_target_labels
           or on (system, target) sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m]))) > 3
+          unless on (system, target) (max by (system, target) (changes(quorumwatch_probe_rounds_missed_total[15m])) < 3
+          and max by (system, target) (quorumwatch_probe_rounds_missed_total - quorumwatch_probe_rounds_missed_total offset 90s) == 0)
         labels: {severity: warning}
         annotations:
           summary: quorumwatch skipped probe rounds of a target.

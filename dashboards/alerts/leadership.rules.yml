@@ -455,6 +455,7 @@ groups:
         expr: >-
           quorumwatch_redis_shard_replicas == 0
           and ignoring (scope) (quorumwatch_redis_shard_replicas > 0 or quorumwatch_redis_failed_nodes > 0)
+          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -22,6 +22,10 @@ groups:
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Its probes fail: {{ . | first | label "reason" }}.{{ end }}
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='mysql_replication_stopped',member=%q}"
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Replication is stopped: {{ . | first | label "reason" }}.{{ end }}
+          cause: >-
+            {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
+            and on (system, target, host) quorumwatch_member_up{member=%q})`
+            $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
       # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
@@ -41,6 +45,10 @@ groups:
             {{ if printf "max(quorumwatch_member_up{%s}) == 0" $member | query }}unreachable, and is {{ end -}}
             {{ if printf "quorumwatch_replication_lag_is_lower_bound{%s,scope=%q} == 1" $member $labels.scope | query }}at least {{ end -}}
             {{ $value | humanizeDuration }} behind its leader.
+          cause: >-
+            {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
+            and on (system, target, host) quorumwatch_member_up{member=%q})`
+            $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       - alert: QuorumwatchReplicationLagLong
         expr: >-

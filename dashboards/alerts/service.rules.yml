@@ -101,10 +101,20 @@ groups:
             $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
+      # Restarts that the alert of a host, disk or link has already reported.
+      - record: quorumwatch:folded:restarts
+        expr: >-
+          quorumwatch_member_restarts_total
+          and on (instance, system, target, member) quorumwatch:folded:reported{kind="redundancy", cause!="process_unresponsive"}
+
       # Kubernetes waits up to 5 minutes between restarts, so a crash loop has three in the window, and an upgrade with a rollback has two.
       # A restarted daemon needs time to count three again.
       - alert: QuorumwatchMemberRestarting
-        expr: max without (instance, node, pod) (quorumwatch_member_restarts_total - min_over_time(quorumwatch_member_restarts_total[20m])) >= 3
+        expr: >-
+          max without (instance, node, pod) (
+          quorumwatch_member_restarts_total - min_over_time(quorumwatch_member_restarts_total[20m])
+          unless quorumwatch_member_restarts_total - max_over_time(quorumwatch:folded:restarts[20m]) < 3
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause!="process_unresponsive"}) >= 3
         keep_firing_for: 15m
         labels: {severity: warning}
         annotations:

@@ -170,7 +170,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "lock_canary", reason: "permission"}
             exp_annotations:
-              description: "consul broken: monitoring of lock canary has been incomplete for more than 5 minutes, so related alerts may not fire. The monitoring account lacks a permission. Grant it. The warning on the target's status page has the details."
+              description: "consul broken: monitoring of lock canary has been incomplete for more than 5 minutes, so related alerts may not fire. The server denies access. Check the credentials and permissions of the monitoring account. The warning on the target's status page has the details."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
               summary: "Monitoring of the target is incomplete."
           - exp_labels: {severity: "warning", system: "consul", target: "broken", part: "locks", reason: "timeout"}
@@ -265,6 +265,18 @@ tests:
               description: "etcd owned: about 15 probe rounds were skipped in the last 15 minutes, because the previous probe round was still running or the daemon was delayed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
+  - name: QuorumwatchRoundsMissed ends soon after a single pause
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_probe_rounds_missed_total{system="etcd",target="paused"}', values: "0x19 76x20"}
+      - {series: 'quorumwatch_probe_rounds_missed_total{system="etcd",target="repeated"}', values: "0x7 2x5 4x5 6x20"}
+    promql_expr_test:
+      - expr: count by (target) (ALERTS{alertname="QuorumwatchRoundsMissed"})
+        eval_time: 6m
+        exp_samples: [{labels: '{target="paused"}', value: 1}, {labels: '{target="repeated"}', value: 1}]
+      - expr: count by (target) (ALERTS{alertname="QuorumwatchRoundsMissed"})
+        eval_time: 7m
+        exp_samples: [{labels: '{target="repeated"}', value: 1}]
   - name: QuorumwatchConfigNotLoaded
     interval: 1m
     input_series:

@@ -1,7 +1,8 @@
 # When a symptom is folded under its cause. Prometheus evaluates groups in any order, so the symptoms come first here, which is the worst case.
-rule_files: [../daemon.rules.yml, ../clock.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../round_trip.rules.yml]
+rule_files: [../daemon.rules.yml, ../clock.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../round_trip.rules.yml, ../consumers.rules.yml,
+             ../service.rules.yml]
 evaluation_interval: 15s
-group_eval_order: [quorumwatch-replication, quorumwatch-round-trip, quorumwatch-leadership, quorumwatch-clock, quorumwatch-daemon]
+group_eval_order: [quorumwatch-service, quorumwatch-kafka, quorumwatch-replication, quorumwatch-round-trip, quorumwatch-leadership, quorumwatch-clock, quorumwatch-daemon]
 tests:
   - name: a warning stays folded while the alert of its cause fires, and while the cluster recovers
     interval: 15s
@@ -257,3 +258,54 @@ tests:
           - {labels: '{alertname="QuorumwatchIsolatedLeader"}', value: 1}
           - {labels: '{alertname="QuorumwatchSplitBrain"}', value: 1}
           - {labels: '{alertname="QuorumwatchDivergedWrites"}', value: 1}
+  - name: partitions and shards that lose a replica with a host are folded
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h"}', values: "1x60"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="kafka",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x60"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="redis",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x60"}
+      - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="a"}', values: "3x60"}
+      - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="other"}', values: "3x60"}
+      - {series: 'quorumwatch_redis_shard_replicas{system="redis",target="a",scope="0-99"}', values: "0x60"}
+      - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="a"}', values: "1x60"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchHostUnreachable"}', value: 1}
+          - {labels: '{alertname="QuorumwatchPartitionsUnderReplicated",target="other"}', value: 1}
+  - name: restarts with a flapping host are folded, but later restarts and a crash loop are not
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause_level{cause="link_fault",host="h"}', values: "_x4 1x16 stale"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="h"}', values: "0+15x28 stale"}
+      - {series: 'quorumwatch_member_restarts_total{system="etcd",target="a",member="h:1"}', values: "0+1x8 8x39 9 10 11x10"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="g:1",kind="redundancy",cause="process_unresponsive",host="g"}', values: "0+15x28 stale"}
+      - {series: 'quorumwatch_member_restarts_total{system="etcd",target="a",member="g:1"}', values: "0+1x8 8x52"}
+    promql_expr_test:
+      - expr: count by (member) (ALERTS{alertname="QuorumwatchMemberRestarting", alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{member="g:1"}', value: 1}
+      - expr: count by (member) (ALERTS{alertname="QuorumwatchMemberRestarting", alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{member="g:1"}', value: 1}
+          - {labels: '{member="h:1"}', value: 1}
+  - name: a lost replication link carries its cause
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="member_isolated",host="h",reason="h:1 is not exchanging data."}', values: "1x10"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="disk_fault",host="g",reason="A disk of host g is full."}', values: "1x10"}
+      - {series: 'quorumwatch_member_up{system="etcd",target="a",member="h:1",host="h"}', values: "1x10"}
+      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x10"}
+    alert_rule_test:
+      - alertname: QuorumwatchReplicationLinkDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: etcd, target: a, member: "h:1"}
+            exp_annotations:
+              cause: "h:1 is not exchanging data. "
+              description: "etcd a: h:1 has received nothing from its leader for more than 1 minute."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
+              summary: "Replication link from a replica to its leader is down."

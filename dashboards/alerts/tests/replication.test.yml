@@ -15,6 +15,7 @@ tests:
           - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute."
+              cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
               summary: "Replication link from a replica to its leader is down."
   - name: QuorumwatchReplicationLag
@@ -30,6 +31,7 @@ tests:
           - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: db2:5432 is 1m 30s behind its leader."
+              cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
               summary: "Replication lag exceeds the warning threshold."
   - name: QuorumwatchReplicationLagLong
@@ -147,6 +149,7 @@ tests:
           - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute. No leader is reachable. No replica has applied more than db3:5432."
+              cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
               summary: "Replication link from a replica to its leader is down."
   - name: QuorumwatchCommitsHang in MySQL
@@ -213,6 +216,7 @@ tests:
           - exp_labels: {member: "db2", severity: "warning", system: "postgres", target: "strict", team: "a"}
             exp_annotations:
               description: "postgres strict: db2 is 10s behind its leader."
+              cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
               summary: "Replication lag exceeds the warning threshold."
   - name: QuorumwatchReplicationLagLong with configured thresholds
@@ -263,6 +267,7 @@ tests:
           - exp_labels: {severity: warning, system: kafka, target: a, member: "k2:9093"}
             exp_annotations:
               description: "kafka a: k2:9093 is unreachable, and is at least 11m 40s behind its leader."
+              cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
               summary: "Replication lag exceeds the warning threshold."
       - alertname: QuorumwatchReplicationLagLong

@@ -382,7 +382,9 @@ spec:
               data's owner.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
         - alert: QuorumwatchPartitionsUnderReplicated
-          expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_replicated) > 0
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_kafka_partitions_under_replicated
+            unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) > 0
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -718,7 +720,7 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: monitoring of {{ $labels.part | reReplaceAll "_" " " }} has been incomplete for more than
               5 minutes, so related alerts may not fire.
-              {{ if eq $labels.reason "permission" }}The monitoring account lacks a permission. Grant it.
+              {{ if eq $labels.reason "permission" }}The server denies access. Check the credentials and permissions of the monitoring account.
               {{- else if eq $labels.reason "timeout" }}The server does not reply in time. Raise the target's timeout or reduce the server's load.
               {{- else if eq $labels.reason "limit" }}A size limit was reached. Raise it, exclude what you do not need, or split the target.
               {{- else if eq $labels.reason "missing" }}Something named in the configuration does not exist. Correct the name or remove it.
@@ -741,10 +743,13 @@ spec:
               measurements were delayed.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
         # Keeps the configured labels of a target. For a target without any, the alert has only `system` and `target`.
+        # One or two pauses of the daemon, as in a migration of its virtual machine, are reported for only 90 s.
         - alert: QuorumwatchRoundsMissed
           expr: >-
             (sum without (instance, node, pod) (increase(quorumwatch_probe_rounds_missed_total[15m])) and on (system, target) quorumwatch_target_labels
             or on (system, target) sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m]))) > 3
+            unless on (system, target) (max by (system, target) (changes(quorumwatch_probe_rounds_missed_total[15m])) < 3
+            and max by (system, target) (quorumwatch_probe_rounds_missed_total - quorumwatch_probe_rounds_missed_total offset 90s) == 0)
           labels: {severity: warning}
           annotations:
             summary: quorumwatch skipped probe rounds of a target.
@@ -1988,6 +1993,7 @@ spec:
           expr: >-
             quorumwatch_redis_shard_replicas == 0
             and ignoring (scope) (quorumwatch_redis_shard_replicas > 0 or quorumwatch_redis_failed_nodes > 0)
+            unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
           for: 10m
           labels: {severity: warning}
           annotations:
@@ -2284,6 +2290,10 @@ spec:
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Its probes fail: {{ . | first | label "reason" }}.{{ end }}
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='mysql_replication_stopped',member=%q}"
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Replication is stopped: {{ . | first | label "reason" }}.{{ end }}
+            cause: >-
+              {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
+              and on (system, target, host) quorumwatch_member_up{member=%q})`
+              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
         # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
@@ -2303,6 +2313,10 @@ spec:
               {{ if printf "max(quorumwatch_member_up{%s}) == 0" $member | query }}unreachable, and is {{ end -}}
               {{ if printf "quorumwatch_replication_lag_is_lower_bound{%s,scope=%q} == 1" $member $labels.scope | query }}at least {{ end -}}
               {{ $value | humanizeDuration }} behind its leader.
+            cause: >-
+              {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
+              and on (system, target, host) quorumwatch_member_up{member=%q})`
+              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         - alert: QuorumwatchReplicationLagLong
           expr: >-
@@ -2675,10 +2689,20 @@ spec:
               $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
+        # Restarts that the alert of a host, disk or link has already reported.
+        - record: quorumwatch:folded:restarts
+          expr: >-
+            quorumwatch_member_restarts_total
+            and on (instance, system, target, member) quorumwatch:folded:reported{kind="redundancy", cause!="process_unresponsive"}
+
         # Kubernetes waits up to 5 minutes between restarts, so a crash loop has three in the window, and an upgrade with a rollback has two.
         # A restarted daemon needs time to count three again.
         - alert: QuorumwatchMemberRestarting
-          expr: max without (instance, node, pod) (quorumwatch_member_restarts_total - min_over_time(quorumwatch_member_restarts_total[20m])) >= 3
+          expr: >-
+            max without (instance, node, pod) (
+            quorumwatch_member_restarts_total - min_over_time(quorumwatch_member_restarts_total[20m])
+            unless quorumwatch_member_restarts_total - max_over_time(quorumwatch:folded:restarts[20m]) < 3
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause!="process_unresponsive"}) >= 3
           keep_firing_for: 15m
           labels: {severity: warning}
           annotations:
