@@ -12,7 +12,7 @@ from support.conformance import cell
 from support.multi_host import recordings
 from support.multi_host.estate import LAYOUTS, configuration, write_configuration
 from support.multi_host.faults import FAULTS, differences, name_of, wrong_wording
-from support.paths import DAEMON
+from support.paths import DAEMON, ROOT
 
 ALERT_ROW = re.compile(r"^  (Quorumwatch\w+)((?: \w+=\S+)*) +(?:[a-z]+ (\w+) +)?(\d{4}-\S+)", re.M)
 CAUSE_ROW = re.compile(r"^  [a-z_]+ +\d{4}-\S+ +\S+ +(.+)", re.M)
@@ -80,6 +80,23 @@ class Causes(unittest.TestCase):
             target["labels"] = {"team": "data" if target["system"] in ("redis", "postgres") else "platform"}
         alerts = alerts_in(replay("power-loss", "monitor", targets=targets))
         self.assertEqual(sorted(one["team"] for one in alerts if one["alertname"] == "QuorumwatchHostUnreachable"), ["data", "platform"])
+
+
+class CampaignRuns(unittest.TestCase):
+    """The recordings of runs of tests/deep/campaign that showed a fault, by seed."""
+
+    def replay(self, seed, host):
+        hosts = {f"node-{number}": [f"10.0.0.{number}"] for number in range(1, 6)}
+        return replay_with({"targets": [], "hosts": hosts, "causes": {"explain": True}}, recordings.load(seed, host, pathlib.Path(ROOT, "tests/replay/campaign")))
+
+    def test_a_host_that_keeps_restarting_is_not_also_reported_for_its_servers(self):
+        # A KRaft controller lags for some seconds before the third episode.
+        self.assertEqual(set(names_in(self.replay(207, "monitor"))) - {"ReplicationLag events"}, {"LinkFault node-1"})
+
+    def test_a_wrong_password_for_one_cluster_is_one_alert_with_a_cause(self):
+        output = self.replay(217, "node-1")
+        self.assertEqual(names_in(output), ["TargetDown orders"])
+        self.assertEqual(CAUSE_ROW.findall(output), ["Several members respond, but reject the login or the TLS handshake of quorumwatch."])
 
 
 class Thinning(unittest.TestCase):
