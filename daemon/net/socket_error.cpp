@@ -15,6 +15,7 @@
 #include "daemon/base/error_codes.hpp"
 #include "daemon/base/letters.hpp"
 #include "daemon/net/stream.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 
 namespace qw::net {
 namespace {
@@ -122,30 +123,29 @@ const char* refusal(int reason) {
 std::string refused_certificate(std::string_view words, OwnCertificate own) {
   switch (own) {
     case OwnCertificate::none:
-      return "certificate: the peer requires a client certificate, but none is configured: set cert_file and "
-             "key_file under 'tls'";
+      return fmt::format("certificate: the peer requires a client certificate, but none is configured: {}",
+                         fix_for(Mistake::client_certificate_missing));
     case OwnCertificate::expired:
       return "certificate: the peer rejected the expired client certificate (cert_file)";
     case OwnCertificate::valid:
       break;
   }
-  return fmt::format("certificate: the peer {}", words);
+  return fmt::format("certificate: the peer {}: {}", words, fix_for(Mistake::client_certificate_rejected));
 }
 
-/// What a person can do about a certificate of the peer; empty where OpenSSL's words say all.
-std::string_view cure_of(long verify_result) {
+std::optional<Mistake> mistake_behind(long verify_result) {
   switch (verify_result) {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-      return ": set ca_file to the issuing CA";
+      return Mistake::unknown_ca;
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return ": set server_name to a name in the certificate";
+      return Mistake::wrong_server_name;
     default:
-      return "";
+      return std::nullopt;
   }
 }
 
@@ -153,16 +153,17 @@ Error tls_error(const boost::system::error_code& error, long verify_result, OwnC
   const auto code = static_cast<unsigned long>(static_cast<unsigned>(error.value()));
   const int reason = ERR_GET_REASON(code);
   if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED && verify_result != X509_V_OK) {
-    return {ErrorKind::rejected,
-            fmt::format("certificate: {}{}", lower_case(X509_verify_cert_error_string(verify_result)),
-                        cure_of(verify_result)),
-            verify_code(verify_result)};
+    return with_fix({ErrorKind::rejected,
+                     fmt::format("certificate: {}", lower_case(X509_verify_cert_error_string(verify_result))),
+                     verify_code(verify_result)},
+                    mistake_behind(verify_result));
   }
   if (const char* words = refusal(reason))
     return {ErrorKind::rejected, refused_certificate(words, own), tls_code(reason)};
   if (reason == SSL_R_TLSV1_UNRECOGNIZED_NAME)
-    return {ErrorKind::rejected, "certificate: the peer does not recognize the server name",
-            tls_code(reason)};
+    return with_fix(
+        {ErrorKind::rejected, "certificate: the peer does not recognize the server name", tls_code(reason)},
+        Mistake::wrong_server_name);
   const char* words = ERR_reason_error_string(code);
   return {ErrorKind::protocol, fmt::format("tls: {}", lower_case(words != nullptr ? words : error.message())),
           tls_code(reason)};
@@ -226,9 +227,7 @@ bool is_tls_failure(const Error& error) {
 }
 
 Error said_nothing(const Error& error, bool tls) {
-  const auto* const what = tls ? "the server may not use TLS on this port; if so, remove 'tls'"
-                               : "the server may require TLS (set 'tls'), or another service uses this port";
-  return error.reworded(fmt::format("{}: {}", error.message(), what));
+  return with_fix(error, tls ? Mistake::maybe_tls_unwanted : Mistake::maybe_tls_missing_or_wrong_port);
 }
 
 void clear_tls_errors() {

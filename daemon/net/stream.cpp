@@ -20,6 +20,7 @@
 #include "daemon/net/socket_error.hpp"
 #include "daemon/net/tcp_socket.hpp"
 #include "daemon/net/tls_context.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 
 namespace qw::net {
 namespace {
@@ -56,6 +57,7 @@ class Connection final : public Stream {
   Result<void> prepare_tls(const std::string& host);
   Task<Result<void>> run_handshake(SteadyTime deadline);
   Error failed(const error_code& error);
+  Error with_certificate_fix(const Error& error);
   Error timed_out() const { return deadline_error(activity_).at(step_); }
   OwnCertificate own_certificate();
   bool arm(SteadyTime deadline, ErrorStep step, std::string_view activity);
@@ -95,16 +97,14 @@ bool is_no_handshake(const error_code& error) {
 }
 
 /// A client learns its peer's signature algorithms only from a CertificateRequest.
-bool lacks_requested_certificate(SSL* session) {
-  return SSL_get_certificate(session) == nullptr &&
-         SSL_get_sigalgs(session, -1, nullptr, nullptr, nullptr, nullptr, nullptr) > 0;
+bool is_certificate_requested(SSL* session) {
+  return SSL_get_sigalgs(session, -1, nullptr, nullptr, nullptr, nullptr, nullptr) > 0;
 }
 
-/// Some servers, such as MongoDB, complete the handshake and then close the connection.
-Error needs_certificate(const Error& closed) {
-  return closed.reworded(
-      closed.message() +
-      ": the server may require a client certificate (set cert_file and key_file under 'tls')");
+/// The header of an alert record (RFC 8446, 5.1), by which a TLS server refuses a plain request.
+bool is_tls_alert(std::string_view bytes) {
+  return bytes.size() >= 5 && bytes.starts_with("\x15\x03") && bytes[2] >= 1 && bytes[2] <= 4 &&
+         bytes[3] == 0 && bytes[4] == 2;
 }
 
 Result<void> Connection::prepare_tls(const std::string& host) {
@@ -127,7 +127,7 @@ Task<Result<void>> Connection::run_handshake(SteadyTime deadline) {
   if (error || deadline_.expired()) {
     const bool foreign =
         SSL_get_state(tls_->native_handle()) == TLS_ST_CW_CLNT_HELLO && is_no_handshake(error);
-    auto why = failed(error);
+    auto why = with_certificate_fix(failed(error));
     co_return std::unexpected(foreign && why.kind() != ErrorKind::canceled ? said_nothing(why, true) : why);
   }
   co_return Result<void>();
@@ -175,10 +175,13 @@ Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime
   deadline_.disarm();
   if (error || deadline_.expired()) {
     const auto why = failed(error);
-    if (heard_ || why.kind() != ErrorKind::refused) co_return std::unexpected(why);
-    if (!tls_) co_return std::unexpected(said_nothing(why, false));
-    co_return std::unexpected(lacks_requested_certificate(tls_->native_handle()) ? needs_certificate(why)
-                                                                                 : why);
+    const bool is_silent = !tls_ && !heard_ && why.kind() == ErrorKind::refused;
+    co_return std::unexpected(is_silent ? said_nothing(why, false) : with_certificate_fix(why));
+  }
+  if (!tls_ && !heard_ && is_tls_alert({into.data(), count})) {
+    close();
+    const Error alert(ErrorKind::protocol, "the peer uses TLS", "PEER_USES_TLS");
+    co_return fail_at(step_, with_fix(alert, Mistake::tls_missing));
   }
   heard_ = true;
   co_return count;
@@ -202,7 +205,7 @@ Task<Result<void>> Connection::write(std::string_view bytes, SteadyTime deadline
     }
   }
   deadline_.disarm();
-  if (error || deadline_.expired()) co_return std::unexpected(failed(error));
+  if (error || deadline_.expired()) co_return std::unexpected(with_certificate_fix(failed(error)));
   co_return Result<void>();
 }
 
@@ -221,6 +224,15 @@ Error Connection::failed(const error_code& error) {
   close();
   if (expired) return timed_out();
   return socket_error(error, verdict, own).at(step_);
+}
+
+/// MongoDB refuses a certificate by closing the connection, and Cassandra with the alert internal_error.
+Error Connection::with_certificate_fix(const Error& error) {
+  const bool is_unexplained = error.kind() == ErrorKind::refused || error.code() == "TLS_ALERT_80";
+  if (!tls_ || heard_ || !is_unexplained || !is_certificate_requested(tls_->native_handle())) return error;
+  return with_fix(error, own_certificate() == OwnCertificate::none
+                             ? Mistake::maybe_client_certificate_missing
+                             : Mistake::maybe_client_certificate_rejected);
 }
 
 OwnCertificate Connection::own_certificate() {

@@ -7,6 +7,7 @@
 #include "daemon/base/error_codes.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/base64.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 #include "probes/common/connections/http_timing.hpp"
 
 namespace qw::probes {
@@ -28,22 +29,19 @@ bool is_failed_http_login(const net::HttpReply& reply) {
   return reply.status == 401 || (reply.status == 403 && reply.body.contains("ACL not found"));
 }
 
-std::string_view fix_for_status(std::span<const Secret> secrets, const net::HttpReply& reply) {
-  // Go and nginx respond in plain text to a plain request on a TLS port.
-  if (reply.status == 400 && reply.body.contains("HTTPS")) return " (set 'tls')";
-  if ((reply.status == 401 || reply.status == 403) && std::ranges::all_of(secrets, &Secret::empty))
-    return " (the target has no credentials: set 'token_file', or 'username' and 'password_file')";
-  return reply.status == 401 ? " (check the username and password, or the token)" : "";
-}
-
-Error describe_status(std::span<const Secret> secrets, const net::HttpReply& reply) {
+Error describe_status(const HttpMember::Token& token, const net::HttpReply& reply) {
   const bool refused = reply.status == 401 || reply.status == 403;
-  const auto body = mask_secrets(trim(reply.body), secrets);
-  const auto fix = fix_for_status(secrets, reply);
-  const Error error(refused ? ErrorKind::rejected : ErrorKind::protocol,
-                    fmt::format("HTTP status {}{}{}{}", reply.status, body.empty() ? "" : ": ", body, fix),
-                    codes::http(reply.status));
-  return error.at(is_failed_http_login(reply) ? ErrorStep::login : ErrorStep::request);
+  const auto body = mask_secrets(trim(reply.body), secrets_of(token));
+  const auto error = Error(refused ? ErrorKind::rejected : ErrorKind::protocol,
+                           fmt::format("HTTP status {}{}{}", reply.status, body.empty() ? "" : ": ", body),
+                           codes::http(reply.status))
+                         .at(is_failed_http_login(reply) ? ErrorStep::login : ErrorStep::request);
+  // Go and nginx respond in plain text to a plain request on a TLS port.
+  if (reply.status == 400 && reply.body.contains("HTTPS"))
+    return net::with_fix(error, net::Mistake::tls_missing);
+  const auto keys = token.keys.empty() ? net::kTokenKeys : token.keys;
+  if (refused && token.value.empty()) return net::with_missing_login_fix(error, keys);
+  return is_failed_http_login(reply) ? net::with_wrong_login_fix(error, keys) : error;
 }
 
 Task<Result<void>> put_piece(async::WorkerPool* pool,
@@ -62,10 +60,14 @@ HttpMember::Token HttpMember::Token::bearer(const Secret& token) {
 }
 
 HttpMember::Token HttpMember::Token::basic(std::string_view username, const Secret& password) {
-  if (username.empty()) return {};
-  const Secret value(net::basic_login(username, password.reveal()));
-  const Secret encoded(std::string(value.reveal().substr(value.reveal().find(' ') + 1)));
-  return {"Authorization", value, {password, encoded}};
+  Token token;
+  token.keys = net::kPasswordKeys;
+  if (username.empty()) return token;
+  token.header = "Authorization";
+  token.value = Secret(net::basic_login(username, password.reveal()));
+  const auto value = token.value.reveal();
+  token.parts = {password, Secret(std::string(value.substr(value.find(' ') + 1)))};
+  return token;
 }
 
 HttpMember::HttpMember(const ProbeContext& context, const net::HostPort& to,
@@ -79,7 +81,7 @@ HttpMember::HttpMember(const ProbeContext& context, const net::HostPort& to,
       secrets_(secrets_of(token)),
       client_(std::make_unique<BackoffHttpClient>(
           context.net, context.clock, to, std::move(tls), large_replies(),
-          BackoffHttpClient::Rejections{std::bind_front(&describe_status, secrets_), &is_failed_http_login})),
+          BackoffHttpClient::Rejections{std::bind_front(&describe_status, token), &is_failed_http_login})),
       token_(std::move(token)) {}
 
 Result<std::deque<HttpMember>> HttpMember::make(const ProbeContext& context, const Access& access,
@@ -96,6 +98,8 @@ Task<Result<net::HttpReply>> HttpMember::exchange(net::HttpRequest request, Stea
   auto reply = co_await client_->exchange(std::move(request), deadline);
   // A member that fails is not listed, and must not hold more than its share of connections.
   if (!reply && listing_client_) listing_client_->close();
+  if (!reply && reply.error().code() == codes::kNotHttp)
+    co_return std::unexpected(net::with_fix(reply.error(), net::Mistake::wrong_port));
   if (!reply) co_return std::unexpected(reply.error());
   auto trip = round_trip_of(name_, *reply);
   if (!shortest_ || trip.value < shortest_->value) {
@@ -130,7 +134,7 @@ Error HttpMember::masked(const Error& error) const {
 }
 
 Error HttpMember::refusal_in(const net::HttpReply& reply) const {
-  return describe_status(secrets_, reply);
+  return describe_status(token_, reply);
 }
 
 void HttpMember::add_timing(Facts& into) const {

@@ -27,6 +27,8 @@ class HttpMember {
     std::string header;
     Secret value;
     std::vector<Secret> parts;  ///< what `value` is made of, which a reply may quote separately
+    /// The keys that configure it, for error messages. Empty means `token_file`.
+    std::string_view keys;
 
     static Token bearer(const Secret& token);
     static Token basic(std::string_view username, const Secret& password);

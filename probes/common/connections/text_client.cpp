@@ -3,6 +3,7 @@
 #include <array>
 
 #include "daemon/base/error_codes.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 
 namespace qw::probes {
 
@@ -27,8 +28,7 @@ Task<Result<TextClient::Response>> TextClient::query(std::string_view command, S
   has_responded_ = has_responded_ || response.has_value();
   // ZooKeeper's secure port waits for the rest of what it takes for a TLS record.
   if (!has_responded_ && !uses_tls_ && response.error().kind() == ErrorKind::timeout) {
-    response = std::unexpected(
-        response.error().reworded(response.error().message() + ": if this port requires TLS, set 'tls'"));
+    response = std::unexpected(net::with_fix(response.error(), net::Mistake::maybe_tls_missing));
   }
   response ? connector_.succeeded() : connector_.failed(response.error());
   co_return response;

@@ -1,5 +1,7 @@
 #include "probes/systems/cassandra/cassandra_connection.hpp"
 
+#include "daemon/net/usual_mistakes.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -41,14 +43,14 @@ Task<Result<std::unique_ptr<net::Stream>>> CassandraConnection::open(SteadyTime 
   auto reply = co_await exchange_frames(**stream, Secret(wire::cql::write_startup()), password, deadline);
   if (reply && reply->opcode == wire::cql::Opcode::authenticate) {
     if (login_.username.empty())
-      co_return fail_at(
-          ErrorStep::login,
-          Error(ErrorKind::rejected, "the node requires authentication: set 'username' and 'password_file'"));
+      co_return fail_at(ErrorStep::login, net::with_missing_login_fix(
+                                              {ErrorKind::rejected, "the node requires authentication"}));
     reply = co_await exchange_frames(
         **stream, Secret(wire::cql::write_login(login_.username, password.reveal())), password, deadline);
   }
   if (!reply || !reply->rows) {
-    const auto error = (reply ? reply->rows.error() : reply.error()).at(ErrorStep::login);
+    auto error = (reply ? reply->rows.error() : reply.error()).at(ErrorStep::login);
+    if (error.code() == wire::cql::kBadCredentials) error = net::with_wrong_login_fix(error);
     error.code() == wire::cql::kBadCredentials ? connector_.login_rejected(error) : connector_.failed(error);
     co_return std::unexpected(error);
   }

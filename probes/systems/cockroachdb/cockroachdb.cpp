@@ -6,6 +6,7 @@
 #include <set>
 #include "daemon/base/error_codes.hpp"
 #include "daemon/model/metric_names.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/members/balancers.hpp"
@@ -76,7 +77,9 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachState> {
                                         SteadyTime deadline) override {
     const auto vars = co_await member.get("/_status/vars", &wire::parse_cockroach_vars, deadline);
     if (!vars && codes::http_status(vars.error()) == 307U)
-      co_return fail(ErrorKind::rejected, "the node redirects to HTTPS: set 'tls'", vars.error().code());
+      co_return std::unexpected(
+          net::with_fix({ErrorKind::rejected, "the node redirects to HTTPS", vars.error().code()},
+                        net::Mistake::tls_missing));
     if (!vars) co_return std::unexpected(vars.error());
     const auto health = co_await member.exchange(net::HttpRequest("GET", "/health?ready=1"), deadline);
     if (!health) co_return std::unexpected(health.error());

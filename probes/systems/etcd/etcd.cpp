@@ -17,6 +17,7 @@
 #include "daemon/base/error_codes.hpp"
 #include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/access.hpp"
 #include "probes/common/connections/backoff_http_client.hpp"
@@ -306,6 +307,8 @@ class Etcd final : public Probe {
       co_return Result<void>();
     }
     session_->login_failure = heard.error->at(ErrorStep::login);
+    if (heard.replied && heard.error->kind() == ErrorKind::rejected)
+      session_->login_failure = net::with_wrong_login_fix(*session_->login_failure);
     co_return std::unexpected(*session_->login_failure);
   }
 
@@ -363,7 +366,9 @@ class Etcd final : public Probe {
   Error refusal_in(const net::HttpReply& reply) const {
     const std::array secrets{password_, Secret(session_->token)};
     // Whitespace in JSON does not matter, and etcd's messages are short.
-    return wire::read_etcd_refusal(reply.status, mask_secrets(reply.body, secrets, 4096));
+    const auto error = wire::read_etcd_refusal(reply.status, mask_secrets(reply.body, secrets, 4096));
+    return username_.empty() && reply.body.contains("user name is empty") ? net::with_missing_login_fix(error)
+                                                                          : error;
   }
 
   net::HttpRequest post(std::string path, std::string body) const {

@@ -8,6 +8,7 @@
 #include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/scram.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 #include "probes/systems/kafka/wire/kafka_sasl.hpp"
 
 namespace qw::probes {
@@ -89,6 +90,9 @@ Task<Result<void>> KafkaConnection::connect(SteadyTime deadline) {
   if (ready && !login_->mechanism.empty()) {
     ready = co_await log_in(deadline);
     if (!ready) ready = fail_at(ErrorStep::login, ready.error());
+    if (!ready && ready.error().code() == "SASL_AUTHENTICATION_FAILED" && !login_->uses_token())
+      ready = std::unexpected(
+          net::with_wrong_login_fix(ready.error(), "'username' and 'password_file' under 'sasl'"));
     if (!ready && ready.error().kind() == ErrorKind::rejected) {
       connector_.login_rejected(ready.error());
       if (login_->tokens) login_->tokens->rejected();
@@ -219,7 +223,13 @@ Task<Result<std::string>> KafkaConnection::authenticate(Secret token, SteadyTime
 
 Task<Result<void>> KafkaConnection::exchange(std::vector<KafkaRequest> requests, KafkaTake take,
                                              SteadyTime deadline) {
+  const bool needs_login = !requests.empty() && requests.front().api != kafka::Api::api_versions;
   auto done = co_await talk(requests, take, deadline);
+  has_served_ = has_served_ || (done && needs_login);
+  // A SASL listener answers ApiVersions without a login, and closes the connection at any other request.
+  if (!done && needs_login && !has_served_ && login_->mechanism.empty() &&
+      done.error().kind() == ErrorKind::refused)
+    done = std::unexpected(net::with_fix(done.error(), net::Mistake::maybe_sasl_missing));
   if (!done) close();
   if (begin_ == end_ && buffer_.size() > kKeptBuffer) buffer_ = std::string();
   if (!done) co_return fail_at(ErrorStep::request, done.error());

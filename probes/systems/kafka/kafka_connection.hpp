@@ -110,6 +110,7 @@ class KafkaConnection {
   std::string peer_;
   wire::kafka::ApiVersionsReply versions_;
   std::int32_t correlation_ = 0;
+  bool has_served_ = false;  ///< the broker has answered a request other than ApiVersions
   std::optional<Session> session_;
   std::optional<SteadyTime> muted_until_;  ///< the broker reads nothing more before
   // Received and not yet read: [begin_, end_) of the buffer.

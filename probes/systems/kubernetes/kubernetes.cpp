@@ -10,6 +10,7 @@
 #include "daemon/base/http_date.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/base/typed_text.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/locks/locks.hpp"
@@ -52,6 +53,10 @@ class Leases final : public LockStore {
         "GET", fmt::format("/apis/coordination.k8s.io/v1/namespaces/{}/leases/{}", parts[0], parts[1]));
     const auto reply = co_await keeper_.exchange(std::move(request), deadline);
     if (!reply) co_return std::unexpected(reply.error());
+    if (reply->status == 403 && reply->body.contains("system:anonymous"))
+      co_return std::unexpected(net::with_missing_login_fix(
+          {ErrorKind::rejected, "anonymous requests cannot read this Lease", codes::http(403)},
+          net::kTokenKeys));
     if (reply->status == 403)
       co_return fail(ErrorKind::rejected, "the account lacks a Role with 'get' on this Lease",
                      codes::http(403));

@@ -8,6 +8,7 @@
 
 #include "daemon/base/name_some.hpp"
 #include "daemon/model/warnings.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 
 namespace qw::probes {
 namespace {
@@ -26,12 +27,15 @@ Warning login_warning(const MongoReport& report) {
         "the login failed, probably because this delayed or syncing member has not replicated the "
         "user or its password yet; until then, only its role and position are read",
         report.member);
-  return gap(report.is_router() ? GapPart::scopes : GapPart::membership, gap_reason(error),
-             fmt::format("the login failed, so {}: {}{}",
-                         report.is_router() ? "the shards cannot be listed"
-                                            : "only the member's role and position are read",
-                         error.message(), rejected ? "; check the username, password and auth_source" : ""),
-             report.member);
+  return gap(
+      report.is_router() ? GapPart::scopes : GapPart::membership, gap_reason(error),
+      fmt::format(
+          "the login failed, so {}: {}",
+          report.is_router() ? "the shards cannot be listed" : "only the member's role and position are read",
+          (rejected ? net::with_wrong_login_fix(error, "'username', 'password_file' and 'auth_source'")
+                    : error)
+              .message()),
+      report.member);
 }
 
 void add_planned_work(const MongoReport& report, std::vector<Warning>& into) {

@@ -18,6 +18,7 @@
 #include "daemon/base/masking.hpp"
 #include "daemon/base/text.hpp"
 #include "daemon/net/socket_error.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 #include "probes/common/connections/descriptor_wait.hpp"
 #include "probes/common/connections/socket_bytes.hpp"
 #include "probes/common/login/sigv4.hpp"
@@ -43,10 +44,31 @@ constexpr Backoff::Policy kSlowLoginBackoff{20, std::chrono::seconds(5), std::ch
 /// that is required. "Too many connections" and the like are outages and are not listed.
 constexpr std::array kMysqlLoginErrors{1045U, 1129U, 1130U, 1251U, 1698U, 1862U,
                                        3118U, 3159U, 3955U, 4150U, 4151U};
-constexpr unsigned kBadHandshake = 1043;
+constexpr unsigned kBadHandshake = 1043, kAccessDenied = 1045, kInsecureTransport = 3159;
+
+/// An account with REQUIRE SSL or REQUIRE X509 gives the same error as a wrong password.
+Error with_login_fix(const Error& denied, const Login& login, const config::TlsOptions& tls) {
+  if (login.password.value.empty()) return net::with_missing_login_fix(denied, "'password_file'");
+  if (!tls.cert_file.value.empty()) return net::with_wrong_login_fix(denied);
+  return net::with_wrong_login_fix(
+      denied, net::kPasswordKeys,
+      tls.enabled ? net::Mistake::maybe_client_certificate_missing : net::Mistake::maybe_tls_missing);
+}
 
 bool is_of_the_client(unsigned code) {
   return (code >= CR_MIN_ERROR && code <= CR_MAX_ERROR) || (code >= CER_MIN_ERROR && code <= CER_MAX_ERROR);
+}
+
+std::optional<net::Mistake> find_mistake(unsigned code, std::string_view text,
+                                         const config::TlsOptions& tls) {
+  if (code == kInsecureTransport) return net::Mistake::tls_missing;
+  // With TLS 1.3, the server refuses a certificate after the handshake, and its reset can overtake its alert.
+  const bool is_reset = text.contains("authentication information") ||
+                        text.contains("authorization packet") || text.contains("reset by peer") ||
+                        text.contains("Broken pipe");
+  if (is_of_the_client(code) && is_reset && !tls.cert_file.value.empty())
+    return net::Mistake::maybe_client_certificate_rejected;
+  return code == CR_SSL_CONNECTION_ERROR ? net::find_tls_mistake(text) : std::nullopt;
 }
 
 /// Kept across a change of members, so that a hung server does not get further connections.
@@ -327,10 +349,8 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   if (h.connected == nullptr) co_return std::unexpected(login_failed(h));
   for (auto* backoff : {&handshakes_, &logins_, &slow_logins_}) backoff->succeeded();
   if (tls_.enabled && mysql_get_ssl_cipher(h.mysql) == nullptr)
-    co_return fail_at(
-        ErrorStep::tls,
-        Error(ErrorKind::rejected,
-              "the server does not support TLS: configure a server certificate, or remove 'tls'"));
+    co_return fail_at(ErrorStep::tls, net::with_fix({ErrorKind::rejected, "the server does not support TLS"},
+                                                    net::Mistake::tls_unwanted));
   greeting_ = sanitize(mysql_get_server_info(h.mysql));
   handle_ = std::move(handle);
   opened_ = clock_.steady();
@@ -349,6 +369,8 @@ Error MysqlConnection::login_timed_out(int socket, std::string statement, const 
 Error MysqlConnection::login_failed(Handle& handle) {
   const auto code = mysql_errno(handle.mysql);
   auto error = mysql_failure(handle.mysql, login_.password.value).at(mysql_login_step(code));
+  if (code == kAccessDenied && !tokens_) error = with_login_fix(error, login_, tls_);
+  error = net::with_fix(error, find_mistake(code, mysql_error(handle.mysql), tls_));
   if (std::ranges::count(kMysqlLoginErrors, code) > 0) {
     logins_.failed(error, clock_.steady());
     if (tokens_) tokens_->rejected();

@@ -9,6 +9,7 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/net/socket_error.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 #include "probes/common/connections/socket_bytes.hpp"
 #include "probes/common/login/sigv4.hpp"
 #include "probes/systems/postgres/postgres_answers.hpp"
@@ -297,13 +298,18 @@ Error PostgresConnection::failure(std::string_view said, std::string_view otherw
                     error.message()));
   }
   if (error.code() == kNotAuthorized && login_.sslmode == "disable" && said.contains("pg_hba.conf"))
-    return error.reworded(error.message() + ": if the server requires TLS, set 'tls'");
+    return net::with_fix(error, net::Mistake::maybe_tls_missing);
   if (error.code() == kNotAuthorized && login_.cert_file.empty() && said.contains("client certificate"))
-    return error.reworded(error.message() + ": set cert_file and key_file under 'tls'");
+    return net::with_fix(error, net::Mistake::client_certificate_missing);
   if (error.code() == "28P01" && login_.password.empty()) {
     return error.reworded("the server requires a password, but 'password_file' is not set");
   }
-  return error;
+  if (error.code() == "28P01" && !login_.tokens) return net::with_wrong_login_fix(error);
+  // With TLS 1.3, the reset can overtake the server's alert.
+  if (error.kind() == ErrorKind::refused && !login_.cert_file.empty() &&
+      (said.contains("SSL SYSCALL") || said.contains("startup packet")))
+    return net::with_fix(error, net::Mistake::maybe_client_certificate_rejected);
+  return error.code().empty() ? net::with_fix(error, net::find_tls_mistake(said)) : error;
 }
 
 Task<Result<PostgresExchange>> PostgresConnection::talk(std::vector<std::string> statements,

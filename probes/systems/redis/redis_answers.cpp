@@ -8,6 +8,7 @@
 
 #include "daemon/base/text.hpp"
 #include "daemon/model/warnings.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 
 namespace qw::probes {
 
@@ -25,10 +26,10 @@ enum SentinelReply : std::size_t { kSentinelPing, kMasters, kInfoSentinel, kSent
 
 Error rejection_of(std::string_view command, const RespValue& reply) {
   const auto code = wire::error_code(reply);
-  const std::string_view fix =
-      code == "NOAUTH" ? " Set 'password_file', or 'sentinel_password_file' for a Sentinel." : "";
-  return Error(ErrorKind::rejected, fmt::format("{}: {}{}", command, sanitize(reply.text), fix), code)
-      .at(code == "NOAUTH" ? ErrorStep::login : ErrorStep::request);
+  const Error error(ErrorKind::rejected, fmt::format("{}: {}", command, sanitize(reply.text)), code);
+  if (code != "NOAUTH") return error.at(ErrorStep::request);
+  return net::with_missing_login_fix(error.at(ErrorStep::login),
+                                     "'password_file', or 'sentinel_password_file' for a Sentinel");
 }
 
 RedisClock clock_at(std::string source, const RedisExchange& exchange, std::size_t reply, WallTime remote) {

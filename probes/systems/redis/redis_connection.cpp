@@ -8,6 +8,7 @@
 #include "daemon/base/letters.hpp"
 #include "daemon/base/masking.hpp"
 #include "daemon/net/resolver.hpp"
+#include "daemon/net/usual_mistakes.hpp"
 #include "probes/common/login/sigv4.hpp"
 #include "probes/probe.hpp"
 
@@ -189,7 +190,11 @@ Result<void> RedisConnection::check_login(RedisExchange& exchange) const {
   const wire::RespValue answer = std::move(exchange.answers.front().value);
   exchange.answers.erase(exchange.answers.begin());
   if (!answer.is(wire::RespValue::Kind::error)) return {};
-  return fail_at(ErrorStep::login, masked_rejection("AUTH: ", answer, login_.password));
+  const auto rejection = masked_rejection("AUTH: ", answer, login_.password);
+  if (rejection.code() != "WRONGPASS" || login_.tokens) return fail_at(ErrorStep::login, rejection);
+  return fail_at(ErrorStep::login,
+                 net::with_wrong_login_fix(
+                     rejection, "'username' and 'password_file', or their 'sentinel_' keys for a Sentinel"));
 }
 
 /// A server that closes right after an error ("max number of clients reached", protected mode) has said why.

@@ -258,7 +258,7 @@ class Mongodb(MongoCluster):
         self.assertEqual((old.all["facts"]["warnings"], old.values("leaders"), old.values("quorum_members")), ([], [1], [1]))
         self.assertEqual(len(old.values("mongodb_oplog_window_seconds")), 1)
         wrong = self.probe(self.target(password_file="old.password"))
-        self.assertEqual((wrong.warned("check the username, password and auth_source"), wrong.values("leaders")), ({f"{address}:27017"}, [1]))
+        self.assertEqual((wrong.warned("check 'username', 'password_file' and 'auth_source'"), wrong.values("leaders")), ({f"{address}:27017"}, [1]))
 
         dns = self.lab("run", "dns", "--", "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/example/",
                        "--srv-host=_mongodb._tcp.catalog.db.example,a.db.example,27017", f"--host-record=a.db.example,{address}",

@@ -499,7 +499,9 @@ TEST(Redis, NeedsNoMoreRightsThanItDocumentsAndNeverShowsItsPassword) {
   EXPECT_FALSE(refused.success);
   ASSERT_EQ(refused.facts->unanswered.size(), 2u);
   EXPECT_EQ(refused.facts->unanswered[0].error,
-            Error(ErrorKind::rejected, "AUTH: WRONGPASS invalid username-password pair or user is disabled.",
+            Error(ErrorKind::rejected,
+                  "AUTH: WRONGPASS invalid username-password pair or user is disabled: check 'username' and "
+                  "'password_file', or their 'sentinel_' keys for a Sentinel",
                   "WRONGPASS")
                 .at(ErrorStep::login));
   EXPECT_EQ(reasons_in(refused).find("Geheim"), std::string::npos);
@@ -508,8 +510,8 @@ TEST(Redis, NeedsNoMoreRightsThanItDocumentsAndNeverShowsItsPassword) {
   Watched without(fmt::format("members: {}", list(lab.endpoints("redis"))));
   EXPECT_EQ(without.round().facts->unanswered.at(0).error,
             Error(ErrorKind::rejected,
-                  "INFO: NOAUTH Authentication required. Set 'password_file', or 'sentinel_password_file' "
-                  "for a Sentinel.",
+                  "INFO: NOAUTH Authentication required: set 'password_file', or 'sentinel_password_file' "
+                  "for a Sentinel",
                   "NOAUTH")
                 .at(ErrorStep::login));
 

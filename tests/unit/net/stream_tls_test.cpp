@@ -292,7 +292,8 @@ TEST_F(StreamTlsTest, SaysThatThePeerDoesNotAcceptItsCertificate) {
     const auto got = ask(files, "127.0.0.1");
     ASSERT_FALSE(got);
     EXPECT_EQ(got.error(), Error(ErrorKind::rejected,
-                                 "certificate: the peer does not trust the CA of the client certificate",
+                                 "certificate: the peer does not trust the CA of the client certificate: set "
+                                 "cert_file to a certificate that the server trusts",
                                  "TLS_ALERT_UNKNOWN_CA")
                                .at(ErrorStep::tls));
   }

@@ -146,7 +146,8 @@ TEST_F(Harmless, AFailedHttpLoginBacksOffAndNeverQuotesTheSecret) {
     const auto probe = make(system, http_.address(), memory);
     const auto first = poll(*probe).value();
     EXPECT_THAT(first.message(), ::testing::HasSubstr(padding + "*** Basic ***"));
-    EXPECT_THAT(first.message(), ::testing::HasSubstr("check the username and password"));
+    EXPECT_THAT(first.message(), ::testing::ContainsRegex(
+                                     "check ('username' and 'password_file'|'token_file'|'api_key_file')"));
     EXPECT_EQ(rounds_with_requests(*probe, 5), 2);
     EXPECT_EQ(poll(*probe), first);
     clock_.ahead += 5s;

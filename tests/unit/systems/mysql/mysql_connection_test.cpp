@@ -18,7 +18,7 @@ TEST_F(MysqlErrors, ARejectedLoginHasTheErrorNumber) {
   const std::string payload = "\xff\x15\x04#28000Access denied";  // 0x0415 is 1045
   const auto member = start_server({}, std::string{static_cast<char>(payload.size()), 0, 0, 0} + payload);
   const auto error = failure_of(kMysql, {{"members", {member}}, {"username", {"monitor"}}});
-  EXPECT_EQ(error.message(), "Access denied (1045)");
+  EXPECT_EQ(error.message(), "Access denied (1045): set 'password_file'");
   EXPECT_EQ(error.step(), ErrorStep::login);
   EXPECT_EQ(error.code(), "1045");
 }

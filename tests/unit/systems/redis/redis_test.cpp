@@ -400,8 +400,8 @@ TEST_F(RedisProbe, GivesTheWordsOfARefusal) {
     std::string_view message;
   } cases[] = {
       {"-NOAUTH Authentication required.\r\n", ErrorKind::rejected,
-       "INFO: NOAUTH Authentication required. Set 'password_file', or 'sentinel_password_file' for a "
-       "Sentinel."},
+       "INFO: NOAUTH Authentication required: set 'password_file', or 'sentinel_password_file' for a "
+       "Sentinel"},
       {"-NOPERM this user has no permissions\r\n", ErrorKind::rejected,
        "INFO: NOPERM this user has no permissions"},
       {"-BUSY Redis is busy running a script\r\n", ErrorKind::rejected,
@@ -464,7 +464,8 @@ TEST_F(RedisProbe, NeverRepeatsTheSecretWhateverTheServerSays) {
     std::string_view message;
   } cases[] = {
       {"-WRONGPASS invalid username-password pair or user is disabled.\r\n",
-       "AUTH: WRONGPASS invalid username-password pair or user is disabled."},
+       "AUTH: WRONGPASS invalid username-password pair or user is disabled: check 'username' and "
+       "'password_file', or their 'sentinel_' keys for a Sentinel"},
       {"-ERR unknown command 'AUTH', with args beginning with: '" + secret + "'\r\n",
        "AUTH: ERR unknown command 'AUTH', with args beginning with: '***'"},
       {"-ERR args: '" + secret.substr(0, 9) + "\r\n", "AUTH: ERR args: '***"},
