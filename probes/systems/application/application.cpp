@@ -109,6 +109,8 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
       if (const auto instance = answer.state.value(Part::instance)) {
         same_.observe(answer.member, *instance);
         if (lock_) lock_->observe(answer.member, *instance);
+      } else if (lock_ && !answer.state.parts.empty() && !options_.selectors[Part::instance].empty()) {
+        lock_->observe_missing_name(is_old_version(answer.state));
       }
       options_.all_active ? add_activity(answer, facts) : add_claims(answer, facts);
     }
@@ -139,6 +141,10 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
            is_among(state.value(Part::only_if, key), options_.only_if_values);
   }
 
+  bool is_old_version(const InstanceState& state) const {
+    return is_among(state.value(Part::old_version), options_.old_version_values);
+  }
+
   /// Why the instance is out of service for the scope under `key`; empty if it is in service.
   std::string find_fault(const InstanceState& state, const std::string& key, const Facts& facts) const {
     const auto describe = [&](std::string_view option, Part part) {
@@ -151,6 +157,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (options_.selectors[Part::follower].empty() || claim_in(state, key) != Claim::not_leader ||
         is_among(state.value(Part::follower, key), options_.follower_values))
       return {};
+    if (!state.value(Part::follower, key) && is_old_version(state)) return {};
     const auto scope = options_.selectors[Part::scope].empty() ? key : state.value(Part::scope, key);
     const bool has_leader = std::ranges::any_of(facts.claims, [&](const LeadershipClaim& claim) {
       return claim.claim == Claim::leader && claim.scope == scope;
@@ -278,8 +285,7 @@ constexpr KnownProgram kApplicationPrograms[] = {
      .listens_on = 8008,
      .probe_port = 8008,
      .complete = true,
-     .advice = "Add the other members: `patronictl list` lists them. For Patroni 3.0, see `quorumwatch "
-               "probes application`.",
+     .advice = "Add the other members: `patronictl list` lists them.",
      .alias = "patroni",
      .tls_signs = "certfile:"},
 };
@@ -298,6 +304,7 @@ leader: {pointer: /role, values: [primary, master, standby_leader]}
 only_if: {pointer: /state, values: [running]}
 not_leader: {pointer: /state, values: [stopped, starting, start failed, restart failed, crashed]}
 follower: {pointer: /replication_state, values: [streaming]}
+old_version: {pointer: /patroni/version, values: [3.0.0, 3.0.1, 3.0.2, 3.0.3]}
 epoch: /timeline
 instance: /patroni/name
 failover_time: 60s

@@ -59,6 +59,20 @@ std::set<std::string> ApplicationLock::members_named(const Grant& grant) const {
   return with_port.empty() ? out : with_port;
 }
 
+Warning ApplicationLock::explain_unknown_holder(const std::string& holder) const {
+  const auto problem = fmt::format("the lock holder {} matches no member", holder);
+  constexpr std::string_view kByHost = "list the members by the names under which they acquire the lock";
+  if (missing_name_ == MissingName::old_version)
+    return hint(fmt::format("{}, because this version does not report its name: upgrade it, or {}", problem,
+                            kByHost));
+  return gap(GapPart::locks, GapReason::missing,
+             missing_name_ == MissingName::unexpected
+                 ? fmt::format("{}, because the response has no value for 'instance': correct that key, {}, "
+                               "or remove 'lock'",
+                               problem, kByHost)
+                 : problem + ": point 'instance' to the name under which an instance acquires the lock");
+}
+
 void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
   const auto* const grant = find_grant(keeper, lock_.scope);
   // In the first round, the other target may not have been probed yet.
@@ -70,12 +84,9 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
   }
   const auto holders = grant ? members_named(*grant) : std::set<std::string>();
   naming_->is_comparable |= !holders.empty();
-  if (grant && !grant->holder.empty() && !naming_->is_comparable) {
-    facts.warnings.push_back(gap(GapPart::locks, GapReason::missing,
-                                 fmt::format("the lock holder {} matches no member: point 'instance' to the "
-                                             "name under which an instance acquires the lock",
-                                             grant->holder)));
-  }
+  if (grant && !grant->holder.empty() && !naming_->is_comparable)
+    facts.warnings.push_back(explain_unknown_holder(grant->holder));
+  missing_name_ = MissingName::none;
   for (const auto& claim : facts.claims) {
     if (claim.claim == Claim::unknown) continue;
     LockClaim one{.member = claim.member,

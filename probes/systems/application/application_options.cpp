@@ -73,6 +73,9 @@ void read_selectors(config::Fields& fields, ApplicationOptions& options) {
   further("follower", Part::follower, options.follower_values,
           "Condition under which an instance is connected to a leader. It proves that a leader exists while "
           "the leader's own role is unknown.");
+  further("old_version", Part::old_version, options.old_version_values,
+          "Condition under which an instance is too old to report `follower` and `instance`. Their absence "
+          "then raises no alert.");
   read_value(fields, "epoch", Part::epoch,
              "Pointer or metric: an integer that increases with each new leader.", options);
   read_value(fields, "progress", Part::progress,
@@ -97,6 +100,7 @@ void read_login(config::Fields& fields, ApplicationOptions& options) {
   fields.check("token_file", username.empty() || token.source.empty(), "cannot be combined with 'username'");
   options.token = username.empty() ? HttpMember::Token::bearer(token.value)
                                    : HttpMember::Token::basic(username, password.value);
+  if (options.token.value.empty()) options.token.keys = "'token_file', or 'username' and 'password_file'";
 }
 
 void read_lock(config::Fields& fields, ApplicationOptions& options) {

@@ -18,7 +18,18 @@ struct LockReference {
 /// The keys of a target of the system `application`.
 struct ApplicationOptions {
   /// Indexes into `selectors` and into their results.
-  enum Part : std::size_t { leader, only_if, not_leader, follower, epoch, progress, instance, scope, parts };
+  enum Part : std::size_t {
+    leader,
+    only_if,
+    not_leader,
+    follower,
+    old_version,
+    epoch,
+    progress,
+    instance,
+    scope,
+    parts
+  };
 
   Access access;
   HttpMember::Token token;
@@ -28,6 +39,7 @@ struct ApplicationOptions {
   std::vector<std::string> only_if_values = {"true", "1"};
   std::vector<std::string> not_leader_values = {"true", "1"};
   std::vector<std::string> follower_values = {"true", "1"};
+  std::vector<std::string> old_version_values = {"true", "1"};
   bool all_active = false;
   bool fenced = false;
   bool standbys_refuse = false;

@@ -98,6 +98,29 @@ TEST(Application, AnInstanceThatFailsAConditionIsNotServing) {
   EXPECT_EQ(serving(2), 1) << "there is no leader to follow";
 }
 
+TEST(Application, AnOldVersionMayOmitTheFollowerValue) {
+  const TextCluster jobs(
+      kApplication,
+      {page(R"({"leads":true,"v":1})"), page(R"({"leads":false,"v":1})"),
+       page(R"({"leads":false,"v":1,"follows":false})"), page(R"({"leads":false,"v":2})")},
+      "leader: {pointer: /leads}, follower: {pointer: /follows}, old_version: {pointer: /v, values: ['1']}");
+  for (std::size_t i = 0; i < 4; ++i)
+    EXPECT_EQ(jobs.value("quorumwatch_member_serving", "member", jobs.name(i)), i < 2 ? 1 : 0) << i;
+}
+
+TEST(Application, AMissingNameIsAGapUnlessTheVersionIsOld) {
+  TextCluster jobs(kApplication, {page(R"({"leads":true})")},
+                   "leader: {pointer: /leads}, instance: /name, old_version: {pointer: /old}, "
+                   "lock: {target: consul/c, scope: l}");
+  poll_with_holder(jobs, "job-1");
+  EXPECT_THAT(jobs.warnings(), HasSubstr("the response has no value for 'instance'"));
+  EXPECT_EQ(jobs.value("quorumwatch_target_incomplete", "part", "locks"), 1);
+  jobs.member(0) = page(R"({"leads":true,"old":true})");
+  poll_with_holder(jobs, "job-1");
+  EXPECT_THAT(jobs.warnings(), HasSubstr("this version does not report its name"));
+  EXPECT_EQ(jobs.value("quorumwatch_target_incomplete", "part", "locks").value_or(0), 0);
+}
+
 TEST(Application, KnowsAHolderByAWholeWord) {
   for (const auto* holder : {"job-1", "job-1_77", "lock@job-1", "job-1.example.com", R"({"id":"job-1"})"})
     EXPECT_TRUE(names_holder(holder, "job-1")) << holder;
