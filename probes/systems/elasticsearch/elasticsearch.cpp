@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/base/error_codes.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/members/clock_profile.hpp"
@@ -59,8 +60,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   /// too.
   Task<Result<Answer<Status>>> query_member(HttpMember& member, bool /*is_confirmation*/,
                                             SteadyTime deadline) override {
-    auto state = co_await request(member, wire::elasticsearch::kStatePath, &wire::elasticsearch::parse_state,
-                                  deadline);
+    auto state = co_await request_state(member, deadline);
     if (!state) co_return std::unexpected(state.error());
     auto node =
         co_await request(member, wire::elasticsearch::kNodePath, &wire::elasticsearch::parse_node, deadline);
@@ -76,6 +76,25 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
                                   .resolution = std::chrono::milliseconds(1)};
     }
     co_return Answer<Status>{member.name(), state->times, std::move(status)};
+  }
+
+  Task<Result<Reply<wire::elasticsearch::State>>> request_state(HttpMember& member, SteadyTime deadline) {
+    namespace es = wire::elasticsearch;
+    const auto without_local = es::state_path_without_local();
+    const bool omits_local = omit_local_.contains(member.name());
+    const std::string_view path = omits_local ? without_local : es::kStatePath;
+    auto state = co_await request(member, path, &es::parse_state, deadline);
+    // A version that has removed the parameter rejects the first request.
+    if (!state && !omits_local && codes::http_status(state.error()) == 400U) {
+      auto second = co_await request(member, without_local, &es::parse_state, deadline);
+      if (second && second->value.deprecates_local) state = std::move(second);
+    }
+    if (state && state->value.deprecates_local) {
+      omit_local_.insert(member.name());
+    } else if (state) {
+      omit_local_.erase(member.name());
+    }
+    co_return state;
   }
 
   Facts read(Statuses answers) override {
@@ -141,6 +160,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   }
 
   std::string clock_profile_;
+  std::set<std::string> omit_local_;  ///< members whose version deprecates the parameter
   SameServer same_;
   Nodes nodes_;
   ShardHealth health_;
@@ -153,7 +173,9 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
 HttpMember::Token token_of(const Options& options) {
   const auto& key = options.api_key.value;
   if (key.empty()) return HttpMember::Token::basic(options.login.username, options.login.password.value);
-  return {"Authorization", Secret("ApiKey " + std::string(key.reveal())), {key}};
+  HttpMember::Token token("Authorization", Secret("ApiKey " + std::string(key.reveal())), {key});
+  token.keys = "'api_key_file'";
+  return token;
 }
 
 ProbeMaker read_options(config::Fields& fields) {

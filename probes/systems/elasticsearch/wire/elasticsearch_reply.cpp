@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "daemon/base/shown_name.hpp"
+#include "daemon/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw::wire::elasticsearch {
@@ -46,7 +48,19 @@ void read_copy(JsonReader copy, std::string name, Shards& into) {
     (primary ? into.primaries : into.replicas)[std::move(name)] = *operations;
 }
 
+bool deprecates_local(std::string_view version) {
+  const auto parts = split(version, '.');
+  return parts.size() >= 2 &&
+         std::pair(parse_uint64(parts[0]).value_or(0), parse_uint64(parts[1]).value_or(0)) >=
+             std::pair<std::uint64_t, std::uint64_t>(9, 2);
+}
+
 }  // namespace
+
+std::string state_path_without_local() {
+  constexpr std::string_view kLocal = "local=true&";
+  return std::string(kStatePath).erase(kStatePath.find(kLocal), kLocal.size());
+}
 
 Result<State> parse_state(std::string_view body) {
   auto reply = JsonReader::of(body, kMaxJsonListBytes);
@@ -68,6 +82,9 @@ Result<State> parse_state(std::string_view body) {
   const auto ids = nodes.keys();
   if (ids.size() > kMaxClusterNodes) return fail(ErrorKind::too_large, "the cluster has over 10,000 nodes");
   for (const auto& id : ids) state.nodes[shown_name(id, kMaxNameBytes)] = nodes.if_inner(id).name("name");
+  state.deprecates_local = !ids.empty() && std::ranges::all_of(ids, [&nodes](const auto& id) {
+    return deprecates_local(nodes.if_inner(id).name("version"));
+  });
   read_blocks(reply.if_inner("blocks"), state);
   return reply.finish(std::move(state));
 }

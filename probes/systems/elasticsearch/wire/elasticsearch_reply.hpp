@@ -16,8 +16,11 @@ namespace qw::wire::elasticsearch {
 /// The index pattern matches nothing, which keeps the node from serialising the mappings.
 inline constexpr std::string_view kStatePath =
     "/_cluster/state/version,master_node,nodes,blocks,metadata/quorumwatch-no-index*?local=true&filter_path="
-    "cluster_uuid,version,master_node,nodes.*.name,blocks.global.*.retryable,blocks.indices.*.12.retryable,"
-    "metadata.cluster_coordination";
+    "cluster_uuid,version,master_node,nodes.*.name,nodes.*.version,blocks.global.*.retryable,"
+    "blocks.indices.*.12.retryable,metadata.cluster_coordination";
+
+/// kStatePath for Elasticsearch 9.2 and later, which always respond locally and deprecate the parameter.
+std::string state_path_without_local();
 
 /// The cluster state that a node applied last.
 struct State {
@@ -31,6 +34,7 @@ struct State {
   bool recovered = true;                          ///< false: the cluster blocks all reads and writes
   bool read_only = false;
   bool blocks_new_indices = false;
+  bool deprecates_local = false;     ///< all nodes run Elasticsearch 9.2 or later
   std::vector<std::string> flooded;  ///< indices with the block of the flood-stage disk watermark
 };
 Result<State> parse_state(std::string_view body);

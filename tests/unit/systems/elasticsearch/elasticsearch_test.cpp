@@ -118,6 +118,35 @@ TEST(Elasticsearch, AHealthyCluster) {
   EXPECT_EQ(cluster.warnings(), "");
 }
 
+/// A node of a cluster in which node a has `version`, and node b has `other_version`.
+std::string state_with_versions(std::string_view version, std::string_view other_version) {
+  return http(fmt::format(
+      R"({{"cluster_uuid":"one","version":1,"master_node":"a","nodes":{{"a":{{"version":"{}"}},)"
+      R"("b":{{"version":"{}"}}}},"metadata":{{"cluster_coordination":{{"term":1,"last_committed_config":["a"]}}}}}})",
+      version, other_version));
+}
+
+TEST(Elasticsearch, TheLocalParameterIsOmittedOnceAllNodesDeprecateIt) {
+  for (const auto& [other_version, omitted] :
+       {std::pair{"9.2.0", true}, {"10.0.1", true}, {"9.1.9", false}, {"3.5.0", false}, {"", false}}) {
+    auto words = node({});
+    const auto state = words[get(es::kStatePath)] = state_with_versions("9.2.0", other_version);
+    TextCluster cluster(kElasticsearch, {words});
+    cluster.member(0).erase(get(es::kStatePath));
+    cluster.member(0)[get(es::state_path_without_local())] = state;
+    cluster.run_round();
+    EXPECT_EQ(cluster.round().success, omitted) << other_version;
+  }
+}
+
+TEST(Elasticsearch, AVersionThatRejectsTheLocalParameterIsProbedWithoutIt) {
+  auto words = node({});
+  words[get(es::kStatePath)] = http("contains unrecognized parameter: [local]", "400 Bad Request");
+  words[get(es::state_path_without_local())] = state_with_versions("10.0.0", "10.0.0");
+  const TextCluster cluster(kElasticsearch, {words});
+  EXPECT_EQ(cluster.value("quorumwatch_leaders"), 1);
+}
+
 TEST(Elasticsearch, ASingleYellowNodeIsHealthy) {
   const TextCluster one(kElasticsearch, {captured_node("es8", "state")});
   EXPECT_EQ(one.value("quorumwatch_leaders"), 1);
