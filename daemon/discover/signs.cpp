@@ -38,7 +38,9 @@ void Signs::add_file(const Process& process, const std::string& path, HostFiles&
   if (!text) return;
   for (const auto line : split(*text, '\n')) {
     const auto setting = trim(line.substr(0, line.find('#')));
-    if (!setting.empty() && !setting.starts_with("//")) lines_.emplace_back(setting);
+    if (setting.empty() || setting.starts_with("//")) continue;
+    // YAML, HCL and JSON allow quotes around keys and values.
+    std::erase_if(lines_.emplace_back(setting), [](char c) { return c == '"' || c == '\''; });
   }
 }
 

@@ -12,7 +12,7 @@ namespace qw::discover {
 class Signs {
  public:
   Signs(const Process& process, HostFiles& files);
-  /// `signs` are separated by '|'. Comments do not count.
+  /// `signs` are separated by '|'. Comments and quotes in files do not count.
   bool has_any(std::string_view signs) const;
 
  private:

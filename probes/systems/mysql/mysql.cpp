@@ -389,7 +389,9 @@ constexpr const MetricFamily* kMysqlFamilies[] = {&kDivergedTransactions,
                                                   &kMysqlChannelUp,
                                                   &kMysqlMissing};
 
-constexpr std::string_view kMysqlAdvice = "Add the other servers and a user. See `quorumwatch probes mysql`.";
+constexpr std::string_view kMysqlAdvice =
+    "Add the other servers and a user, and `tls: {ca_file: FILE}` if the server requires TLS. See "
+    "`quorumwatch probes mysql`.";
 constexpr KnownProgram kMysqlPrograms[] = {
     {.program = "mysqld", .listens_on = 3306, .probe_port = 3306, .advice = kMysqlAdvice},
     {.program = "mariadbd", .listens_on = 3306, .probe_port = 3306, .advice = kMysqlAdvice},

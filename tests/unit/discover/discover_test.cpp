@@ -416,6 +416,23 @@ TEST(Discover, MongodbMembersAndRouters) {
   EXPECT_EQ(found["mongodb/mongos members"], Values{"10.0.6.2:27017"}) << printed;
 }
 
+TEST(Discover, QuotesDoNotHideASetting) {
+  const Tree tree;
+  tree.file("/etc/patroni.yml", R"({"restapi": {"certfile": "a.crt"}})");
+  tree.file("/etc/mongod.conf", "security:\n  authorization: 'enabled'\n");
+  tree.add({.pid = 5,
+            .comm = "patroni",
+            .args = {"python3", "/usr/bin/patroni", "/etc/patroni.yml"},
+            .sockets = {every_address(8008)}});
+  tree.add({.pid = 6,
+            .comm = "mongod",
+            .args = {"mongod", "-f", "/etc/mongod.conf"},
+            .sockets = {every_address(27017)}});
+  const auto printed = tree.printed();
+  EXPECT_TRUE(targets(printed).contains("patroni/patroni tls")) << printed;
+  EXPECT_THAT(printed, HasSubstr("# password_file: mongodb.password"));
+}
+
 TEST(Discover, SecuredServersGetTheirTlsPortsAndSettings) {
   const Tree tree;
   tree.file("/etc/mongod.conf", "net:\n  tls: {mode: requireTLS}\nsecurity:\n  keyFile: /hunter2\n");
