@@ -84,9 +84,9 @@ class Column(Watching):
         if SCENARIOS[scenario].storage and not cls.write_check:
             return "The system stores no data, or has no write check."
         if scenario in cls.untested:
-            return "The test does not yet complete on real servers."
+            return "This scenario is untested, because its test does not yet run to completion."
         if scenario in cls.needs_write_check:
-            return "Only the write check detects this fault."
+            return "The daemon detects this disk fault only if the write check is enabled."
         return cls.skips.get(scenario) or cls.skips.get(scenario.removesuffix(CHECKED))
 
     @classmethod

@@ -5,7 +5,7 @@ from support.lab.qwlab import cassandra
 class Cassandra(Column):
     system, setup, up = "cassandra", "3 nodes with authentication, and the staleness check", "cassandra --auth"
     secret, named, permission = "cassandra.password", "staleness", "GRANT SELECT ON system_views.gossip_info"
-    skips = {"failover": "The cluster has no leader.", "wiped": "The system has no cluster ID that would reveal a reset."}
+    skips = {"failover": "The scenario needs a leader, and this system has none.", "wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data."}
     write_check, failover_seconds = True, 20
     rebuilt_after = ("replaced",)
 

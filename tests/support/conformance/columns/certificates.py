@@ -6,9 +6,9 @@ from support.paths import ROOT
 
 class Certificates(Column):
     system, setup = "certificates", "2 TLS servers"
-    skips = {"replaced": "The servers store no data.", **dict.fromkeys(("failover", "partition"), "The cluster has no leader."),
-             **dict.fromkeys(("permission", "password"), "The probe needs no account."), "deleted": "The setup has no lock, queue or stream to delete.",
-             "flaky": "The probe contacts a member only every 30 or 60 s, which is too rare for this test."}
+    skips = {"replaced": "These servers store no data, so the `replaced` scenario does not apply.", **dict.fromkeys(("failover", "partition"), "The scenario needs a leader, and this system has none."),
+             **dict.fromkeys(("permission", "password"), "The daemon needs no account here, so login failures are not tested."), "deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
+             "flaky": "The `flaky` scenario needs frequent probes, but this system is probed only every 30 or 60 s."}
 
     def start(self):
         self.names = ["api-1", "api-2"]

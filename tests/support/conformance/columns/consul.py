@@ -10,7 +10,7 @@ from support.lab.qwlab.consul import TOKEN
 class Consul(Column):
     system, setup, up = "consul", "3 servers with ACLs, and a lock", "consul --acl --multiplier 2"
     leader_scope, secret, named, permission = "", "consul.token", "service/transcode/leader", "key:read"
-    skips = {"crash_loop": "The server reports no start time."}
+    skips = {"crash_loop": "The daemon cannot detect a crash loop, because these servers do not report their uptime."}
     write_check, failover_seconds = True, 8
 
     def prepare(self):

@@ -8,9 +8,9 @@ from support.conformance.column import Column
 class Dns(Column):
     system, setup = "dns", "2 dnsmasq resolvers and an authoritative server"
     named = "orders.db.example"
-    skips = {"replaced": "The servers store no data.", "partition": "The cluster has no leader.",
-             **dict.fromkeys(("permission", "password"), "The probe needs no account."), "ca": "The probe does not use TLS.",
-             "flaky": "The probe contacts a member only every 30 or 60 s, which is too rare for this test."}
+    skips = {"replaced": "These servers store no data, so the `replaced` scenario does not apply.", "partition": "The scenario needs a leader, and this system has none.",
+             **dict.fromkeys(("permission", "password"), "The daemon needs no account here, so login failures are not tested."), "ca": "DNS probes do not use TLS, so a wrong CA is not tested.",
+             "flaky": "The `flaky` scenario needs frequent probes, but this system is probed only every 30 or 60 s."}
 
     def start(self):
         self.names = ["resolver-1", "resolver-2"]

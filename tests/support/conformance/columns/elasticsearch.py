@@ -9,8 +9,8 @@ from support.lab.qwlab import ask, elasticsearch, opensearch
 
 class Opensearch(Column):
     system, setup, up = "elasticsearch", "3 OpenSearch nodes, and an index with one replica", "opensearch"
-    skips = {"deleted": "The setup has no lock, queue or stream to delete.",
-             **dict.fromkeys(("permission", "password"), "The lab's OpenSearch has no security plugin. The `elasticsearch` setup tests this fault.")}
+    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
+             **dict.fromkeys(("permission", "password"), "Login failures are tested only with Elasticsearch, because the OpenSearch test cluster has no security plugin.")}
     load_period = 0.5
     write_check, failover_seconds, untested = True, 65, ("disk_frozen",)
 
@@ -61,9 +61,9 @@ class Opensearch(Column):
 class Elasticsearch(Column):
     system, setup, up = "elasticsearch", "a yellow Elasticsearch node with TLS and authentication", "elasticsearch"
     secret, permission = "elasticsearch.password", "cluster:monitor/health"
-    skips = {"deleted": "The setup has no lock, queue or stream to delete.",
+    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
              **dict.fromkeys(("rolling_restart", "failover", "replaced", "killed", "hung", "flaky", "partition", "disk_full", "disk_frozen", "crash_loop", "wiped"),
-                             "The lab has only one Elasticsearch node. The tests with OpenSearch cover this fault.")}
+                             "The scenario needs several nodes, so it is tested with OpenSearch instead of Elasticsearch.")}
     rebuilt_after = ("outage",)
     write_check = True
     load_period = 0.5

@@ -10,7 +10,7 @@ _COMMON = "global\n maxconn 50\n nbthread 1\ndefaults\n mode http\n timeout clie
 class Haproxy(Column):
     system, setup = "haproxy", "2 proxies in front of a primary and a standby"
     secret, named, split_brain = "haproxy.password", "orders", True
-    skips = {"replaced": "The servers store no data.", "permission": "HAProxy has no separate permission for reading statistics."}
+    skips = {"replaced": "These servers store no data, so the `replaced` scenario does not apply.", "permission": "HAProxy accounts have no read permission that the test could revoke."}
 
     def start(self):
         self.names = ["proxy-1", "proxy-2"]

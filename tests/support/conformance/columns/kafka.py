@@ -11,7 +11,7 @@ class Kafka(Column):
     up = ("kafka --tls --sasl --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer "
           "--set super.users=User:lab;User:ANONYMOUS --set allow.everyone.if.no.acl.found=true --set replica.lag.time.max.ms=10000")
     secret, named, permission = "kafka.password", "videos", "Describe"
-    skips = {"crash_loop": "The server reports no start time."}
+    skips = {"crash_loop": "The daemon cannot detect a crash loop, because these servers do not report their uptime."}
     write_check, failover_seconds, disk_megabytes = True, 30, 1024
 
     def prepare(self):

@@ -6,8 +6,8 @@ from support.conformance.column import Column, wait
 class Kubernetes(Column):
     system, setup, up = "kubernetes", "an API server, and the Lease of 2 schedulers", "kubernetes --schedulers 2"
     secret, named, permission = "kubernetes.token", "kube-system/kube-scheduler", "lacks a Role with 'get'"
-    skips = {**dict.fromkeys(("replaced", "killed", "hung", "flaky"), "The lab has only one server of this system."),
-             "partition": "A Lease does not show whether its former holder still works. The `application` setup tests this fault."}
+    skips = {**dict.fromkeys(("replaced", "killed", "hung", "flaky"), "The scenario needs several servers, and this setup has only one."),
+             "partition": "A Kubernetes Lease cannot reveal a split brain, so partitions are tested with the `application` setup instead."}
     rebuilt_after = ("outage",)
 
     def prepare(self):
@@ -52,8 +52,8 @@ class Kubernetes(Column):
 
 class Application(Kubernetes):
     system, setup = "application", "2 Kubernetes schedulers (client-go)"
-    skips = {"replaced": "The servers store no data.", "deleted": "The setup has no lock, queue or stream to delete.",
-             **dict.fromkeys(("permission", "password"), "The probe needs no account.")}
+    skips = {"replaced": "These servers store no data, so the `replaced` scenario does not apply.", "deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
+             **dict.fromkeys(("permission", "password"), "The daemon needs no account here, so login failures are not tested.")}
     rebuilt_after = ()
 
     def keys(self):

@@ -8,7 +8,7 @@ class Mongodb(Column):
     system, setup, up = "mongodb", "A replica set of 3 members with access control", "mongodb --tls"
     secret, permission = "mongodb.password", "replSetGetStatus"
     load_period = 0.5
-    skips = {"deleted": "The setup has no lock, queue or stream to delete."}
+    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none."}
     write_check, disk_megabytes = True, 1024
     failover_seconds = 12  # the election timeout, and one heartbeat
 

@@ -8,7 +8,7 @@ WRITE = "INSERT INTO lab.t VALUES ();"
 
 class _Mysql(Column):
     system, secret, permission = "mysql", "mysql.password", "REPLICA MONITOR"
-    skips = {"deleted": "The setup has no lock, queue or stream to delete."}
+    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none."}
     write_check = True
 
     def prepare(self):
@@ -96,7 +96,7 @@ class Mariadb(_Mysql):
 
 class Galera(_Mysql):
     setup, up = "3 Galera nodes", "mysql --galera --tls"
-    skips = _Mysql.skips | {"failover": "The cluster has no leader.", "permission": "The probe needs no privilege in a Galera cluster."}
+    skips = _Mysql.skips | {"failover": "The scenario needs a leader, and this system has none.", "permission": "Monitoring Galera needs no privilege, so the test has none to revoke."}
     rebuilt_after = ("outage",)
     disk_options, failover_seconds = "--durable", 15
 

@@ -8,7 +8,7 @@ from support.lab.qwlab import ask
 class Nats(QueueColumn):
     system, setup, up = "nats", "3 servers, and a stream with 3 replicas", "nats"
     leader_scope, named = "jobs", "jobs"
-    skips = dict.fromkeys(("permission", "password"), "The probe needs no account.") | {"wiped": "The system has no cluster ID that would reveal a reset."}
+    skips = dict.fromkeys(("permission", "password"), "The daemon needs no account here, so login failures are not tested.") | {"wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data."}
     known_gaps = {"disk_full_checked": ("the page came", "The check's small stream fails later than a busy one, so the page can take over a minute.")}
     write_check, failover_seconds = True, 30
 

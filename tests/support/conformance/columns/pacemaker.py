@@ -6,8 +6,8 @@ from support.conformance.column import Column, wait
 class Pacemaker(Column):
     system, setup, up = "pacemaker", "3 nodes with fencing, each with a daemon", "pacemaker --members 3 --fencing"
     leader_scope = "vip"
-    skips = {"deleted": "The setup has no lock, queue or stream to delete.", "replaced": "The lab's nodes start with an empty disk, so `rolling_restart` covers this.",
-             **dict.fromkeys(("password", "ca"), "The probe runs Pacemaker's local tools, which need no password or CA.")}
+    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.", "replaced": "The Pacemaker test nodes always restart with an empty disk, so `rolling_restart` already tests replacing a node.",
+             **dict.fromkeys(("password", "ca"), "The daemon queries Pacemaker locally, so there is no password or CA to test.")}
     rebuilt_after = ("killed", "hung", "outage", "partition")
     permission = "(?i)permission|haclient|ACL"
     _READER = ("setpriv", "--reuid", "nobody", "--regid", "nogroup", "--groups", "haclient", "--no-new-privs")

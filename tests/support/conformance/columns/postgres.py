@@ -8,7 +8,7 @@ from support.conformance.column import Column
 class Postgres(Column):
     system, setup, up = "postgres", "a primary and 2 standbys, with TLS", "postgres --standbys 2 --tls --password lab --set wal_sender_timeout=10s"
     secret, permission, stop_signal, split_brain = "postgres.password", "GRANT pg_monitor", signal.SIGINT, True
-    skips = {"deleted": "The setup has no lock, queue or stream to delete."}
+    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none."}
     rebuilt_after = ("failover", "partition", "routine")
     write_check, needs_write_check = True, ("disk_full",)
 

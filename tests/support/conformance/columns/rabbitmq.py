@@ -10,7 +10,7 @@ class Rabbitmq(QueueColumn):
     leader_scope, secret, named, permission = "jobs", "rabbitmq.password", "jobs", "permissions"
     split_brain = True
     rebuilt_after = ("hung", "partition")  # Mnesia stays split after both.
-    skips = {"wiped": "The monitoring user cannot read the cluster's identity."}
+    skips = {"wiped": "The daemon cannot detect that RabbitMQ has lost its data, because its account cannot read the cluster ID."}
     write_check, failover_seconds, needs_write_check = True, 60, ("disk_frozen",)
 
     def prepare(self):

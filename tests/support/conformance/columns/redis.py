@@ -93,7 +93,7 @@ class Redis(_Redis, QueueColumn):
 class RedisCluster(_Redis):
     setup, up = "Redis Cluster with 3 shards of 2 nodes, and a lock", "redis-cluster --down-after 3000"
     accounts, named, permission, leader_scope = ("redis", "redis-cluster"), "jobs:leader", r"cluster\|nodes", "0-5460"
-    skips = {"wiped": "An emptied Redis Cluster raises `QuorumwatchSlotsUnserved` instead."}
+    skips = {"wiped": "If a Redis Cluster loses its data, `QuorumwatchSlotsUnserved` fires instead of `QuorumwatchClusterReset`."}
 
     def prepare(self):
         self.grant()

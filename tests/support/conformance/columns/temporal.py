@@ -5,8 +5,8 @@ from support.lab.qwlab import ask
 class Temporal(QueueColumn):
     system, setup, up = "temporal", "the development server, and a task queue", "temporal"
     named = "billing"
-    skips = {**dict.fromkeys(("rolling_restart", "failover", "replaced", "killed", "hung", "flaky", "partition"), "The lab has only one server of this system."),
-             **dict.fromkeys(("permission", "password"), "The development server has no authorizer.")}
+    skips = {**dict.fromkeys(("rolling_restart", "failover", "replaced", "killed", "hung", "flaky", "partition"), "The scenario needs several servers, and this setup has only one."),
+             **dict.fromkeys(("permission", "password"), "Temporal's test server has no authentication, so login failures are not tested.")}
     rebuilt_after = ("outage",)
 
     def keys(self):

@@ -8,8 +8,8 @@ from support.lab.qwlab import ask
 
 class Zookeeper(Column):
     system, setup, up = "zookeeper", "3 members", "zookeeper --words srvr,mntr --tick 500"
-    skips = {"deleted": "The setup has no lock, queue or stream to delete.",
-             **dict.fromkeys(("permission", "password"), "The probe needs no account.")}
+    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
+             **dict.fromkeys(("permission", "password"), "The daemon needs no account here, so login failures are not tested.")}
     write_check, failover_seconds = True, 24
 
     def write_once(self):
