@@ -158,7 +158,7 @@ class TargetObserver {
     if (!confirms(link.broken) || link.attaching_since) return;
     const auto* const upstream = find_upstream(*target_, member);
     if (upstream == nullptr) return;
-    if (!member.failure || (link.is_stalled && !upstream->failure)) {
+    if (!member.failure) {
       add_lost(member, *upstream, link.is_stalled ? Outcome::stalled : Outcome::lost, link.broken);
     } else if (!upstream->failure) {
       add_lost(*upstream, member, Outcome::lost, link.broken);

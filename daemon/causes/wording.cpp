@@ -229,8 +229,12 @@ class Wording {
       cause.summary =
           fmt::format("Servers on host {} fail while a disk of that host is full or hangs.", disk.first);
     } else if (count_targets() > 1) {
-      cause.summary =
-          fmt::format("Servers of several clusters hang or stall on host {}. Its disk may hang.", disk.first);
+      const bool has_one_witness = distinct(&Observation::observer).size() == 1 && !any(Outcome::stalled);
+      cause.summary = fmt::format(
+          "Servers of several clusters hang or stall on host {}. Its disk may hang{}.", disk.first,
+          has_one_witness && !distinct(&Observation::observer).contains(disk.first)
+              ? ", or the network may drop large packets (MTU)"
+              : "");
     } else {
       return std::nullopt;
     }
