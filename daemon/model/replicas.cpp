@@ -31,7 +31,8 @@ bool is_cut_off(const ReplicaRow& row) {
 
 std::string distance(const ReplicaRow& row) {
   if (row.bytes) return fmt::format(" ({:.0f} bytes)", *row.bytes);
-  return row.entries ? fmt::format(" ({:.0f} entries)", *row.entries) : "";
+  return row.entries ? fmt::format(" ({:.0f} {})", *row.entries, *row.entries == 1 ? "entry" : "entries")
+                     : "";
 }
 
 }  // namespace

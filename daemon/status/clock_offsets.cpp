@@ -4,7 +4,7 @@
 #include <span>
 #include <tuple>
 
-#include "daemon/status/drawings.hpp"
+#include "daemon/status/clock_strip.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/sections.hpp"
 #include "daemon/status/words.hpp"
@@ -12,8 +12,10 @@
 namespace qw::status {
 namespace {
 
-constexpr RowList::Limits kTargets{.rows = 12, .bytes = 6'000};
-constexpr std::size_t kMostMembers = 12;
+constexpr RowList::Limits kTargets{.rows = 12, .bytes = 7'000};
+constexpr std::size_t kMostMembers = 12, kMostClocksOfTarget = 20;
+constexpr std::string_view kClockLegend =
+    "Clock offset from this host. The line is the error bound; the band is the allowed range.";
 
 struct Clocks {
   const Round* round;
@@ -41,21 +43,6 @@ std::vector<Clocks> find_clocks(const View& view) {
   return out;
 }
 
-std::string_view words_of(ClockProof proof) {
-  switch (proof) {
-    case ClockProof::proved_skewed:
-      return "confirmed skew";
-    case ClockProof::cannot_prove:
-      return "too uncertain to verify";
-    case ClockProof::proved_in_sync:
-      break;
-  }
-  return "in sync";
-}
-std::string_view class_of_proof(ClockProof proof) {
-  return proof == ClockProof::proved_skewed ? "bad" : proof == ClockProof::cannot_prove ? "part" : "good";
-}
-
 void write_member(Html& html, const ClockRow& row, const ClocksRow& all) {
   const auto item = html.in("li");
   html.leaf("strong", row.member);
@@ -80,7 +67,7 @@ void write_clocks(Html& html, const Clocks& clocks) {
                 fmt::format(" tolerance {}", duration(clocks.row.limit_seconds)));
     }
   }
-  write_clock_axis(html, clocks.row, kMostMembers);
+  write_clock_strip(html, clocks.row, kMostMembers);
   const auto list = html.in("ol", {{"class", "plain"}});
   for (std::size_t i = 0; i < std::min(kMostMembers, clocks.row.members.size()); ++i) {
     write_member(html, clocks.row.members[i], clocks.row);
@@ -112,6 +99,20 @@ std::string line_of(const Verdicts& verdicts) {
 
 }  // namespace
 
+void write_target_clocks(const Round& round, Html& html) {
+  const auto clocks = clocks_of(round.samples);
+  if (!clocks) return;
+  const auto known = static_cast<std::size_t>(
+      std::ranges::count_if(clocks->members, [](const auto& one) { return one.offset_seconds.has_value(); }));
+  if (known == 0) return;
+  const auto section = begin_section(html, "clocks", "Clocks");
+  html.leaf("p", {{"class", "soft"}}, kClockLegend);
+  write_clock_strip(html, *clocks, kMostClocksOfTarget);
+  if (known > kMostClocksOfTarget)
+    html.leaf("p", {{"class", "more"}},
+              fmt::format("and {} more (skewed clocks are shown first)", known - kMostClocksOfTarget));
+}
+
 void write_clock_offsets(const View& view, Html& html) {
   const auto found = find_clocks(view);
   if (found.empty()) return;
@@ -121,8 +122,7 @@ void write_clock_offsets(const View& view, Html& html) {
   const auto others = count_verdicts(all.subspan(wrong));
   const auto section =
       begin_folded(html, "clocks", "Clocks", wrong == 0 ? line_of(others) : "", others.unverified == 0);
-  html.leaf("p", {{"class", "soft"}},
-            "Clock offset from this host. The line is the error bound; the band is the allowed range.");
+  html.leaf("p", {{"class", "soft"}}, kClockLegend);
   const auto shown = wrong == 0 ? all : all.first(wrong);
   RowList targets(html, kTargets);
   {

@@ -42,7 +42,11 @@ void read_roles(const Facts& facts, const RoleWords& words, MembersByName& membe
     member.role = words.follower;
     member.follows = position.reported_by;
   }
-  for (const auto& one : facts.unanswered) member_in(members, one.member).error = one.error.message();
+  for (const auto& one : facts.unanswered) {
+    auto& member = member_in(members, one.member);
+    member.error = one.error.message();
+    member.failure = failure_of(one.error);
+  }
 }
 
 void read_member_samples(const Round& round, MembersByName& members) {
@@ -72,13 +76,23 @@ void read_member_samples(const Round& round, MembersByName& members) {
 
 }  // namespace
 
+std::string_view ClusterMember::problem() const {
+  if (!is_up.value_or(error.empty())) return failure.word;
+  if (refuses_clients) return "not serving";
+  return has_broken_link() ? "link down" : "";
+}
+
 const ClusterMember* Cluster::find(std::string_view name) const {
   const auto found = std::ranges::lower_bound(members, name, {}, &ClusterMember::name);
   return found != members.end() && found->name == name ? &*found : nullptr;
 }
 
 Cluster cluster_of(const Round& round) {
-  Cluster out{.words = role_words(round.target.system), .members = {}, .whole = {}, .scopes = {}};
+  Cluster out{.system = round.target.system,
+              .words = role_words(round.target.system),
+              .members = {},
+              .whole = {},
+              .scopes = {}};
   MembersByName members;
   read_roles(*round.facts, out.words, members);
   read_member_samples(round, members);
@@ -103,9 +117,10 @@ Cluster cluster_of(const Round& round) {
 }
 
 std::string describe_replica_lag(const ReplicaRow& replica) {
-  const auto amount = replica.bytes.value_or(0) > 0     ? print_bytes(replica.bytes.value_or(0))
-                      : replica.entries.value_or(0) > 0 ? number(replica.entries) + " entries"
-                                                        : "";
+  const auto amount = replica.bytes.value_or(0) > 0 ? print_bytes(replica.bytes.value_or(0))
+                      : replica.entries.value_or(0) > 0
+                          ? number(replica.entries) + (replica.entries == 1.0 ? " entry" : " entries")
+                          : "";
   if (replica.seconds.value_or(0) > 0) {
     return fmt::format("{}{} behind{}", replica.lower_bound == 1.0 ? "at least " : "",
                        duration(replica.seconds), amount.empty() ? "" : " (" + amount + ")");

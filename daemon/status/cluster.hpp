@@ -9,6 +9,7 @@
 #include "daemon/model/replicas.hpp"
 #include "daemon/model/role_words.hpp"
 #include "daemon/model/round.hpp"
+#include "daemon/status/probe_failure.hpp"
 
 namespace qw::status {
 
@@ -19,9 +20,10 @@ struct ClusterMember {
 
   std::string_view name;
   std::string_view host = {};
-  std::string_view role = {};                ///< empty: unknown, or the system has no roles
-  std::string_view follows = {};             ///< its upstream, or the leader that it names
-  std::string_view error = {};               ///< why its probe failed
+  std::string_view role = {};     ///< empty: unknown, or the system has no roles
+  std::string_view follows = {};  ///< its upstream, or the leader that it names
+  std::string_view error = {};    ///< why its probe failed
+  ProbeFailure failure = {};
   std::optional<bool> is_up = std::nullopt;  ///< nothing: only other members report it
   bool leads = false;
   bool votes = false;
@@ -34,16 +36,22 @@ struct ClusterMember {
   std::optional<double> clock_offset_seconds = std::nullopt, clock_bound_seconds = std::nullopt;
 
   bool has_broken_link() const { return replica && replica->link_up == 0.0; }
+  /// "connection refused", "not serving" or "link down". Empty: the member has not failed.
+  std::string_view problem() const;
 };
 
 struct Cluster {
+  std::string_view system;
   RoleWords words;
   std::vector<ClusterMember> members;  ///< by name
   std::optional<LeadershipRow> whole;  ///< the leadership of the cluster itself
   std::vector<LeadershipRow> scopes;   ///< of its shards, queues or locks
 
   const ClusterMember* find(std::string_view name) const;
-  bool is_split() const { return whole && (whole->unfenced == 1.0 || whole->fenced == 1.0); }
+  /// Includes two leaders during a failover, which is no split brain yet.
+  bool has_two_leaders() const {
+    return whole && (whole->unfenced == 1.0 || whole->fenced == 1.0 || whole->leaders > 1.0);
+  }
 };
 Cluster cluster_of(const Round& round);
 

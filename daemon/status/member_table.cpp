@@ -4,6 +4,7 @@
 #include <cmath>
 #include <functional>
 
+#include "daemon/model/fact_members.hpp"
 #include "daemon/status/row_list.hpp"
 #include "daemon/status/topology.hpp"
 #include "daemon/status/words.hpp"
@@ -25,7 +26,9 @@ std::string describe_clock(const ClusterMember& member) {
 }
 
 constexpr MemberColumn kMemberColumns[] = {
-    {.name = "host", .text = [](const ClusterMember& one) { return std::string(one.host); }},
+    {.name = "host",
+     .text =
+         [](const ClusterMember& one) { return std::string(one.host == host_of(one.name) ? "" : one.host); }},
     {.name = "role", .text = [](const ClusterMember& one) { return std::string(one.role); }},
     {.name = "follows", .text = [](const ClusterMember& one) { return std::string(one.follows); }},
     {.name = "lag",
@@ -39,11 +42,8 @@ constexpr MemberColumn kMemberColumns[] = {
 
 void write_member_state(Html& html, const ClusterMember& member) {
   const auto cell = html.in("td", {{"data-n", "state"}});
-  if (!member.is_up && member.error.empty()) return html.leaf("span", {{"class", "soft"}}, "not probed");
-  const std::string_view problem = member.is_up != true       ? "unreachable"
-                                   : member.refuses_clients   ? "not serving"
-                                   : member.has_broken_link() ? "link down"
-                                                              : "";
+  if (!member.is_up && member.problem().empty()) return html.leaf("span", {{"class", "soft"}}, "not probed");
+  const auto problem = member.problem();
   html.leaf("span", {{"class", problem.empty() ? "good" : "bad"}},
             problem.empty() ? "\xE2\x9C\x93 up" : fmt::format("\xE2\x9C\x95 {}", problem));
   if (!member.error.empty()) html.leaf("p", {{"class", "soft"}}, member.error);

@@ -50,8 +50,10 @@ void write_target_details(Html& html, const Round& round) {
 void write_cluster_parts(Html& html, const View& view, const Round& round, std::string_view range) {
   const auto cluster = cluster_of(round);
   write_part(html, "part-topology", [&] {
-    if (round.target.system == "nodes") return write_mesh_map(round, html);
-    write_topology(html, cluster);
+    const auto& system = round.target.system;
+    if (system != "nodes" && system != "clocks") return write_topology(html, cluster);
+    if (system == "nodes") write_mesh_map(round, html);
+    write_target_clocks(round, html);
   });
   write_part(html, "part-consumers", [&] { write_target_consumers(view, round, html); });
   write_part(html, "part-wrong", [&] { write_conditions_of(view, round.target, html); });

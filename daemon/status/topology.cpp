@@ -21,15 +21,8 @@ using MemberList = std::vector<const ClusterMember*>;
 constexpr std::size_t kMostDrawnMembers = 40;
 constexpr RowList::Limits kShardCells{.rows = 120, .bytes = 20'000};
 
-std::string state_of_member(const ClusterMember& member) {
-  if (member.is_up == false) return "\xE2\x9C\x95 unreachable";
-  if (member.refuses_clients) return "\xE2\x9C\x95 not serving";
-  if (member.has_broken_link()) return "\xE2\x9C\x95 link down";
-  return {};
-}
-
 bool has_failed(const ClusterMember& member) {
-  return !state_of_member(member).empty();
+  return !member.problem().empty();
 }
 
 /// Draws each member once, below the member that it follows.
@@ -47,7 +40,11 @@ class Forest {
       if (!drawn_.contains(&member)) others.push_back(&member);
     }
     std::ranges::sort(others, {}, [](const auto* one) { return std::pair(!has_failed(*one), one->name); });
-    if (!others.empty() && !drawn_.empty()) html_->leaf("h3", "Other members");
+    // The active controller of Kafka reports all controllers, so the members without a role are brokers.
+    const bool are_brokers = cluster_->system == "kafka" &&
+                             std::ranges::any_of(drawn_, &ClusterMember::leads) &&
+                             std::ranges::all_of(others, [](const auto* one) { return one->role.empty(); });
+    if (!others.empty() && !drawn_.empty()) html_->leaf("h3", are_brokers ? "Brokers" : "Other members");
     write_boxes(others);
     if (drawn_.size() < cluster_->members.size())
       html_->leaf("p", {{"class", "more"}},
@@ -61,10 +58,19 @@ class Forest {
     for (const auto& member : cluster_->members) {
       const bool is_followed = std::ranges::find(cluster_->members, member.name, &ClusterMember::follows) !=
                                cluster_->members.end();
-      if (member.leads || (is_followed && upstream_of(member) == nullptr)) out.push_back(&member);
+      if (heads_side(member) || member.leads || (is_followed && upstream_of(member) == nullptr))
+        out.push_back(&member);
     }
-    std::ranges::sort(out, {}, [](const auto* one) { return std::tuple(!one->leads, one->side, one->name); });
+    std::ranges::sort(out, {}, [](const auto* one) {
+      return std::tuple(!one->leads && one->side == Side::unknown, one->side, one->name);
+    });
     return out;
+  }
+
+  /// A leader that stops responding during a split brain is not known to have stepped down.
+  bool heads_side(const ClusterMember& member) const {
+    return cluster_->has_two_leaders() && (member.leads || (member.side != Side::unknown &&
+                                                            member.is_up == false && member.follows.empty()));
   }
 
   const ClusterMember* upstream_of(const ClusterMember& member) const {
@@ -73,11 +79,12 @@ class Forest {
 
   void write_tree(const ClusterMember& root) {
     if (drawn_.size() >= kMostDrawnMembers) return;
-    const bool is_split = cluster_->is_split() && root.leads;
-    const auto tree = html_->in("div", {{"class", !is_split                       ? "tree"
+    const bool is_side = heads_side(root);
+    const auto tree = html_->in("div", {{"class", !is_side                        ? "tree"
                                                   : root.side == Side::new_leader ? "tree new"
-                                                                                  : "tree old"}});
-    if (is_split) write_side(root);
+                                                  : root.side == Side::old_leader ? "tree old"
+                                                                                  : "tree rival"}});
+    if (is_side) write_side(root);
     const auto list = html_->in("ul");
     write_branch(root);
   }
@@ -86,19 +93,25 @@ class Forest {
     const auto& row = cluster_->whole.value_or(LeadershipRow());
     const auto leader = cluster_->words.leader;
     if (root.side == Side::unknown) {
-      html_->leaf("h3", fmt::format("! Rival {}", leader));
-      return html_->leaf("p", "It is not known which side is the old one.");
+      html_->leaf("h3", fmt::format("? Old or new {}", leader));
+      return html_->leaf("p",
+                         "The evidence does not show which side took over. Check which side the clients use "
+                         "before you stop either.");
     }
     if (root.side == Side::new_leader) {
       html_->leaf("h3", fmt::format("New {}", leader));
-      return html_->leaf("p", "This side took over.");
+      return html_->leaf("p", "This side took over. Keep it.");
     }
     html_->leaf("h3", fmt::format("\xE2\x9C\x95 Old {}", leader));
-    if (row.unfenced != 1.0) return html_->leaf("p", "It cannot commit writes. Move its clients away.");
+    if (row.unfenced != 1.0) {
+      return html_->leaf("p", row.fenced == 1.0
+                                  ? "This side cannot commit writes. Move its clients away."
+                                  : "This side has not stepped down yet. Move its clients away.");
+    }
     html_->leaf("p", fmt::format("Stop the writes to this side. {}",
-                                 row.diverged_bytes > 0.0
-                                     ? print_bytes(row.diverged_bytes.value_or(0)) + " exist only here."
-                                     : "Writes since the split exist only here."));
+                                 row.diverged_bytes > 0.0 ? print_bytes(row.diverged_bytes.value_or(0)) +
+                                                                " of data exists only here."
+                                                          : "Writes since the split exist only here."));
   }
 
   void write_branch(const ClusterMember& member) {
@@ -141,8 +154,8 @@ class Forest {
     html_->leaf("strong", member.name);
     if (!member.host.empty() && member.host != host_of(member.name))
       html_->leaf("span", {{"class", "soft"}}, fmt::format("on {}", member.host));
-    if (const auto state = state_of_member(member); !state.empty())
-      html_->leaf("span", {{"class", "bad"}}, state);
+    if (has_failed(member))
+      html_->leaf("span", {{"class", "bad"}}, fmt::format("\xE2\x9C\x95 {}", member.problem()));
     if (member.replica && !member.leads)
       html_->leaf("span", {{"class", lags ? "lag part" : "soft"}}, describe_replica_lag(*member.replica));
   }

@@ -43,7 +43,7 @@ class ClusterPage : public testing::Test {
   }
   /// One <section> of the target's page.
   std::string section(const std::string& id) {
-    const auto view = view_with({round()});
+    view.snapshot = view_with({round()}).snapshot;
     const auto page = target_page(view, *view.snapshot->rounds[0]);
     EXPECT_THAT(read_markup(page).problems, testing::IsEmpty());
     const auto begin = page.find("<section id=\"" + id + "\"");
@@ -55,6 +55,7 @@ class ClusterPage : public testing::Test {
 
   RoundBuilder samples{"redis", "sessions"};
   Facts facts;
+  View view = view_with({});
   RoundPtr built;
 };
 
@@ -70,7 +71,7 @@ TEST_F(ClusterPage, ShowsWhoLeadsAndWhoIsBehindInTheSystemsTerms) {
       ContainsRegex("primarya:1replicab:1no lagreplicac:1.* link down40 s behindSentinel, votess:2$"));
   EXPECT_THAT(section("topology"), ContainsRegex("b:1.*<ul><li class=\"broken\">.*c:1"))
       << "it follows a replica";
-  EXPECT_THAT(text("members"), AllOf(HasSubstr("link downcreplicab:140 s behind"), Not(HasSubstr("epoch"))));
+  EXPECT_THAT(text("members"), AllOf(HasSubstr("link downreplicab:140 s behind"), Not(HasSubstr("epoch"))));
   EXPECT_EQ(section("samples"), "");
 }
 
@@ -80,10 +81,32 @@ TEST_F(ClusterPage, ASplitBrainIsTwoTreesAndNamesTheSideToStop) {
   add_member("c:1", "");
   samples.add(kSplit, 1, {{"kind", "unfenced"}}).add(kDivergedBytes, 7600);
   samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
-  EXPECT_THAT(
-      text("topology"),
-      ContainsRegex(
-          "Old primaryStop the writes to this side. 7.6kB exist only here.*c:1replicab:1New primary.*a:1$"));
+  EXPECT_THAT(text("topology"), ContainsRegex("Old primaryStop the writes to this side. 7.6kB of data exists "
+                                              "only here.*c:1replicab:1New primary.*a:1$"));
+}
+
+TEST_F(ClusterPage, MarksTheSidesBeforeAFailoverCountsAsASplitBrain) {
+  add_member("a:1", "");
+  add_member("c:1", "");
+  samples.add(kLeaderCount, 2).add(kSplit, 0, {{"kind", "unfenced"}});
+  samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
+  EXPECT_THAT(text("topology"),
+              ContainsRegex("Old primaryThis side has not stepped down.*c:1New primary.*a:1$"));
+}
+
+TEST_F(ClusterPage, AnOldLeaderThatStopsRespondingKeepsItsSide) {
+  add_member("a:1", "");
+  samples.add(kUp, 0, {{"member", "c:1"}}).add(kSplit, 1, {{"kind", "unfenced"}});
+  samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
+  EXPECT_THAT(text("topology"), ContainsRegex("Old primaryStop the writes.*c:1.* no replyNew primary.*a:1$"));
+}
+
+TEST_F(ClusterPage, TheOrderOfAPastSplitBrainMarksNoSide) {
+  add_member("a:1", "");
+  add_member("c:1", "a:1");
+  samples.add(kLeaderCount, 1).add(kSplit, 0, {{"kind", "unfenced"}});
+  samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
+  EXPECT_THAT(text("topology"), AllOf(Not(HasSubstr("Old")), Not(HasSubstr("New"))));
 }
 
 TEST_F(ClusterPage, NamesNoSideIfTheOrderIsUnknown) {
@@ -92,7 +115,7 @@ TEST_F(ClusterPage, NamesNoSideIfTheOrderIsUnknown) {
   samples.add(kSplit, 1, {{"kind", "unfenced"}})
       .add(kOrder, 0, {{"member", "c:1"}})
       .add(kOrder, 0, {{"member", "a:1"}});
-  EXPECT_THAT(text("topology"), AllOf(HasSubstr("not known which side"), Not(HasSubstr("Stop"))));
+  EXPECT_THAT(text("topology"), AllOf(HasSubstr("does not show which side"), Not(HasSubstr("Stop"))));
 }
 
 TEST_F(ClusterPage, DrawsEachMemberOnceWhateverItFollows) {
@@ -102,9 +125,32 @@ TEST_F(ClusterPage, DrawsEachMemberOnceWhateverItFollows) {
   samples.add(kUp, 0, {{"member", "dead:1"}});
   facts.unanswered.push_back(
       {.member = "dead:1", .asked = {}, .error = Error(ErrorKind::refused, "refused")});
-  EXPECT_THAT(text("topology"),
-              ContainsRegex("^Topologydead:1.* unreachablereplicac:1Other membersreplicaa:1replicab:1$"));
-  EXPECT_THAT(text("members"), HasSubstr("unreachablerefused"));
+  EXPECT_THAT(
+      text("topology"),
+      ContainsRegex("^Topologydead:1.* connection refusedreplicac:1Other membersreplicaa:1replicab:1$"));
+  EXPECT_THAT(text("members"), HasSubstr("connection refusedrefused"));
+}
+
+TEST_F(ClusterPage, SaysThatReplayIsPaused) {
+  add_member("a:1", "");
+  auto& paused = view.conditions.emplace_back();
+  paused.target = round()->target;
+  paused.kind = journal::Kind::replication;
+  paused.severity = journal::Severity::info;
+  paused.subject = "b:1";
+  paused.text = "replay is paused";
+  EXPECT_THAT(text("wrong"), HasSubstr("b:1: replay is paused"));
+}
+
+TEST_F(ClusterPage, TheTimelineOmitsTheLabelsThatNameThisDaemon) {
+  add_member("a:1", "");
+  journal::Event event;
+  event.at = kNoon;
+  event.kind = journal::Kind::alert;
+  event.target = round()->target;
+  event.subject = "Lagging instance=monitor:1 job=quorumwatch member=a:1";
+  view.events = std::make_shared<const std::vector<journal::Event>>(1, event);
+  EXPECT_THAT(text("timeline"), HasSubstr("Lagging member=a:1"));
 }
 
 TEST_F(ClusterPage, ShardsAreAGridWithTheUnhealthyOnesFirst) {
@@ -134,7 +180,54 @@ TEST_F(ClusterPage, AMeshShowsThePathsThatPeersMeasure) {
   };
   add("n1", Outcome::succeeded, 0.004);
   add("n3", Outcome::lossy, 0.3);
-  EXPECT_THAT(text("mesh"), ContainsRegex("ton1n2n3n1.* no replyn24.0 ms! 30 % lostn3RTT"));
+  EXPECT_THAT(text("mesh"), ContainsRegex("ton1n3n1.* no replyn24.0 ms! 30 % lostRTT"));
+}
+
+/// 30 nodes in three zones. Each node measures the next two, at 1 ms within a zone and 20 ms between zones.
+class LargeMeshPage : public ClusterPage {
+ protected:
+  static std::string node(int number) { return fmt::format("n{:02}", number % 30); }
+  static int zone_of(int number) { return number % 30 / 10; }
+
+  LargeMeshPage() {
+    samples = RoundBuilder("nodes", "mesh");
+    for (int from = 0; from < 30; ++from) {
+      for (const int to : {from + 1, from + 2})
+        facts.observations.push_back({.origin = node(from),
+                                      .observer = node(from),
+                                      .system = "nodes",
+                                      .target = "mesh",
+                                      .member = node(to),
+                                      .host = node(to),
+                                      .step = Step::echo,
+                                      .value = zone_of(from) == zone_of(to) ? 0.001 : 0.02});
+    }
+    facts.observations.at(25).outcome = Outcome::timed_out;  // from n12 to n14
+  }
+  void add_zones(int nodes) {
+    static constexpr MetricFamily kZone{"quorumwatch_mesh_zone_info", MetricType::gauge, "x", "peer zone"};
+    for (int i = 0; i < nodes; ++i)
+      facts.readings.push_back({.family = &kZone,
+                                .labels = {{"peer", node(i)}, {"zone", fmt::format("z{}", zone_of(i))}},
+                                .value = 1});
+  }
+};
+
+TEST_F(LargeMeshPage, IsShownByZoneAndNamesTheWorstPaths) {
+  add_zones(30);
+  EXPECT_THAT(text("mesh"),
+              AllOf(HasSubstr("toz0z1z2z01.0 ms20 msz1✕ no reply 1 of 17 paths20 msz220 ms1.0 ms"),
+                    HasSubstr("The worst of 60 pathsn12 to n14: ✕ no replyn08 to n10: 20 ms")));
+}
+
+TEST_F(LargeMeshPage, NodesWithoutAZoneShareARow) {
+  add_zones(20);
+  EXPECT_THAT(text("mesh"), HasSubstr("tounknown zonez0z1"));
+}
+
+TEST_F(LargeMeshPage, WithoutZonesShowsTheNodesWithTheWorstPaths) {
+  EXPECT_THAT(text("mesh"), AllOf(HasSubstr("the 20 of 30 nodes with the worst paths"),
+                                  HasSubstr("n12✕ no reply"), HasSubstr("set 'zones'")));
 }
 
 TEST(ListPages, FilterByTextAndTeamAndStaySmall) {

@@ -412,6 +412,7 @@ TEST(ClockOffsets, AreIntervalsOnOneAxisAndText) {
   EXPECT_HAS(text, "bad confirmed skew: behind by 250 ms \xC2\xB1 2 ms");
   EXPECT_HAS(text, "good in sync: ahead by 1 ms \xC2\xB1 2 ms");
   EXPECT_HAS(text, "tolerance 100 ms");
+  EXPECT_HAS(text, "\xE2\x9C\x95 bad: -250 msgood: +1 ms");
   EXPECT_EQ(std::ranges::count(read_markup(html).tags, "circle"), 2);
 }
 
