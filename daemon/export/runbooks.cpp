@@ -103,9 +103,11 @@ net::ServerReply index() {
       "morning?</th></tr></thead>\n<tbody>\n";
   for (const auto& source : runbook_sources()) {
     if (source.name == kVariables) continue;
-    body += fmt::format("<tr><th scope=\"row\"><a href=\"{0}\">{0}</a></th><td>{1}</td><td>{2}</td></tr>\n",
-                        status::escaped(source.name), between(source.html, "Impact</h2>\n<p>", "</p>"),
-                        between(source.html, "morning?</strong>", "</p>"));
+    body += fmt::format(
+        "<tr><th scope=\"row\"><a href=\"{0}\">{0}</a></th><td>{1}</td><td data-n=\"can it "
+        "wait?\">{2}</td></tr>\n",
+        status::escaped(source.name), between(source.html, "Impact</h2>\n<p>", "</p>"),
+        between(source.html, "morning?</strong>", "</p>"));
   }
   return page(200, "Runbooks", body + "</tbody></table>\n");
 }

@@ -213,6 +213,11 @@ def navigates_and_searches(url):
             follow("header nav", name)
             assert page.text("header [aria-current=page]") == name and shows in page.text("main"), (name, page.text())
             assert page.run("document.documentElement.scrollWidth") <= 390, f"{name} is too wide"
+        follow("header nav", "hosts")
+        assert "connection refused" in page.text("#hosts") and "unreachable" not in page.text("#hosts"), page.text("#hosts")
+        follow("header nav", "alerts")
+        follow("#alerts", "NobodyAnswers")
+        assert page.text("h1") == "NobodyAnswers" and "Explanation" in page.text("main"), page.text("main")
         follow("header nav", "clusters")
         follow("main .choices", "platform")
         assert "control-plane" in page.text("#clusters") and "sessions" not in page.text("#clusters"), page.text("main")
@@ -281,7 +286,7 @@ def a_fault_is_seen_on_a_phone(url, lab_folder, shown):
         took = time.monotonic() - began
         assert box, "the fault is not shown:\n" + page.text("#wrong")
         print(f"the fault was shown after {took:.1f} s, from {box['top']:.0f} to {box['bottom']:.0f} of 844 pixels")
-        assert 0 <= box["top"] and box["bottom"] <= 844, f"the fault is at {box}"
+        assert 0 <= box["top"] and box["bottom"] <= 844, f"the fault is at {box}:\n" + page.text("#wrong")
         assert box["wide"] <= 390, f"the page is {box['wide']} pixels wide"
         # Nothing was loaded again: the same elements are there, and the focus is where it was.
         assert page.run("window.kept === document.getElementById('wrong-title')"), "the page was loaded again"
@@ -305,7 +310,7 @@ def an_unreachable_host_is_one_red_row(url, lab_folder, shown):
             # The two Redis targets are critical and unrelated, so the cause is a card and not the headline.
             assert page.wait_for(f"document.querySelector('#wrong .cause')?.innerText.includes('Host {host} is')", 60), page.text("#wrong")
             assert page.wait_for(f"{row}.querySelectorAll('.bad').length === 3"), page.text("#hosts")
-            assert page.wait_for(f"""document.querySelector('#history [aria-label^="{host}: unreachable"]') !== null""", 30), page.text("#history")
+            assert page.wait_for(f"""document.querySelector('#history [aria-label^="{host}: all probes failed"]') !== null""", 30), page.text("#history")
             # The recent events below the faults name the member too, if it won the last election.
             assert f"{host}:2379" not in page.text("#wrong").split("Last 5 minutes")[0], "a symptom is not folded:\n" + page.text("#wrong")
             page.run("document.querySelector('#wrong summary').click()")
