@@ -101,8 +101,7 @@ class Browser:
             self.call(f"{domain}.enable")
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height,
                   deviceScaleFactor=1 if width > 600 else 2, mobile=width <= 600)
-        self.call("Emulation.setEmulatedMedia",
-                  features=[{"name": "prefers-color-scheme", "value": "dark" if dark else "light"}])
+        self.set_scheme("dark" if dark else "light")
         if not script:
             self.call("Emulation.setScriptExecutionDisabled", value=True)
 
@@ -118,6 +117,9 @@ class Browser:
         for descriptor in (self.input, self.output):
             os.close(descriptor)
         shutil.rmtree(self.profile, ignore_errors=True)
+
+    def set_scheme(self, scheme):
+        self.call("Emulation.setEmulatedMedia", features=[{"name": "prefers-color-scheme", "value": scheme}])
 
     def call(self, method, **parameters):
         self.number += 1
@@ -200,7 +202,7 @@ class Browser:
                 return value
             time.sleep(0.1)
 
-    def screenshot(self, path, whole=False, down_to=None):
+    def screenshot(self, path, whole=False, down_to=None, tallest=6000):
         """What is seen without scrolling, the whole page, or all down to the end of one element."""
         options = {"format": "png"}
         if down_to:
@@ -211,6 +213,6 @@ class Browser:
         if whole:
             size = self.call("Page.getLayoutMetrics")["cssContentSize"]
             options |= {"captureBeyondViewport": True,
-                        "clip": {"x": 0, "y": 0, "width": size["width"], "height": min(size["height"], 6000), "scale": 1}}
+                        "clip": {"x": 0, "y": 0, "width": size["width"], "height": min(size["height"], tallest), "scale": 1}}
         with open(path, "wb") as file:
             file.write(base64.b64decode(self.call("Page.captureScreenshot", **options)["data"]))
