@@ -63,9 +63,8 @@ std::optional<net::Mistake> find_mistake(unsigned code, std::string_view text,
                                          const config::TlsOptions& tls) {
   if (code == kInsecureTransport) return net::Mistake::tls_missing;
   // With TLS 1.3, the server refuses a certificate after the handshake, and its reset can overtake its alert.
-  const bool is_reset = text.contains("authentication information") ||
-                        text.contains("authorization packet") || text.contains("reset by peer") ||
-                        text.contains("Broken pipe");
+  const bool is_lost = (code == CR_SERVER_LOST || code == CR_SERVER_GONE_ERROR) && !text.contains("initial");
+  const bool is_reset = is_lost || text.contains("reset by peer") || text.contains("Broken pipe");
   if (is_of_the_client(code) && is_reset && !tls.cert_file.value.empty())
     return net::Mistake::maybe_client_certificate_rejected;
   return code == CR_SSL_CONNECTION_ERROR ? net::find_tls_mistake(text) : std::nullopt;

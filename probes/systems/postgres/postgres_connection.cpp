@@ -306,8 +306,7 @@ Error PostgresConnection::failure(std::string_view said, std::string_view otherw
   }
   if (error.code() == "28P01" && !login_.tokens) return net::with_wrong_login_fix(error);
   // With TLS 1.3, the reset can overtake the server's alert.
-  if (error.kind() == ErrorKind::refused && !login_.cert_file.empty() &&
-      (said.contains("SSL SYSCALL") || said.contains("startup packet")))
+  if (error.kind() == ErrorKind::refused && !login_.cert_file.empty() && error.code() != "ECONNREFUSED")
     return net::with_fix(error, net::Mistake::maybe_client_certificate_rejected);
   return error.code().empty() ? net::with_fix(error, net::find_tls_mistake(said)) : error;
 }
