@@ -24,6 +24,19 @@ services:
 
   prometheus:
     image: prom/prometheus:v3.5.0
+    # The shipped rules link to a host name that only the containers can resolve. Keep the replacement equal to
+    # `rules.external_url` in quorumwatch.yml.
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        cd /etc/prometheus
+        rm -rf rules
+        mkdir rules
+        cp shipped-rules/*.rules.yml rules
+        sed -i 's|http://quorumwatch:10979|http://localhost:10979|g' rules/*.rules.yml
+        exec prometheus "$$@"
+      - prometheus
     command:
       - --config.file=/etc/prometheus/prometheus.yml
       - --storage.tsdb.path=/prometheus
@@ -31,7 +44,7 @@ services:
     ports: ["127.0.0.1:9090:9090"]
     volumes:
       - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
-      - ../../dashboards/alerts:/etc/prometheus/rules:ro
+      - ../../dashboards/alerts:/etc/prometheus/shipped-rules:ro
       - prometheus:/prometheus
     restart: unless-stopped
 

@@ -2,7 +2,8 @@ global:
   scrape_interval: 15s
   evaluation_interval: 15s
 
-# The shipped rules. If you add `rules.overrides` to quorumwatch.yml, load the output of `quorumwatch rules` instead.
+# The shipped rules, which compose.yaml copies here.
+# If you add `rules.overrides` to quorumwatch.yml, load the output of `quorumwatch rules` instead.
 rule_files: [/etc/prometheus/rules/*.rules.yml]
 
 alerting:
