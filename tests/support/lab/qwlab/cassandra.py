@@ -6,10 +6,10 @@ import struct
 import subprocess
 from pathlib import Path
 
-from . import ask, conda, jvm
+from . import ask, certificates, conda, jvm
 from .errors import NotToBeHad
 
-PORT = 9042
+PORT, TLS_PORT = 9042, 9142
 ONE, QUORUM, ALL = 1, 4, 5
 # Of the JDK's own packages, those that Cassandra reaches into.
 _OPENED = {"java.base": "java.io java.lang java.lang.module java.lang.reflect java.net java.nio java.util java.util.concurrent "
@@ -21,6 +21,7 @@ def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="nodes (default 3)")
     parser.add_argument("--version", default=os.environ.get("QW_CASSANDRA_VERSION", "5.0.6"), help="default: $QW_CASSANDRA_VERSION, or 5.0.6")
     parser.add_argument("--auth", action="store_true", help="clients log in, and have only the rights that they were granted")
+    parser.add_argument("--client-cert", action="store_true", help=f"also serve TLS on port {TLS_PORT}, to clients with a certificate")
     parser.add_argument("--replace", metavar="NODE", help="one new node in place of this dead one")
 
 
@@ -80,6 +81,11 @@ def _process(keeper, options, name):
         "commitlog_sync": "periodic", "commitlog_sync_period_in_ms": 10000, "commitlog_segment_size_in_mb": 8}
     if options.auth:
         settings |= {"authenticator": "PasswordAuthenticator", "authorizer": "CassandraAuthorizer"}
+    if options.client_cert:
+        files = keeper.make_certificates()
+        settings |= {"native_transport_port_ssl": TLS_PORT, "client_encryption_options": {
+            "enabled": True, "require_client_auth": True, "ssl_context_factory": {"class_name": "org.apache.cassandra.security.PEMBasedSslContextFactory"},
+            "keystore": certificates.combined(files["server"], str(directory / "server.pem")), "truststore": files["ca"]}}
     (directory / "cassandra.yaml").write_text(json.dumps(settings))
     (directory / "logback.xml").write_text('<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %level %msg%n'
                                         '</pattern></encoder></appender><root level="WARN"><appender-ref ref="out"/></root></configuration>')

@@ -29,6 +29,15 @@ def paths(folder):
             for name in _NAMES}
 
 
+def combined(pair, path):
+    """Writes the key and the certificate into one file, as Java and HAProxy read them, and returns its path."""
+    with open(path, "w", encoding="ascii") as file:
+        for part in ("key", "cert"):
+            with open(pair[part], encoding="ascii") as source:
+                file.write(source.read())
+    return path
+
+
 def _authority(folder, name):
     run(["openssl", "req", "-x509", *_new_key(folder, name), "-subj", f"/CN=quorumwatch lab {name}", "-days", "2",
          "-addext", "basicConstraints=critical,CA:TRUE", "-addext", "keyUsage=critical,keyCertSign,cRLSign",

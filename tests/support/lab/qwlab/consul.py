@@ -6,7 +6,7 @@ import os
 from . import ask, conda
 from .errors import NotToBeHad
 
-PORT = 8500
+PORT, TLS_PORT = 8500, 8501
 TOKEN = "6fbe1b2c-0000-4000-8000-6c61626c6162"
 
 
@@ -14,6 +14,7 @@ def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="voting servers (default 3)")
     parser.add_argument("--multiplier", type=int, default=1, help="raft_multiplier: 1 is quick, 5 Consul's default")
     parser.add_argument("--acl", action="store_true", help=f"every request needs a token; {TOKEN} has all permissions")
+    parser.add_argument("--client-cert", action="store_true", help=f"also serve HTTPS on port {TLS_PORT}, to clients with a certificate")
     parser.add_argument("--clients", type=int, default=0, help="agents that are no servers")
     parser.add_argument("--on-line", action="store_true", help="in the namespaces of `up nodes`, connected over its delay line")
     parser.add_argument("--binary", default=os.environ.get("QW_CONSUL_BINARY"), help="default: $QW_CONSUL_BINARY, or Consul 1.7")
@@ -59,6 +60,11 @@ def _process(keeper, options, name, homes, serves):
     if options.acl:
         settings["primary_datacenter"] = "dc1"
         settings["acl"] = {"enabled": True, "default_policy": "deny", "tokens": {"master": TOKEN, "agent": TOKEN}}
+    if options.client_cert:
+        certificates = keeper.make_certificates()
+        settings["ports"]["https"] = TLS_PORT
+        settings |= {"ca_file": certificates["ca"], "cert_file": certificates["server"]["cert"], "key_file": certificates["server"]["key"],
+                     "verify_incoming_https": True}
     path = os.path.join(directory, "consul.json")
     with open(path, "w", encoding="utf-8") as file:
         json.dump(settings, file)

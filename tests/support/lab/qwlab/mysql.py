@@ -16,9 +16,11 @@ def add_arguments(parser):
     parser.add_argument("--galera", action="store_true", help="MariaDB's Galera cluster")
     parser.add_argument("--version", help="MySQL of this version, from conda-forge, in place of Debian's MariaDB")
     parser.add_argument("--group", action="store_true", help="MySQL's Group Replication, with one primary")
+    parser.add_argument("--multi-primary", action="store_true", help="with --group: every member accepts writes")
     parser.add_argument("--no-gtids", action="store_true", help="replicas follow by file and position, and MySQL has gtid_mode=OFF")
     parser.add_argument("--durable", action="store_true", help="each commit writes the redo log, as it does by default")
     parser.add_argument("--tls", action="store_true", help="clients may use TLS, with the lab's certificates")
+    parser.add_argument("--client-cert", action="store_true", help="with --tls: accounts may require a certificate of the lab's CA")
 
 
 def prepare(options):
@@ -96,6 +98,8 @@ def _process(keeper, options, name, addresses):
         server = keeper.make_certificates()["server"]
         # A copy, because a Galera node does not run as root.
         command += [f"--ssl-{part}={shutil.copy(server[part], directory)}" for part in ("cert", "key")]
+        if options.client_cert:
+            command.append(f"--ssl-ca={shutil.copy(keeper.certificates['ca'], directory)}")
     # Galera's copy runs rsync, which as root would turn into nobody, and which waits for a name server that the lab does not have.
     if options.galera:
         subprocess.run(["chown", "-R", "mysql:", directory], check=True)
@@ -116,5 +120,7 @@ def _replication(options, address, addresses):
     group = ["--plugin-load-add=group_replication.so", "--group-replication-group-name=6c616200-0000-4000-8000-000000000000",
              "--group-replication-start-on-boot=off", f"--group-replication-local-address={address}:33061", "--group-replication-recovery-get-public-key",
              "--group-replication-group-seeds=" + ",".join(f"{other}:33061" for other in addresses)]
+    if options.multi_primary:
+        group += ["--group-replication-single-primary-mode=off", "--group-replication-enforce-update-everywhere-checks=on"]
     gtids = ["--gtid-mode=off"] if options.no_gtids else ["--gtid-mode=on", "--enforce-gtid-consistency"]
     return [*gtids, "--mysqlx=off", "--replica-net-timeout=4", *(group if options.group else [])]

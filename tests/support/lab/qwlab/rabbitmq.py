@@ -6,13 +6,14 @@ from pathlib import Path
 from . import ask, conda
 from .process import ALL_OR_NONE
 
-PORT = 15672
+PORT, TLS_PORT = 15672, 15671
 GUEST = {"Authorization": "Basic " + base64.b64encode(b"guest:guest").decode()}
 
 
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="nodes (default 3)")
     parser.add_argument("--version", default=os.environ.get("QW_RABBITMQ_VERSION"), help="from conda-forge (default: $QW_RABBITMQ_VERSION, or Debian's)")
+    parser.add_argument("--client-cert", action="store_true", help=f"also serve the API over TLS on port {TLS_PORT}, to clients with a certificate")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="one more line of every rabbitmq.conf")
     parser.add_argument("--plugin", action="append", default=[], help="one more plugin to enable")
 
@@ -41,7 +42,8 @@ def _process(keeper, options, name, first):
     (directory / "plugins").write_text("[" + ",".join(["rabbitmq_management", *options.plugin]) + "].\n")
     (directory / "rabbitmq.conf").write_text("\n".join([
         "loopback_users = none", "cluster_formation.peer_discovery_backend = classic_config",
-        *(f"cluster_formation.classic_config.nodes.{number} = rabbit@{peer}" for number, peer in enumerate({first, address}, 1)), *options.set]) + "\n")
+        *(f"cluster_formation.classic_config.nodes.{number} = rabbit@{peer}" for number, peer in enumerate({first, address}, 1)),
+        *(_tls_settings(keeper.make_certificates()) if options.client_cert else []), *options.set]) + "\n")
     settings = {"USE_LONGNAME": "true", "NODENAME": f"rabbit@{address}", "MNESIA_BASE": directory / "mnesia", "LOG_BASE": directory, "LOGS": "-",
                 "CONFIG_FILE": directory / "rabbitmq.conf", "ENABLED_PLUGINS_FILE": directory / "plugins", "CONF_ENV_FILE": "/dev/null",
                 "SERVER_ADDITIONAL_ERL_ARGS": "+S 1:1 -kernel net_ticktime 8"}
@@ -51,6 +53,12 @@ def _process(keeper, options, name, first):
     process.family = True
     process.facts = {"address": address, "port": PORT}
     return process
+
+
+def _tls_settings(certificates):
+    settings = {"port": TLS_PORT, "cacertfile": certificates["ca"], "certfile": certificates["server"]["cert"], "keyfile": certificates["server"]["key"],
+                "verify": "verify_peer", "fail_if_no_peer_cert": "true"}
+    return [f"management.tcp.port = {PORT}", *(f"management.ssl.{key} = {value}" for key, value in settings.items())]
 
 
 def _running(address):

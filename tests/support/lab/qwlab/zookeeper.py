@@ -2,9 +2,9 @@
 import os
 import socket
 
-from . import ask, kafka
+from . import ask, certificates, kafka
 
-PORT = 2181
+PORT, TLS_PORT = 2181, 2281
 _VERSION = "3.9.2"  # of Kafka, the last that brings ZooKeeper
 
 
@@ -15,6 +15,7 @@ def add_arguments(parser):
     parser.add_argument("--words", default="srvr", help="4lw.commands.whitelist (default srvr, as ZooKeeper's)")
     parser.add_argument("--leader-serves-no", action="store_true", help="the leader takes no clients")
     parser.add_argument("--apart", action="store_true", help="no member knows of another: each stands alone")
+    parser.add_argument("--client-cert", action="store_true", help=f"also serve TLS on port {TLS_PORT}, to clients with a certificate")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="one more line of every zoo.cfg")
 
 
@@ -45,13 +46,20 @@ def _process(keeper, options, name, number, servers):
     with open(path, "w", encoding="utf-8") as file:
         file.write("\n".join([f"tickTime={options.tick}", "initLimit=20", "syncLimit=5", f"dataDir={directory}", f"clientPort={PORT}",
                               f"clientPortAddress={address}", f"4lw.commands.whitelist={options.words}", "admin.enableServer=false",
-                              *servers, *options.set]) + "\n")
+                              *servers, *(_tls_settings(keeper, directory) if options.client_cert else []), *options.set]) + "\n")
     command = ["java", "-Xmx96m", *kafka.jvm_flags(options.jars),
                "-Dzookeeper.forceSync=no", f"-Dzookeeper.leaderServes={'no' if options.leader_serves_no else 'yes'}",
                "org.apache.zookeeper.server.quorum.QuorumPeerMain", path]
     process = keeper.process(name, "zookeeper", name, command)
     process.facts = {"address": address, "port": PORT, "data": directory}
     return process
+
+
+def _tls_settings(keeper, directory):
+    files = keeper.make_certificates()
+    return [f"secureClientPort={TLS_PORT}", "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+            "ssl.keyStore.location=" + certificates.combined(files["server"], os.path.join(directory, "server.pem")),
+            f"ssl.trustStore.location={files['ca']}", "ssl.trustStore.type=PEM", "ssl.hostnameVerification=false"]
 
 
 def _serves(address):
