@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The parts of `tests/run deep`. tests/run sources this file, and builds the release preset before the first part.
 
-parts=(suite tidy optimised promql versions conformance long packages kubernetes platforms tsan asan fuzz)
+parts=(suite tidy optimised promql versions recipes conformance long packages kubernetes platforms tsan asan fuzz)
 
 select_parts() {
   local part
@@ -68,6 +68,11 @@ deep_versions() {
   with_server "RabbitMQ 4.2" '^integration\.queues\.' QW_RABBITMQ_VERSION echo 4.2.5
   with_server "MongoDB 4.2" '^integration\.mongodb\.' QW_MONGODB_VERSION echo 4.2.15
   with_server "MongoDB 5.0" '^integration\.mongodb\.' QW_MONGODB_VERSION echo 5.0.3
+}
+
+deep_recipes() {
+  check "packages for the recipes" tests/packages recipes
+  might "the recipes on real servers" tests/deep/recipes
 }
 
 deep_conformance() { QW_HANG_SECONDS=600 might "conformance" tests/integration/conformance/run ${QW_RECORD:+--record}; }
