@@ -261,7 +261,11 @@ void CertificateWatch::place(const std::string& name, std::string_view part,
   const auto* const authority = part == "file" ? first_authority_to_expire(chain)
                                                : &*std::ranges::min_element(chain.begin() + 1, chain.end(),
                                                                             {}, &net::Certificate::not_after);
-  if (authority != nullptr) into.push_back({name, "authority", *authority});
+  if (authority == nullptr) return;
+  // An operator such as CloudNativePG issues its CA with the leaf's lifetime, and renews both equally late.
+  const auto lifetime = [](const net::Certificate& one) { return one.not_after - one.not_before; };
+  const bool is_short_lived = lifetime(*authority) <= lifetime(chain.front()) + std::chrono::days(1);
+  into.push_back({name, "authority", *authority, is_short_lived ? options_.renew_before : std::nullopt});
 }
 
 PlacedCertificate CertificateWatch::place_first(const std::string& name, std::string_view part) {

@@ -98,6 +98,17 @@ class Certificates(Watching):
         daemon.raises("CertificateOverdue", "guessed")
         self.assertEqual([one["labels"]["target"] for one in daemon.alerts("CertificateOverdue")], ["guessed"])
 
+    def test_the_stated_renewal_also_applies_to_a_ca_with_the_same_lifetime(self):
+        self.issue("operator", None, (-75, 15), host=None)
+        targets = ""
+        for issuer in ("operator", "root"):
+            self.issue(f"of-{issuer}", issuer, (-75, 15))
+            self.shell(f"cat of-{issuer}.crt {issuer}.crt >{issuer}.chain")
+            targets += f"- {{system: certificates, name: {issuer}, files: [{issuer}.chain], renew_before: 7d}}\n"
+        daemon = self.watch(targets)
+        daemon.shows('q_certificate_renewal_seconds{target="operator",part="authority"}', 7 * 86400 * 2 / 3)
+        daemon.shows('q_certificate_renewal_seconds{target="root",part="authority"}', 30 * 86400 * 2 / 3)
+
     def test_starttls(self):
         database, = self.servers("mysql", "--tls", "--members", "1")
         certificate, key = self.path("good.crt"), self.path("good.key")
