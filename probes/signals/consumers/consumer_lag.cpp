@@ -25,6 +25,8 @@ constexpr Nanoseconds kPause = std::chrono::seconds(15);
 constexpr std::size_t kMostGroups = 200'000;
 // Groups of a coordinator that does not answer are remembered for so long.
 constexpr Nanoseconds kRemembered = std::chrono::hours(1);
+// While a group moves to another coordinator, no broker may list it.
+constexpr std::uint32_t kRoundsUntilForgotten = 3;
 
 /// A message that could be dated better.
 struct Pending {
@@ -169,6 +171,7 @@ void ConsumerLag::State::take_up(const ConsumerGroup& told_group) {
   auto& group = *found->second;
   if (group.round == round && (group.state != ConsumerState::dead || told_group.state == ConsumerState::dead))
     return;
+  group.missing_rounds = 0;
   follow(group, told_group, logs, round, detail);
   now = std::max(now, told_group.asked.received);
 }
@@ -177,7 +180,10 @@ void ConsumerLag::State::forget_groups() {
   std::erase_if(groups, [this](auto& entry) {
     auto& group = *entry.second;
     if (group.round == round) return false;
-    return incomplete ? now - group.asked.received > kRemembered : !forget(group, now);
+    if (incomplete) return now - group.asked.received > kRemembered;
+    const bool has_backlog =
+        std::ranges::any_of(group.consumers, [](const Consumer& one) { return one.unread > 0; });
+    return (!has_backlog || ++group.missing_rounds >= kRoundsUntilForgotten) && !forget(group, now);
   });
 }
 

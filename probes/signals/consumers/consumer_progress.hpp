@@ -99,6 +99,7 @@ struct Group {
   CommitWaits between = {};   ///< from one such commit to the next
   Nanoseconds usual_pause{};  ///< between two of them
   std::uint32_t round = 0;
+  std::uint32_t missing_rounds = 0;  ///< since `round`, in which no request failed
   RequestTimes asked;
   Nanoseconds interval{};  ///< between the last two looks
 

@@ -181,6 +181,8 @@ TEST_F(Steady, AnOffsetThatExpiresWhileMessagesWaitIsReportedForAWhile) {
   EXPECT_EQ(story.status(), "stopped");
   const auto unread = story.of("lag_messages");
   story.group("g").exists = false;  // and has no members
+  intervals(2, 0);
+  EXPECT_EQ(story.status(), "unknown") << "it may be moving to another coordinator";
   interval(0);
   EXPECT_EQ(story.status(), "forgotten");
   EXPECT_EQ(story.of("lag_messages"), unread);
@@ -197,7 +199,8 @@ TEST_F(Steady, AForgottenGroupThatReturnsIsEvaluatedAgain) {
   story.group("g").leave();
   intervals(3, 0);
   story.group("g").exists = false;
-  interval(0);
+  intervals(3, 0);
+  ASSERT_EQ(story.status(), "forgotten");
   story.group("g").exists = true;
   story.group("g").state = ConsumerState::stable;
   story.group("g").members = 1;
