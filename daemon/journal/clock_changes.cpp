@@ -54,6 +54,8 @@ std::string step_words(const ClocksRow& all, const std::string& member, const Me
   for (const auto& row : all.members) {
     if (subject_of(row.member) != member || !row.offset_seconds || before == memory.clock_offset.end())
       continue;
+    // A slow reply can show the step before the offset is measured again.
+    if (*row.offset_seconds == before->second) continue;
     return fmt::format("clock was stepped {}; its offset changed by {}", direction,
                        spoken_duration(*row.offset_seconds - before->second));
   }
