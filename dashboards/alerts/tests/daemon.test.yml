@@ -262,7 +262,7 @@ tests:
               summary: "quorumwatch skipped probe rounds of a target."
           - exp_labels: {severity: "warning", system: "etcd", target: "owned", team: "a"}
             exp_annotations:
-              description: "etcd owned: about 15 probe rounds were skipped in the last 15 minutes, because the previous probe round was still running or the daemon was delayed."
+              description: "etcd owned: about 15 probe rounds were skipped in the last 15 minutes, because the previous probe round was still running or the daemon was delayed. The daemon on n1 skipped the most."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
   - name: QuorumwatchRoundsMissed ends soon after a single pause

@@ -756,6 +756,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} probe rounds were skipped in the last 15 minutes,
               because the previous probe round was still running or the daemon was delayed.
+              {{- range printf "topk(1, increase(quorumwatch_probe_rounds_missed_total{system=%q,target=%q,instance!=''}[15m]))"
+              $labels.system $labels.target | query }} The daemon on {{ or .Labels.node .Labels.instance }} skipped the most.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed
         - alert: QuorumwatchConfigNotLoaded
           expr: quorumwatch_config_last_reload_successful == 0
