@@ -15,8 +15,8 @@ DELIVERY_SECONDS = 60
 # If the test's own process woke up this late, the daemons and the servers were starved too.
 SPOILING_STALL_SECONDS = 1.5
 _WORDS = {"resolver": r"DNS|resolve", "account": r"(?i)login|log in|password|authenticat|token|WRONGPASS|access denied|ACL not found",
-          "wiped": r"(?i)identity|lost|empty|reset"}
-_ABOUT_LOST_DATA = r"(?i)written only|were lost|has lost its (data|log)|identity|diverge|reset"
+          "wiped": r"(?i)identity|lost|empty|reset|data is missing"}
+_ABOUT_LOST_DATA = r"(?i)written only|were lost|has lost its (data|log)|data is missing|identity|diverge|reset"
 
 
 @dataclasses.dataclass
