@@ -86,6 +86,17 @@ tests:
               description: "nodes broken: for 5 minutes, the round-trip time to n2 has been higher than its best value of the last hour. The slow part is the wire (stamp)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               summary: "Round-trip latency to a member has increased."
+  - name: QuorumwatchRoundTripSlow reports a starved peer, but not a busy one
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_rtt_slow{system="nodes",target="mesh",member="busy",method="stamp",part="peer"}', values: "1x10"}
+      - {series: 'quorumwatch_rtt_peer_held_seconds{system="nodes",target="mesh",member="busy",method="stamp"}', values: "0.002x10"}
+      - {series: 'quorumwatch_rtt_slow{system="nodes",target="mesh",member="starved",method="stamp",part="peer"}', values: "1x10"}
+      - {series: 'quorumwatch_rtt_peer_held_seconds{system="nodes",target="mesh",member="starved",method="stamp"}', values: "0.05x10"}
+    promql_expr_test:
+      - expr: count by (member) (ALERTS{alertname="QuorumwatchRoundTripSlow", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: '{member="starved"}', value: 1}]
   - name: QuorumwatchMethodDegraded
     interval: 1m
     input_series:

@@ -2540,9 +2540,11 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: in the last 5 minutes, the 99th percentile round-trip time to {{ $labels.member }} was
               longer than the heartbeat interval.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
+        # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
         - alert: QuorumwatchRoundTripSlow
           expr: >-
             quorumwatch_rtt_slow{part!="self"} == 1
+            unless (quorumwatch_rtt_slow{part="peer"} and ignoring (part) avg_over_time(quorumwatch_rtt_peer_held_seconds[2m]) < 0.01)
             unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
           for: 5m
           labels: {severity: warning}
