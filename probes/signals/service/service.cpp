@@ -114,7 +114,11 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
   if (states_.size() >= kMostServiceStates && !states_.contains(key)) return;
   auto& state = states_[key];
   state.success.reset();
-  if (!state.failure) state.failure = Failure{.last = result.asked.sent};
+  // A check also times out if the daemon itself is paused, so one result must not prove an outage.
+  const bool is_timeout_of_check = rank == kByTimeout && !result.reported;
+  const auto began = is_timeout_of_check ? std::max(result.asked.sent, result.asked.received - kOutageLimit)
+                                         : result.asked.sent;
+  if (!state.failure) state.failure = Failure{.last = began};
   auto& failure = *state.failure;
   if (!std::exchange(failure.current, true)) {
     const auto step = std::max(result.asked.received - failure.last, Nanoseconds{});
@@ -125,7 +129,7 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
   }
   failure.last = std::max(failure.last, result.asked.received);
   // The metric is a fault only while it is not 0.
-  failure.lasted = std::max({failure.lasted, result.asked.received - result.asked.sent, Nanoseconds(1)});
+  failure.lasted = std::max({failure.lasted, result.asked.received - began, Nanoseconds(1)});
   failure.limit = std::min(failure.limit, limit);
   failure.essential = failure.essential || result.essential;
   failure.checked = failure.checked || !result.reported;

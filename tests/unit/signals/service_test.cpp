@@ -101,6 +101,16 @@ TEST_F(ServiceSignal, APrimaryThatHangsGetsTheFailoverTime) {
             9);
 }
 
+TEST_F(ServiceSignal, ACheckThatSpansAPauseOfTheDaemonIsNoOutageOfThatLength) {
+  const auto sent = now_ - std::chrono::minutes(6);
+  EXPECT_EQ(rounds_until_page([&](int) {
+              auto& check = add("", kWrite, ServiceOutcome::unavailable);
+              check.asked.sent = sent;
+              check.essential = true;
+            }),
+            8);
+}
+
 TEST_F(ServiceSignal, ASuccessEndsTheOutage) {
   EXPECT_EQ(
       rounds_until_page([&](int round) {
