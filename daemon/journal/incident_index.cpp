@@ -229,8 +229,11 @@ std::vector<IncidentRecord> IncidentIndex::list(std::size_t most) const {
   std::vector<IncidentRecord> out;
   for (const auto* entry : all | std::views::reverse) {
     if (out.size() == most) break;
-    if (entry->record.has_cause() || cause_of(*entry, entry->record.since) == nullptr)
-      out.push_back(entry->record);
+    const auto& record = entry->record;
+    // A worse problem that joins the series after its cause has ended must not be hidden by that cause.
+    if (record.has_cause() || cause_of(*entry, record.since) == nullptr ||
+        (entry->open > 0 && cause_of(*entry, record.headline.at) == nullptr))
+      out.push_back(record);
   }
   return out;
 }

@@ -88,6 +88,18 @@ TEST_F(IncidentsInJournal, AnOldCauseDoesNotClaimANewProblem) {
   EXPECT_EQ(details(found.record.id).record.since, wall(7200));
 }
 
+TEST_F(IncidentsInJournal, ACauseThatHasEndedDoesNotHideALaterPage) {
+  diagnose(0, 0, "a");
+  fire(5, "MemberUnanswered", "cache");
+  events.back().severity = Severity::warning;
+  repair(20);
+  events.push_back(end_of(events[1], wall(21), "resolved"));
+  EXPECT_EQ(latest().size(), 1U);
+  fire(200, "ConsumerStopped", "cache");
+  ASSERT_EQ(latest().size(), 2U);
+  EXPECT_EQ(latest().front().headline.subject, "ConsumerStopped");
+}
+
 TEST_F(IncidentsInJournal, ALinkKeepsItsIncidentWhenTheAlertFiresAgain) {
   fire(-5000, "Standing", "cache");
   const auto first = fire(0, "NoLeader", "cache");
