@@ -24,7 +24,7 @@ struct Replica {
 };
 struct Replicas {
   std::vector<Replica> behind;
-  std::size_t all = 0;
+  std::size_t all = 0, unknown = 0;
 };
 
 Replicas find_replicas(const store::Snapshot& snapshot) {
@@ -33,6 +33,7 @@ Replicas find_replicas(const store::Snapshot& snapshot) {
     for (auto& row : replicas_of(round->samples)) {
       ++out.all;
       auto wrong = describe(row);
+      if (wrong.empty() && !row.seconds && !row.bytes && !row.entries) ++out.unknown;
       if (!wrong.empty())
         out.behind.push_back({.round = round.get(), .row = std::move(row), .wrong = std::move(wrong)});
     }
@@ -71,15 +72,14 @@ void write_replica(Html& html, const Replica& replica, const View& view) {
 void write_replicas(const View& view, Html& html) {
   const auto found = find_replicas(*view.snapshot);
   if (found.all == 0) return;
-  if (found.behind.empty())
-    return write_healthy_section(html, "replicas", "Replication lag",
-                                 count(found.all, "replica") + " keeping up.");
+  const auto keeping_up = found.all - found.behind.size() - found.unknown;
+  const auto summary =
+      fmt::format("{}{} keeping up.{}", keeping_up == found.all ? "" : fmt::format("{} of ", keeping_up),
+                  count(found.all, "replica"),
+                  found.unknown == 0 ? "" : fmt::format(" The lag of {} is unknown.", found.unknown));
+  if (found.behind.empty()) return write_healthy_section(html, "replicas", "Replication lag", summary);
   const auto section = begin_section(html, "replicas", "Replication lag");
-  if (found.all > found.behind.size()) {
-    html.leaf(
-        "p", {{"class", "soft"}},
-        fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "replica")));
-  }
+  if (found.all > found.behind.size()) html.leaf("p", {{"class", "soft"}}, summary);
   RowList rows(html, kReplicas);
   {
     const auto table = html.in("table");

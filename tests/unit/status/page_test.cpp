@@ -312,6 +312,14 @@ TEST(WhoLeads, ProvenOverlapsStandThereAndTroubleStandsFirst) {
   EXPECT_LT(text.find("redis"), text.find("etcd"));
 }
 
+TEST(Behind, AReplicaWithUnknownLagIsNotKeepingUp) {
+  Maker redis("redis", "sessions");
+  redis.samples.add(kReplicaLag, 0, {{"member", "fine"}});
+  redis.samples.add(kLinkUp, 1, {{"member", "unknown"}});
+  EXPECT_HAS(text_of(section(view_of({redis.make()}), "part-replicas")),
+             "1 of 2 replicas keeping up. The lag of 1 is unknown.");
+}
+
 TEST(Behind, ShowsOnlyWhatIsBehindWithSparklineAndTimeToCatchUp) {
   Maker redis("redis", "sessions");
   redis.samples.add(kReplicaLag, 0, {{"member", "fine"}});
