@@ -110,7 +110,9 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
   std::set<std::string_view> seen;
   for (const auto& one : problems) {
     const auto alert = evidence_named(*one.worst, "alertname");
-    if (alert.empty() || !seen.insert(alert).second) continue;
+    // While the incident lasts, the step for a resolved alert may be the wrong thing to do.
+    const bool is_outdated = one.ended != nullptr && !record.ended();
+    if (alert.empty() || is_outdated || !seen.insert(alert).second) continue;
     // The reader may reach the daemon at another address than the one in the alert.
     const auto path = fmt::format("/runbooks/{}", alert);
     const auto url = evidence_named(*one.worst, "runbook_url");

@@ -66,6 +66,14 @@ TEST(IncidentPage, HasTheDiagnosisTheDamageAndTheSteps) {
                                                       R"(href="runbooks/QuorumwatchHostPartitioned")"}));
 }
 
+TEST(IncidentPage, AnOngoingIncidentOmitsTheStepOfAResolvedAlert) {
+  auto events = partition_events("", "http://old:1/runbooks/QuorumwatchSplitBrain");
+  events.back() = journal::end_of(events[2], kIncidentBegan + std::chrono::seconds(40), "");
+  const auto page = incident_markup(events, "1-a");
+  EXPECT_THAT(page.text, testing::HasSubstr("Follow the runbook for QuorumwatchHostPartitioned."));
+  EXPECT_THAT(page.text, testing::Not(testing::HasSubstr("Stop a:6379.")));
+}
+
 TEST(IncidentPage, TextStaysText) {
   const std::string text = "\"><img src=x>";
   for (const auto& id : {std::string("1-a"), std::string(), text}) {
