@@ -229,12 +229,12 @@ class Wording {
       cause.summary =
           fmt::format("Servers on host {} fail while a disk of that host is full or hangs.", disk.first);
     } else if (count_targets() > 1) {
-      const bool has_one_witness = distinct(&Observation::observer).size() == 1 && !any(Outcome::stalled);
-      cause.summary = fmt::format(
-          "Servers of several clusters hang or stall on host {}. Its disk may hang{}.", disk.first,
-          has_one_witness && !distinct(&Observation::observer).contains(disk.first)
-              ? ", or the network may drop large packets (MTU)"
-              : "");
+      const auto observers = distinct(&Observation::observer);
+      const bool may_be_path =
+          observers.size() == 1 && !observers.contains(disk.first) && !any(Outcome::stalled);
+      cause.summary =
+          fmt::format("Servers of several clusters hang or stall on host {}. Its disk may hang{}.",
+                      disk.first, may_be_path ? ", or the network may drop large packets (MTU)" : "");
     } else {
       return std::nullopt;
     }
