@@ -14,6 +14,8 @@ TIMED_GAP_SECONDS = 30
 DELIVERY_SECONDS = 60
 # If the test's own process woke up this late, the daemons and the servers were starved too.
 SPOILING_STALL_SECONDS = 1.5
+# The share of the CPU, over a minute, from which servers respond slowly without a fault.
+SPOILING_LOAD = 0.95
 _WORDS = {"resolver": r"DNS|resolve", "account": r"(?i)login|log in|password|authenticat|token|WRONGPASS|access denied|ACL not found",
           "wiped": r"(?i)identity|lost|empty|reset|data is missing"}
 _ABOUT_LOST_DATA = r"(?i)written only|were lost|has lost its (data|log)|data is missing|identity|diverge|reset"
@@ -35,7 +37,7 @@ class Verdict:
 
 
 def is_spoiled(record):
-    return record["longest_stall"] > SPOILING_STALL_SECONDS
+    return record["longest_stall"] > SPOILING_STALL_SECONDS or record.get("highest_load", 0) > SPOILING_LOAD
 
 
 def gaps_of(record, cluster):

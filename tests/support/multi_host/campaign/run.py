@@ -10,6 +10,7 @@ import time
 
 from support.lab.qwlab import disks
 from support.multi_host import recordings
+from support.multi_host.campaign import cpu
 from support.multi_host.campaign.clusters import CLUSTERS, FAILURES
 from support.multi_host.campaign.injections import Injection, do_routine
 from support.multi_host.campaign.pager import Pager
@@ -31,6 +32,7 @@ class Run(Machines):
         self._attempts = {}  # target: [(time, whether the client was served)]
         self._clients = []
         self._stalls = []  # seconds by which this process woke up late
+        self._loads = []  # of the CPU, for each minute
         self._stopped = threading.Event()
 
     def carry_out(self, output):
@@ -46,6 +48,7 @@ class Run(Machines):
                 raise AssertionError("a client has stopped, which would count as an outage")
             record = {"plan": dataclasses.asdict(self.plan), "title": str(self.plan), "began": began, "daemons_started": self._daemons_started,
                       "recovered": recovered, "ended": time.time(), "longest_stall": max(self._stalls, default=0),
+                      "highest_load": max(self._loads, default=0),
                       "machines": {machine: self.address[machine] for machine in self.machines},
                       "faults": [dataclasses.asdict(one.fault) | {"machines": one.machines, "began": one.began, "ended": one.ended} for one in injections],
                       "clusters": {one.name: self._experience_of(system, one) for system, one in self.clusters.items()},
@@ -123,7 +126,8 @@ class Run(Machines):
         self.start_alertmanager("shipped", _ALERTMANAGER_PORT, self.directory / "alertmanager.yml")
         for host in self._daemon_hosts:
             (self.directory / f"{host}.yml").write_text(json.dumps(self._configuration(host)))
-        threading.Thread(target=self._measure_stalls, daemon=True).start()
+        for measure in (self._measure_stalls, self._measure_load):
+            threading.Thread(target=measure, daemon=True).start()
         return pager
 
     def _configuration(self, host):
@@ -184,6 +188,10 @@ class Run(Machines):
         while not self._stopped.wait(0.5):
             self._stalls.append(time.monotonic() - before - 0.5)
             before = time.monotonic()
+
+    def _measure_load(self):
+        while not self._stopped.is_set():
+            self._loads.append(cpu.load_over(60))
 
     def _experience_of(self, system, cluster):
         lost = 0
