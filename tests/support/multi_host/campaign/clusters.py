@@ -3,14 +3,15 @@ import base64
 import contextlib
 import json
 import os
+import socket
 import subprocess
+import threading
 
 from support.conformance.column import Column
 from support.conformance.columns import consul, etcd, kafka, mongodb, mysql, nats, postgres, rabbitmq, redis, zookeeper
 from support.lab.qwlab import ask
 from support.lab.qwlab import mongodb as mongod
 from support.lab.qwlab.consul import TOKEN
-from support.lab.qwlab.rabbitmq import GUEST
 from support.multi_host.clients import sql
 
 FAILURES = (ask.NotReady, OSError, subprocess.SubprocessError, AssertionError)
@@ -252,9 +253,27 @@ class Nats(nats.Nats, Cluster):
 class Rabbitmq(rabbitmq.Rabbitmq, Cluster):
     name = "broker"
 
-    def read_through(self, name):
-        request = json.dumps({"count": 10, "ackmode": "ack_requeue_false", "encoding": "auto", "truncate": 1})
-        ask.exchange("POST", self.address(name), 15672, "/api/queues/%2F/load/get", request, GUEST, None, 3)
+    def use_through(self, name):
+        """Clients use AMQP. A resource alarm blocks those, but not the management API."""
+        import pika  # Only the runs with RabbitMQ need it.
+
+        parameters = pika.ConnectionParameters(self.address(name), heartbeat=2, socket_timeout=3, stack_timeout=3, blocked_connection_timeout=3)
+        try:
+            with pika.BlockingConnection(parameters) as connection:
+                # A call has no timeout, and waits for as long as the queue has no leader.
+                deadline = threading.Timer(3, connection._impl._transport._sock.shutdown, [socket.SHUT_RDWR])
+                deadline.start()
+                try:
+                    channel = connection.channel()
+                    channel.confirm_delivery()
+                    if not self.written_through:
+                        channel.queue_declare("load", durable=True, arguments={"x-queue-type": "quorum"})
+                    channel.basic_publish("", "load", os.urandom(1200).hex(), pika.BasicProperties(delivery_mode=2), mandatory=True)
+                    channel.basic_get("load", auto_ack=True)
+                finally:
+                    deadline.cancel()
+        except (pika.exceptions.AMQPError, pika.adapters.utils.connection_workflow.AMQPConnectorException) as error:
+            raise ask.NotReady(repr(error)) from error
 
     def partitioned(self):
         return [name for name in self.names if self.running(name) < 3]
