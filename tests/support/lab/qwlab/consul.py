@@ -48,7 +48,7 @@ def up(keeper, options):
 
 def _process(keeper, options, name, homes, serves):
     hosts = {other: keeper.network.hosts[home] for other, home in homes.items()}
-    addresses = {other: host.get("line", host["address"]) for other, host in hosts.items()}
+    addresses = {other: host["line" if options.on_line else "address"] for other, host in hosts.items()}
     directory = keeper.data_folder(name)
     settings = {
         "node_name": name, "data_dir": directory, "bind_addr": addresses[name], "client_addr": hosts[name]["address"],
