@@ -184,6 +184,7 @@ std::optional<WallTime> Alertmanager::fires_until() const {
 /// One line a change of reason, not one a try.
 void Alertmanager::note_failure(const std::string& reason) {
   ++stats_.errors;
+  outbox_.note_failure(clock_.steady());
   if (reason == last_reason_) return;
   last_reason_ = reason;
   log::warning("alerts cannot be delivered", {{"alertmanager", stats_.alertmanager}, {"reason", reason}});

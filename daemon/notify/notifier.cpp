@@ -26,6 +26,7 @@ void Notifier::configure(Options options) {
     Outbox::Options outbox;
     outbox.resend = options.resend;
     outbox.never_held = kWatchdog;
+    outbox.about_being_cut_off = {"QuorumwatchMonitorIsolated", "QuorumwatchNotificationsFail"};
     next->alertmanagers.push_back(std::make_unique<Alertmanager>(net_, clock_, endpoint, outbox));
     next->silences.push_back(std::make_unique<SilenceWatch>(net_, clock_, endpoint));
     if (!now_) continue;

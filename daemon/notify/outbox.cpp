@@ -87,6 +87,7 @@ void Outbox::take_over(Entry& entry, const AlertPtr& alert, SteadyTime now) {
   // What was refused may be taken in its new form, but a form that changes all the time must not be a flood.
   if (!same && std::exchange(entry.refused, false)) entry.due = now + options_.resend;
   if (same_state) return;
+  entry.is_settling = false;
   entry.since = now;
   entry.due = now;
 }
@@ -114,6 +115,8 @@ bool Outbox::make_room(std::optional<Ended>& ended) {
 }
 
 bool Outbox::is_waiting(const Entry& entry) const {
+  // QuorumwatchNotificationsFail fires while an alert is waiting, so it must not wait for itself.
+  if (entry.is_settling && !is_failing_) return false;
   return !entry.refused && entry.said != state(*entry.alert);
 }
 
@@ -171,6 +174,7 @@ void Outbox::begin(const std::vector<AlertPtr>& alerts) {
 
 /// What changed while the request was under way has another alert by now, and stays due.
 void Outbox::acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now) {
+  is_failing_ = false;
   for (const auto& alert : alerts) {
     const auto found = entries_.find(alert);
     if (found == entries_.end()) continue;
@@ -178,6 +182,16 @@ void Outbox::acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now) {
     entry.said = state(*alert);
     const bool has_new_cause = has_cause(*entry.alert) && !has_cause(*alert);
     if (fires(entry) == !alert->ends_at && !has_new_cause) entry.due = now + options_.resend;
+  }
+}
+
+void Outbox::note_failure(SteadyTime now) {
+  is_failing_ = true;
+  for (auto& [key, entry] : entries_) {
+    if (!fires(entry) || entry.said == Said::firing) continue;
+    if (!options_.about_being_cut_off.contains(entry.alert->labels.get("alertname"))) continue;
+    entry.is_settling = true;
+    entry.due = now + options_.settling;
   }
 }
 

@@ -34,6 +34,10 @@ class Outbox {
     std::size_t batch = 256;          ///< alerts in one request
     /// hold() does not hold the alert of this name: it tells that we are there ourselves.
     std::string never_held = {};
+    /// These alerts report that the daemon is cut off. If they cannot be delivered for that reason, they
+    /// would arrive just after the repair, so they are first given `settling` to resolve.
+    std::set<std::string, std::less<>> about_being_cut_off = {};
+    Nanoseconds settling = std::chrono::seconds(75);
   };
   explicit Outbox(Options options) : options_(options) {}
 
@@ -55,6 +59,8 @@ class Outbox {
   /// These are being sent: until they are acknowledged, what Alertmanager knows of them is not sure.
   void begin(const std::vector<AlertPtr>& alerts);
   void acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now);
+  /// A request has failed.
+  void note_failure(SteadyTime now);
   /// Alertmanager will never take this one as it is; it is not sent again until it changes.
   void refuse(const AlertPtr& alert);
 
@@ -69,6 +75,7 @@ class Outbox {
     AlertPtr alert;
     Said said = Said::nothing;  ///< what was acknowledged last
     bool refused = false;
+    bool is_settling = false;  ///< it fires, and was postponed by note_failure()
     bool listed = false;       ///< by the last update
     SteadyTime due;            ///< since when it waits, or when it will be said again
     SteadyTime since;          ///< when it came to its present state
@@ -99,6 +106,7 @@ class Outbox {
   /// The entries of the last update's alerts, most of which come again as they are.
   std::unordered_map<AlertPtr, Entry*> unchanged_;
   Names held_;
+  bool is_failing_ = false;  ///< the last request failed
   std::uint64_t left_out_ = 0;
 };
 

@@ -159,6 +159,47 @@ TEST_F(OutboxTest, ALostAnswerLeavesItUnsureWhatTheyKnow) {
   EXPECT_EQ(due(), "a ended") << "though its end was acknowledged before";
 }
 
+class OutboxOfACutOffDaemon : public OutboxTest {
+ protected:
+  OutboxOfACutOffDaemon() {
+    Outbox::Options options;
+    options.about_being_cut_off = {"isolated"};
+    outbox = Outbox(options);
+    update({alert("isolated"), alert("damage")});
+  }
+  void fail() {
+    outbox.begin(outbox.due(now));
+    outbox.note_failure(now);
+  }
+};
+
+TEST_F(OutboxOfACutOffDaemon, SendsEverythingAtOnceIfAlertmanagerIsReachable) {
+  EXPECT_EQ(deliver(), "damage fires, isolated fires");
+  now += 30s;
+  fail();
+  EXPECT_EQ(due(), "damage fires, isolated fires") << "Alertmanager has it, and must not let it expire";
+}
+
+TEST_F(OutboxOfACutOffDaemon, DoesNotPageForAnIsolationThatHasJustBeenRepaired) {
+  fail();
+  now += 5min;
+  fail();
+  EXPECT_EQ(outbox.waiting(), 2U);
+  EXPECT_EQ(deliver(), "damage fires");
+  EXPECT_EQ(outbox.waiting(), 0U);
+  now += 20s;
+  update({alert("isolated", true), alert("damage")});
+  EXPECT_EQ(deliver(), "isolated ended");
+}
+
+TEST_F(OutboxOfACutOffDaemon, SendsAnIsolationThatOutlastsTheOutageOfAlertmanager) {
+  fail();
+  now += 74s;
+  EXPECT_EQ(deliver(), "damage fires");
+  now += 1s;
+  EXPECT_EQ(deliver(), "isolated fires");
+}
+
 TEST_F(OutboxTest, WhatIsRefusedIsNotAFlood) {
   update({alert("a"), alert("b")});
   outbox.refuse(alert("a"));
