@@ -27,6 +27,17 @@ bool is_withheld(const std::vector<RuleSelector>& selectors, const TargetHealth&
          target.names->contains(metric::kSplitBrainUnchecked);
 }
 
+/// Long enough for a listing that runs beside the probe rounds to time out.
+constexpr Millis kSettingsWatched = 90 * 1000;
+
+/// Problems with the daemon's own settings and accounts, which are usually fixed by restarting it. The first
+/// probe rounds show them, so `for` says nothing about how long they take to reappear.
+bool is_about_settings(const std::vector<RuleSelector>& selectors) {
+  constexpr std::string_view kMetrics[] = {metric::kTargetIncomplete, "quorumwatch_members_discovery_failed",
+                                           "quorumwatch_postgres_hidden", metric::kRttMethodDegraded};
+  return !selectors.empty() && std::ranges::find(kMetrics, selectors.front().name()) != std::end(kMetrics);
+}
+
 }  // namespace
 
 std::string_view name(AlertState state) {
@@ -250,7 +261,8 @@ bool AlertStates::is_unknown(const ActiveAlert& alert, Millis at, const DataHeal
 bool AlertStates::is_too_new(const ActiveAlert& alert, std::optional<Millis> watched_since, Millis at) const {
   if (!watched_since) return true;
   if (alert.active_at >= *watched_since) return false;
-  return at - *watched_since < std::max({kLeastWatched, rule_->hold, range_});
+  const auto hold = is_about_settings(*selectors_) ? std::min(rule_->hold, kSettingsWatched) : rule_->hold;
+  return at - *watched_since < std::max({kLeastWatched, hold, range_});
 }
 
 /// A duration such as "nobody leads since" begins anew with our first look. One that has lasted nearly as

@@ -321,6 +321,16 @@ TEST(AlertStates, AfterAStartNothingIsOverBeforeItWasLookedAtForLongEnough) {
   }
 }
 
+TEST(AlertStates, ARestartThatFixesAPermissionResolvesTheAlertBeforeItsForHasPassed) {
+  Story story(rule("quorumwatch_target_incomplete > 0", 300 * kSecond));
+  story.answers(true);
+  story.health().since = 1000 * kSecond;
+  story.health().targets[0].watched_since = 1000 * kSecond;
+  story.states().restore({from_before()});
+  EXPECT_EQ(story.gone(1089).state(), AlertState::firing);
+  EXPECT_EQ(story.gone(1090).state(), AlertState::inactive);
+}
+
 TEST(AlertStates, AlertsOfTheDaemonItselfOutliveAStartToo) {
   Story story(rule("m > 0", 600 * kSecond));
   auto alert = from_before();
