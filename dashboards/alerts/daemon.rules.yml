@@ -242,19 +242,18 @@ groups:
             {{- else }}Connect with the system's own client from another host. If that works, check the network of the quorumwatch host, and
             otherwise the servers and their hosts.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
-      # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
+      # The threshold is 25% of the rounds at any interval, or any share if the member fails anew twice in every 2 minutes.
       # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
       # outage stays in the window for 5 minutes and must not fire the alert.
       # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert: for a
-      # removed member, and 30 s after a single outage. A flapping member must respond for 2 minutes.
+      # removed member, and 30 s after a single outage. A flapping member must respond for 90 s.
       # The reason is not a label, because a change of reason would start a new alert.
       - alert: QuorumwatchMemberUnanswered
         expr: >-
           max without (instance, node, pod) (
           sum without (reason) (increase(quorumwatch_member_probe_failures_total[5m]))
-          / increase(quorumwatch_member_probes_total[5m]) > 0.25
-          and last_over_time(quorumwatch_member_up[2m])
-          unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0
+          / increase(quorumwatch_member_probes_total[5m]) > 0.25 * (changes(quorumwatch_member_up[2m]) < bool 3)
+          unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[90s])) == 0
           unless (sum without (reason) (increase(quorumwatch_member_probe_failures_total[30s])) == 0
           and quorumwatch_member_up == 1 and changes(quorumwatch_member_up[10m]) < 3)
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"})

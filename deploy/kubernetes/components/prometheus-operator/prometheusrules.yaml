@@ -687,9 +687,8 @@ spec:
           expr: >-
             max without (instance, node, pod) (
             sum without (reason) (increase(quorumwatch_member_probe_failures_total[5m]))
-            / increase(quorumwatch_member_probes_total[5m]) > 0.25
-            and last_over_time(quorumwatch_member_up[2m])
-            unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[2m])) == 0
+            / increase(quorumwatch_member_probes_total[5m]) > 0.25 * (changes(quorumwatch_member_up[2m]) < bool 3)
+            unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[90s])) == 0
             unless (sum without (reason) (increase(quorumwatch_member_probe_failures_total[30s])) == 0
             and quorumwatch_member_up == 1 and changes(quorumwatch_member_up[10m]) < 3)
             unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"})
