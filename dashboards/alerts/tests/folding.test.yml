@@ -281,7 +281,7 @@ tests:
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="h"}', values: "0+15x28 stale"}
       - {series: 'quorumwatch_member_restarts_total{system="etcd",target="a",member="h:1"}', values: "0+1x8 8x39 9 10 11x10"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="g:1",kind="redundancy",cause="process_unresponsive",host="g"}', values: "0+15x28 stale"}
-      - {series: 'quorumwatch_member_restarts_total{system="etcd",target="a",member="g:1"}', values: "0+1x8 8x52"}
+      - {series: 'quorumwatch_member_restarts_total{system="etcd",target="a",member="g:1"}', values: "0+1x60"}
     promql_expr_test:
       - expr: count by (member) (ALERTS{alertname="QuorumwatchMemberRestarting", alertstate="firing"})
         eval_time: 12m

@@ -479,6 +479,25 @@ tests:
       - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
         eval_time: 61m
         exp_samples: []
+  - name: A rapid crash loop resolves soon after it has ended, but not while its backoff grows
+    interval: 10s
+    input_series:
+      - {series: 'quorumwatch_member_restarts_total{instance="a",system="etcd",target="ended",member="n1"}', values: "0x5 1x3 2x3 3x3 4x3 5x100"}
+      - {series: 'quorumwatch_member_restarts_total{instance="a",system="etcd",target="backoff",member="n1"}', values: "0x5 1 2x1 3x3 4x7 5x15 6x29 7x29 8x29"}
+    promql_expr_test:
+      - expr: count by (target) (ALERTS{alertname="QuorumwatchMemberRestarting"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{target="ended"}', value: 1}
+          - {labels: '{target="backoff"}', value: 1}
+      - expr: count by (target) (ALERTS{alertname="QuorumwatchMemberRestarting"})
+        eval_time: 5m30s
+        exp_samples:
+          - {labels: '{target="backoff"}', value: 1}
+      - expr: changes(ALERTS_FOR_STATE{alertname="QuorumwatchMemberRestarting", target="backoff"}[20m])
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchMemberRestarting",severity="warning",system="etcd",target="backoff",member="n1"}', value: 0}
   - name: Two restarts soon after the daemon starts are no warning
     interval: 15s
     input_series:
