@@ -15,6 +15,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} has received nothing
             from its leader for more than 1 minute.
+            {{- $leaders := printf "count by (member) (quorumwatch_leader_claim{system=%q,target=%q,scope=%q,member!=%q} == 1)"
+            $labels.system $labels.target $labels.scope $labels.member | query }}
+            {{- if eq (len $leaders) 1 }} The current leader is {{ $leaders | first | label "member" }}.{{ end }}
             {{- with printf "quorumwatch_replication_furthest_ahead{system=%q,target=%q,scope=%q} == 1" $labels.system $labels.target
             $labels.scope | query }} No leader is reachable. No replica has applied more than
             {{ . | sortByLabel "member" | first | label "member" }}.{{ end }}

@@ -8,13 +8,14 @@ tests:
       - {series: 'quorumwatch_replication_link_up{system="postgres",target="broken",member="db2:5432"}', values: "0x10"}
       - {series: 'quorumwatch_replication_link_up{system="postgres",target="fine",member="db2:5432"}', values: "1x10"}
       - {series: 'quorumwatch_replication_link_up{system="postgres",target="unknown",member="db2:5432"}', values: "0 stale"}
+      - {series: 'quorumwatch_leader_claim{system="postgres",target="broken",member="db1:5432"}', values: "1x10"}
     alert_rule_test:
       - alertname: QuorumwatchReplicationLinkDown
         eval_time: 2m
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute."
+              description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute. The current leader is db1:5432."
               cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
               summary: "Replication link from a replica to its leader is down."
