@@ -72,6 +72,11 @@ route:
       group_by: [cluster, host]
       routes: *receivers
 
+    # A pause of a daemon affects all its targets.
+    - matchers: ['alertname="QuorumwatchRoundsMissed"']
+      group_by: [cluster, alertname]
+      routes: *receivers
+
     # All warnings of a target. A test alert stays apart, so that it is delivered at once.
     - matchers: ['alertname=~"Quorumwatch.+"', 'alertname!="QuorumwatchTestAlert"', 'severity!="critical"', 'target!=""']
       group_by: *per_target

@@ -73,6 +73,8 @@ GROUPS = {
         [("pager", "SplitBrain shop"), ("pager", "QuorumLost shop"), ("tickets", "ViewsDiffer shop")]),
     "another target inhibits nothing": (
         alerts("QuorumLost control", "NoLeader orders"), [("pager", "QuorumLost control"), ("pager", "NoLeader orders")]),
+    "a pause of the daemon": (
+        alerts("RoundsMissed control", "RoundsMissed orders"), [("tickets", "RoundsMissed control", "RoundsMissed orders")]),
     "another site inhibits nothing": (
         [alert("QuorumLost control", cluster="east"), alert("NoLeader control", cluster="west")],
         [("pager", "QuorumLost control"), ("pager", "NoLeader control")]),
