@@ -18,7 +18,8 @@ constexpr Nanoseconds kShortestGap = std::chrono::seconds(10);
 constexpr Nanoseconds kEvidenceReturns = std::chrono::seconds(90);
 /// Two reboots are an upgrade and its rollback.
 constexpr unsigned kEpisodesOfFlapping = 3;
-constexpr Nanoseconds kLeastCalm = std::chrono::minutes(1);
+/// Bridges a missed episode of a fault that returns every 40 s.
+constexpr Nanoseconds kLeastCalm = std::chrono::seconds(80);
 /// By then the alert of the cause itself has fired.
 constexpr Nanoseconds kLastingEpisode = std::chrono::minutes(6);
 /// A page does not turn back into a warning once it has fired.
@@ -72,7 +73,10 @@ void Incidents::add_episode(Incident& incident, Cause& cause, SteadyTime now) {
   const auto gap = now - incident.last_seen;
   const bool continues = incident.is_present || (incident.episodes > 0 && gap < kShortestGap);
   if (!continues) {
-    if (incident.episodes > 0) incident.longest_gap = std::max(incident.longest_gap, gap);
+    if (incident.episodes > 0) {
+      incident.second_gap = std::clamp(gap, incident.second_gap, incident.longest_gap);
+      incident.longest_gap = std::max(incident.longest_gap, gap);
+    }
     ++incident.episodes;
     incident.since = cause.since;
     incident.episode_began = now;
@@ -96,7 +100,9 @@ bool Incidents::is_intermittent(const Incident& incident, SteadyTime now) {
   if (incident.episodes < kEpisodesOfFlapping || !incident.last || alert_of(incident.last->kind).empty())
     return false;
   if (incident.is_present) return now - incident.episode_began < kLastingEpisode;
-  return now - incident.last_seen < std::max(kLeastCalm, 2 * incident.longest_gap);
+  // The longest gap may be two gaps around an episode that was too short to diagnose.
+  return now - incident.last_seen <
+         std::max({kLeastCalm, 2 * incident.second_gap, incident.longest_gap * 5 / 4});
 }
 
 void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {

@@ -39,7 +39,7 @@ class Incidents {
     WallTime since;  ///< of the latest episode
     SteadyTime episode_began, last_seen;
     bool is_present = false;
-    Nanoseconds longest_gap{};
+    Nanoseconds longest_gap{}, second_gap{};  ///< the two longest between its episodes
     std::optional<SteadyTime> critical_since;
     std::optional<Cause> last;
   };
