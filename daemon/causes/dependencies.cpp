@@ -267,8 +267,8 @@ void Dependencies::add_proven_by_report(const Observation& one, std::vector<Reso
   if (one.failed()) return;
   out.push_back({.type = Type::host, .first = one.observer});
   out.push_back({.type = Type::peering, .first = one.reporter});
-  if (one.observer == site_->own || (!one.host.empty() && one.host == site_->own))
-    out.push_back({.type = Type::monitor});
+  // A member on the daemon's host says nothing about `monitor`: it may use another network, or be exempt from
+  // a firewall.
   if (one.member.empty()) {
     out.push_back({.type = Type::link, .first = one.observer, .mode = Mode::all});
     out.push_back({.type = Type::link, .first = one.observer, .mode = Mode::cluster});

@@ -276,7 +276,9 @@ groups:
             $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
       - alert: QuorumwatchMonitoringIncomplete
-        expr: max without (instance, node, pod) (quorumwatch_target_incomplete) > 0
+        expr: >-
+          max without (instance, node, pod) (quorumwatch_target_incomplete
+          unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

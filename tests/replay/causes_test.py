@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """One fault, one page: the recordings of tests/support/multi_host, replayed through the built-in rules."""
+import datetime
 import gzip
 import json
 import pathlib
@@ -97,6 +98,25 @@ class CampaignRuns(unittest.TestCase):
         output = self.replay(217, "node-1")
         self.assertEqual(names_in(output), ["TargetDown orders"])
         self.assertEqual(CAUSE_ROW.findall(output), ["Several members respond, but reject the login or the TLS handshake of quorumwatch."])
+
+    def test_a_member_that_hangs_again_and_again_is_reported_as_soon_as_a_dead_one(self):
+        # Fewer than 25% of the probes fail in 311. In 319, they exceed that share only after 4 minutes.
+        for seed, host, target in ((311, "node-1", "sessions"), (319, "monitor", "bus")):
+            with self.subTest(seed=seed):
+                output = self.replay(seed, host)
+                self.assertEqual(names_in(output), [f"MemberUnanswered {target}"])
+                first_failure = re.search(r"(\S+Z) +\S+Z +\S+: probe failed", output)[1]
+                delay = datetime.datetime.fromisoformat(ALERT_ROW.search(output)[4]) - datetime.datetime.fromisoformat(first_failure)
+                self.assertLess(delay, datetime.timedelta(minutes=6))
+
+    def test_a_missed_episode_neither_interrupts_nor_prolongs_the_alert_for_a_flapping_link(self):
+        output = self.replay(402, "node-2")
+        self.assertEqual(names_in(output), ["LinkFault node-1"])
+        self.assertEqual(output.count("only intermittently"), 1)
+        self.assertNotRegex(output, "LinkFault .* ongoing")
+
+    def test_a_daemon_is_isolated_although_a_member_on_its_host_replicates_over_another_network(self):
+        self.assertEqual(names_in(self.replay(427, "node-1")), ["MonitorIsolated node-1"])
 
 
 class Thinning(unittest.TestCase):

@@ -677,11 +677,11 @@ spec:
               {{- else }}Connect with the system's own client from another host. If that works, check the network of the quorumwatch host, and
               otherwise the servers and their hosts.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
-        # The threshold is 25% of the rounds at any interval, so a member that fails every second round is also reported.
+        # The threshold is 25% of the rounds at any interval, or any share if the member fails anew twice in every 2 minutes.
         # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
         # outage stays in the window for 5 minutes and must not fire the alert.
         # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert: for a
-        # removed member, and 30 s after a single outage. A flapping member must respond for 2 minutes.
+        # removed member, and 30 s after a single outage. A flapping member must respond for 90 s.
         # The reason is not a label, because a change of reason would start a new alert.
         - alert: QuorumwatchMemberUnanswered
           expr: >-
@@ -711,7 +711,9 @@ spec:
               $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
         - alert: QuorumwatchMonitoringIncomplete
-          expr: max without (instance, node, pod) (quorumwatch_target_incomplete) > 0
+          expr: >-
+            max without (instance, node, pod) (quorumwatch_target_incomplete
+            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) > 0
           for: 5m
           labels: {severity: warning}
           annotations:
