@@ -101,6 +101,31 @@ groups:
             $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
+      # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
+      # problem that comes and goes. A daemon that is far from every member would measure its own distance.
+      - alert: QuorumwatchServiceSlow
+        expr: >-
+          max without (instance, node, pod, member, operation) (
+          quantile_over_time(0.67, quorumwatch_service_duration_seconds[2m]) > 0.4
+          unless on (instance, system, target) (quorumwatch:folded:warning or quorumwatch_service_outage_seconds
+          or min without (member, method) (quorumwatch_rtt_seconds) > 0.1))
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster serves reads or writes slowly.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: for 4 minutes, at least a third of the checks have taken longer than 400 ms.
+            {{- range printf `topk(3, max by (member, operation) (quantile_over_time(0.67,
+            quorumwatch_service_duration_seconds{system=%q,target=%q}[2m])) > 0.4)` $labels.system $labels.target | query | sortByLabel "member" }}
+            A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.{{ end }}
+            {{- with printf "count by (member) (quorumwatch_leader_claim{system=%q,target=%q,scope=''} == 1)" $labels.system $labels.target | query }}
+            {{- if eq (len .) 1 }} The leader is {{ . | first | label "member" }}.{{ end }}{{ end }}
+            Check the members' disk latency and CPU, and the network between them.
+          cause: >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchServiceSlow
+
       # Restarts that the alert of a host, disk or link has already reported.
       - record: quorumwatch:folded:restarts
         expr: >-

@@ -118,6 +118,9 @@ class CampaignRuns(unittest.TestCase):
     def test_a_daemon_is_isolated_although_a_member_on_its_host_replicates_over_another_network(self):
         self.assertEqual(names_in(self.replay(427, "node-1")), ["MonitorIsolated node-1"])
 
+    def test_a_slow_path_that_a_single_daemon_cannot_measure_is_reported_as_slow_service(self):
+        self.assertEqual(names_in(self.replay(212, "monitor")), ["ServiceSlow control"])
+
 
 class Thinning(unittest.TestCase):
     def test_every_observation_is_kept_with_its_times_rounded_inwards(self):

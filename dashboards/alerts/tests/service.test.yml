@@ -451,6 +451,30 @@ tests:
       - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
         eval_time: 8m
         exp_samples: []
+  - name: Slow checks are one warning for the target, unless they are rare, the daemon is far away or a cause explains them
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_service_duration_seconds{instance="a",system="etcd",target="slow",member="n1",operation="write"}', values: "0.5x23 0.01x20"}
+      - {series: 'quorumwatch_service_duration_seconds{instance="a",system="etcd",target="slow",member="n2",operation="read"}', values: "0.8x23 0.01x20"}
+      - {series: 'quorumwatch_service_duration_seconds{instance="a",system="etcd",target="slow",member="n3",operation="read"}', values: "0.01x44"}
+      - {series: 'quorumwatch_leader_claim{instance="a",system="etcd",target="slow",member="n1"}', values: "1x44"}
+      - {series: 'quorumwatch_service_duration_seconds{instance="a",system="etcd",target="rare",member="n1",operation="write"}', values: "0.01x4 2 0.01x4 2 0.01x4 2 0.01x4 2 0.01x4"}
+      - {series: 'quorumwatch_service_duration_seconds{instance="a",system="etcd",target="far",member="n1",operation="write"}', values: "0.5x44"}
+      - {series: 'quorumwatch_rtt_seconds{instance="a",system="etcd",target="far",member="n1",method="http"}', values: "0.25x44"}
+      - {series: 'quorumwatch_service_duration_seconds{instance="a",system="etcd",target="explained",member="n1",operation="write"}', values: "0.5x44"}
+      - {series: 'quorumwatch:folded:warning{instance="a",system="etcd",target="explained",member="n1",kind="latency",cause="link_fault",host="h"}', values: "0+15x44"}
+    alert_rule_test:
+      - {alertname: QuorumwatchServiceSlow, eval_time: 3m, exp_alerts: []}
+      - alertname: QuorumwatchServiceSlow
+        eval_time: 5m30s
+        exp_alerts:
+          - exp_labels: {severity: warning, system: etcd, target: slow}
+            exp_annotations:
+              cause: ""
+              description: "etcd slow: for 4 minutes, at least a third of the checks have taken longer than 400 ms. A write through n1 takes 500ms. A read through n2 takes 800ms. The leader is n1. Check the members' disk latency and CPU, and the network between them."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchServiceSlow"
+              summary: "The cluster serves reads or writes slowly."
+      - {alertname: QuorumwatchServiceSlow, eval_time: 7m30s, exp_alerts: []}
   - name: Three restarts within 20 minutes are one warning, and two are none
     interval: 15s
     input_series:

@@ -12,7 +12,7 @@ TOPICS: dict[str, tuple[str, str]] = {
                            "PartitionsUnderMinIsr CloneStopped"),
     "Causes": ("", "HostUnreachable HostPartitioned LinkFault DiskFault HostClockSkewed MonitorIsolated ProbingBlocked"),
     "Leaders and locks": ("leadership", ""),
-    "Cluster members": ("databases", "MemberUnanswered MemberRestarting QuorumAtRisk NodeUnclean PartitionWithoutQuorum FencingUnavailable MaintenanceForgotten"),
+    "Cluster members": ("databases", "MemberUnanswered MemberRestarting ServiceSlow QuorumAtRisk NodeUnclean PartitionWithoutQuorum FencingUnavailable MaintenanceForgotten"),
     "Replication": ("replication", "PartitionsUnderReplicated ShardWithoutReplica FlowControl StaleReads"),
     "Consumers and queues": ("consumers queues", ""),
     "Network": ("round_trip", ""),
