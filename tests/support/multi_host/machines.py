@@ -56,7 +56,7 @@ class Machines:
         # The first argument is the configuration file, in a directory such as redis-2 or sentinel-2.
         redis = self.directory / "redis-server"
         redis.write_text(f'#!/bin/sh\nnode=${{1%/*}}\nQW_CLOCK_AHEAD={self.directory}/clock-${{node##*-}} LD_PRELOAD={self.directory}/wrong_clock.so '
-                         'exec redis-server "$@"\n')
+                         'exec redis-server "$@" --jemalloc-bg-thread no\n')  # That thread spins if its clock is behind the kernel's.
         redis.chmod(0o755)
         return str(redis)
 
