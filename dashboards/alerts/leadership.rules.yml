@@ -275,6 +275,10 @@ groups:
             Find the member with a slow disk or network, or that keeps restarting. Stop it only if a majority remains without it.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
+      # The count at an unplanned election that followed the previous one within a minute. Such a series is over after 100 s of calm.
+      - record: quorumwatch:elections:rapid
+        expr: quorumwatch_leader_elections_total{cause="unplanned"} >= quorumwatch_leader_elections_total{cause="unplanned"} offset 1m + 2
+
       # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
       # also a failed one. Planned elections (leadership transfer, switchover) do not count.
       # A lock that its own holder keeps losing has no elections. It is reported here unless QuorumwatchLeaderWithoutLock names the holder
@@ -283,6 +287,8 @@ groups:
         expr: >-
           (sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
           + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
+          unless ignoring (cause) (last_over_time(quorumwatch:elections:rapid[15m]) == quorumwatch_leader_elections_total{cause="unplanned"}
+          unless ignoring (cause) changes(quorumwatch_leader_elections_total{cause!="planned"}[100s]) > 0)
           or max without (reason) (min_over_time(quorumwatch_lock_risk{reason="lapses"}[1m])) == 1
           unless on (instance, scope) max_over_time(quorumwatch_leader_without_lock[5m]) == 1)
           unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}

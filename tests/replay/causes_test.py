@@ -121,6 +121,9 @@ class CampaignRuns(unittest.TestCase):
     def test_a_slow_path_that_a_single_daemon_cannot_measure_is_reported_as_slow_service(self):
         self.assertEqual(names_in(self.replay(212, "monitor")), ["ServiceSlow control"])
 
+    def test_rapid_elections_are_not_reported_again_after_they_have_ended(self):
+        self.assertNotRegex(self.replay(501, "node-4"), "UnplannedElections .* ongoing")
+
 
 class Thinning(unittest.TestCase):
     def test_every_observation_is_kept_with_its_times_rounded_inwards(self):
