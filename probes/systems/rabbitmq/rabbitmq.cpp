@@ -36,6 +36,14 @@ struct RabbitmqState {
   std::uint64_t queues = 0;
 };
 
+/// A node queries all its peers before it responds to /api/nodes.
+Error explain_node_list_error(const Error& error) {
+  if (error.kind() != ErrorKind::timeout) return error;
+  return error.reworded(
+      "the node responds, but /api/nodes times out; that request waits for all nodes, so another node or the "
+      "network between them may be slow");
+}
+
 class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
  public:
   Rabbitmq(const ProbeContext& context, std::deque<HttpMember> members, std::shared_ptr<HttpWriters> writers,
@@ -65,7 +73,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     auto nodes = co_await member.get(
         "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm,uptime",
         &wire::parse_rabbitmq_nodes, deadline);
-    if (!nodes) co_return std::unexpected(nodes.error());
+    if (!nodes) co_return std::unexpected(explain_node_list_error(nodes.error()));
     co_return NodeAnswer{member.name(),
                          nodes->times,
                          {std::move(self->value.node), std::move(nodes->value), self->value.queues}};

@@ -42,6 +42,15 @@ TEST(Rabbitmq, AWrongPasswordIsAFailedLogin) {
   EXPECT_EQ(one.round().facts->unanswered.at(0).error.code(), "HTTP_401");
 }
 
+TEST(Rabbitmq, ANodeListThatTimesOutPointsToTheOtherNodes) {
+  auto words = broker("");
+  words["GET /api/nodes"] = kNoReply;
+  const TextCluster one(kRabbitmq, {words}, kUser);
+  const auto& error = one.round().facts->unanswered.at(0).error;
+  EXPECT_EQ(error.kind(), ErrorKind::timeout);
+  EXPECT_THAT(error.message(), HasSubstr("another node or the network between them may be slow"));
+}
+
 TEST(Rabbitmq, QueuesAreRememberedAcrossAChangeOfMembers) {
   const auto with_depth = [](int depth) {
     return broker(quorum_queue(
