@@ -5,7 +5,7 @@ import time
 
 # The servers of a run take about this long to start, which costs most of its CPU time.
 _SETTLING_SECONDS = 20
-_MOST_LOAD_TO_START = 0.55
+_MOST_LOAD_TO_START = 0.65
 _starting = threading.Lock()
 
 
