@@ -3,6 +3,17 @@
 groups:
   - name: quorumwatch-service
     rules:
+      # The seconds without a successful write check, in a cluster that regains its leader or its quorum only for moments. Each of those
+      # moments restarts the wait of the other alerts, and the check rarely gets a chance to fail.
+      - record: quorumwatch:writes:interrupted
+        expr: >-
+          60 * max_over_time(quorumwatch_service_checked{operation="write"}[15m])
+          unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1
+          and on (instance, system, target) (resets(quorumwatch_leader_absent_seconds{scope=""}[2m]) > 1
+          or changes(quorumwatch_quorum_failures_tolerated{scope="", system!="redis"}[2m]) > 2
+          and min_over_time(quorumwatch_quorum_failures_tolerated{scope=""}[2m]) < 0)
+          unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}
+
       # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. Some of those wait
       # longer than a failed write check needs, so with the check this alert fires instead of them, unless they were first. The last clause
       # keeps the page while a restarted daemon counts up to the limit again, and until QuorumwatchNoLeader takes over.
@@ -18,6 +29,7 @@ groups:
           or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
           unless on (system, target) (ALERTS{alertname=~"Quorumwatch(TargetDown|NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
           or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
+          or quorumwatch:writes:interrupted
           or (quorumwatch_service_outage_seconds{operation="write"} or last_over_time(quorumwatch_service_outage_seconds{operation="write"}[3m])
           and on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0 <= quorumwatch_leader_absent_limit_seconds))
           and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
@@ -29,6 +41,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: writes have been failing for at least {{ $value | humanizeDuration }}.
             {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='write'}))"
             $labels.system $labels.target | query | sortByLabel "member" }} {{ with .Labels.member }}{{ . }}: {{ end }}{{ .Labels.reason }}.{{ end }}
+            {{- if printf "quorumwatch:writes:interrupted{system=%q,target=%q}" $labels.system $labels.target | query }}
+            The cluster keeps losing its leader or its quorum.{{ end }}
             {{- with printf "{__name__=~'quorumwatch_(postgres_|mysql_)?commits_hanging',system=%q,target=%q} > 0" $labels.system $labels.target
             | query }} Commits are waiting for replicas{{ if eq $labels.system "mysql" }} or for the binary log{{ end }}.{{ end }}
           cause: >-

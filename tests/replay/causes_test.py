@@ -124,6 +124,11 @@ class CampaignRuns(unittest.TestCase):
     def test_rapid_elections_are_not_reported_again_after_they_have_ended(self):
         self.assertNotRegex(self.replay(501, "node-4"), "UnplannedElections .* ongoing")
 
+    def test_a_cluster_that_regains_its_quorum_only_for_moments_pages_once(self):
+        # Clients were not served from 10:10:00 to 10:15:04.
+        (page,) = re.findall(r"QuorumwatchWritesFailing .* \S+T(\S+)Z +\S+T(\S+)Z", self.replay(522, "monitor"))
+        self.assertTrue("10:10:55" < page[0] < "10:11:15" and "10:15:00" < page[1] < "10:15:45", page)
+
 
 class Thinning(unittest.TestCase):
     def test_every_observation_is_kept_with_its_times_rounded_inwards(self):
