@@ -15,7 +15,8 @@ class ZookeeperEvidence {
   void observe(const LeadershipClaim& claim, bool leads, const wire::ZookeeperState& state,
                const wire::ZookeeperFollowers& counters, Facts& into);
   void observe_failure(const Error& error) {
-    was_refused_ = was_refused_ || error.kind() == ErrorKind::refused;
+    // A running server closes its connections when an election begins.
+    was_refused_ = was_refused_ || (error.kind() == ErrorKind::refused && error.step() == ErrorStep::connect);
   }
 
  private:

@@ -17,11 +17,14 @@ Facts observed(ZookeeperEvidence& evidence, std::uint64_t zxid, std::uint64_t re
 
 TEST(ZookeeperEvidence, ARestartTakesARefusedConnectionAndNewCounters) {
   ZookeeperEvidence evidence;
+  const auto refused = Error(ErrorKind::refused, "refused").at(ErrorStep::connect);
   const auto first = observed(evidence, 1, 50).processes.at(0).run;
   EXPECT_EQ(observed(evidence, 1, 5).processes.at(0).run, first) << "an election";
-  evidence.observe_failure({ErrorKind::refused, "refused"});
+  evidence.observe_failure(Error(ErrorKind::refused, "closed by peer").at(ErrorStep::request));
+  EXPECT_EQ(observed(evidence, 1, 4).processes.at(0).run, first) << "an election during a probe";
+  evidence.observe_failure(refused);
   EXPECT_EQ(observed(evidence, 1, 6).processes.at(0).run, first) << "a firewall";
-  evidence.observe_failure({ErrorKind::refused, "refused"});
+  evidence.observe_failure(refused);
   EXPECT_NE(observed(evidence, 1, 1).processes.at(0).run, first);
 }
 
