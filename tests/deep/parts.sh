@@ -91,6 +91,7 @@ deep_long() {
 deep_packages() {
   check "Debian package, compiled twice" tests/packaging/package --deep build/release
   might "package formats" tests/deep/formats build/release
+  might "upgrade from the previous release" tests/deep/upgrade build/release
   might "container image" tests/deep/image
   might "Dockerfile" tests/deep/image --from-source=quick
 }

@@ -42,6 +42,10 @@ class Paging(contextlib.ExitStack):
         return self.lab("run", "alertmanager", "--", "prometheus-alertmanager", f"--config.file={path}", "--cluster.listen-address=",
                         f"--storage.path={self.directory}/alertmanager")["address"]
 
+    def pages(self):
+        """The status and the labels of each alert of each notification that the pager has got."""
+        return [(status, labels) for receiver, status, labels in self._pager.received if receiver == "pager"]
+
     def check(self, log):
         """Expects the watchdog and no page, then promotes the replica and expects the page. `log` returns the daemon's output."""
         def redis(address, *command):
