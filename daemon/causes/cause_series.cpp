@@ -164,8 +164,10 @@ void CauseSeries::add_cause(const Cause& cause, const Affected& affected, const 
   // Annotations find a bad path by its far end, and the alert finds it by its own labels.
   if (cause.kind == Kind::bad_path) add(kInfoFamily, with_label(labels, "reason", cause.summary), input.now);
   add(kInfoFamily, with_label(of_alert, "reason", cause.summary), input.now);
+  const std::pair key(affected.target, labels);
   if (affected.can_damage)
-    damage_[{affected.target, labels}] = {.summary = cause.summary, .until = input.now + kLinger};
+    damage_[key] = {.summary = cause.summary, .until = input.now + kLinger, .last_found = input.now};
+  if (const auto known = damage_.find(key); known != damage_.end()) known->second.last_found = input.now;
   if (!input.explain || !has_level) return;
   add_symptoms(cause, affected, of_alert, input.now);
   if (has_alert_in_0_2_0(cause, *input.targets, team)) add_explained(cause, affected, labels, input);
@@ -184,8 +186,8 @@ void CauseSeries::add_ended_causes(const Input& input) {
     return is_replaced || (one.second.until < input.now && !target->second.is_split);
   });
   for (const auto& one : damage_) {
-    const auto reason =
-        (is_current(one) ? "" : "This followed a fault that has ended: ") + one.second.summary;
+    const auto reason = (one.second.last_found == input.now ? "" : "This followed a fault that has ended: ") +
+                        one.second.summary;
     add(kDamageFamily, with_label(one.first.second, "reason", reason), input.now);
   }
 }

@@ -43,6 +43,7 @@ class CauseSeries {
   struct Damage {
     std::string summary;
     SteadyTime until;
+    SteadyTime last_found;  ///< the cause may outlast the time in which it can do damage
   };
 
   Entry& add(const MetricFamily& family, Labels labels, SteadyTime until);

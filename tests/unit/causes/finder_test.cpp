@@ -128,6 +128,30 @@ TEST_F(Estate, AnUnreachableHostIsACauseFromTheSecondRound) {
   EXPECT_THAT(explained(), ElementsAre("c:1", "c:2", "one", "two"));
 }
 
+TEST_F(Estate, ACauseOfDamageIsSaidToHaveEndedOnlyWhenItHas) {
+  static constexpr auto kTolerated = gauge(metric::kQuorumFailuresTolerated);
+  const auto reasons = [this] {
+    std::set<std::string> out;
+    for (const auto& [series, value] : series_->samples) {
+      if (series->family->name == metric::kCauseOfDamageInfo) out.emplace(series->labels.get("reason"));
+    }
+    return out;
+  };
+  run(2);
+  fail_host("c");
+  more_ = [](const std::string& member, Round&, Samples& samples) {
+    if (member == "a:1") samples.add(kTolerated, -1);
+  };
+  run(3);
+  ASSERT_THAT(reasons(), ElementsAre(testing::StartsWith("Host c is")));
+  more_ = [](const auto&, auto&, auto&) {};
+  run(3);
+  EXPECT_THAT(reasons(), ElementsAre(testing::StartsWith("Host c is")));
+  failures_.clear();
+  run(3);
+  EXPECT_THAT(reasons(), ElementsAre(testing::StartsWith("This followed a fault that has ended: Host c")));
+}
+
 TEST_F(Estate, TheReplicasOfAnUnreachableLeaderAreExplained) {
   run(2);
   fail_host("a");
