@@ -12,6 +12,7 @@ from support.conformance.columns import consul, etcd, kafka, mongodb, mysql, nat
 from support.lab.qwlab import ask
 from support.lab.qwlab import mongodb as mongod
 from support.lab.qwlab.consul import TOKEN
+from support.lab.qwlab.rabbitmq import GUEST
 from support.multi_host.clients import sql
 
 FAILURES = (ask.NotReady, OSError, subprocess.SubprocessError, AssertionError)
@@ -276,7 +277,11 @@ class Rabbitmq(rabbitmq.Rabbitmq, Cluster):
             raise ask.NotReady(repr(error)) from error
 
     def partitioned(self):
-        return [name for name in self.names if self.running(name) < 3]
+        def has_partitions(name):
+            nodes = ask.get(self.address(name), 15672, "/api/nodes?columns=name,partitions", GUEST, timeout=5)
+            return any(node.get("partitions") for node in nodes if node["name"] == f"rabbit@{self.address(name)}")
+
+        return [name for name in self.names if self.running(name) < 3 or has_partitions(name)]
 
     def is_whole(self):
         return super().is_whole() and not self.partitioned()
