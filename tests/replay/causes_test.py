@@ -129,6 +129,9 @@ class CampaignRuns(unittest.TestCase):
         (page,) = re.findall(r"QuorumwatchWritesFailing .* \S+T(\S+)Z +\S+T(\S+)Z", self.replay(522, "monitor"))
         self.assertTrue("10:10:55" < page[0] < "10:11:15" and "10:15:00" < page[1] < "10:15:45", page)
 
+    def test_a_member_whose_disk_hangs_again_and_again_is_reported(self):
+        self.assertEqual(names_in(self.replay(702, "node-1")), ["ReadsFailing control"])
+
 
 class Thinning(unittest.TestCase):
     def test_every_observation_is_kept_with_its_times_rounded_inwards(self):

@@ -158,12 +158,12 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: t, member: n1, operation: write}
             exp_annotations:
               summary: "A member cannot write, but other members serve the clients."
-              description: "etcd t: n1 has been unable to write for more than 5 minutes: disk full."
+              description: "etcd t: n1 has been unable to write, constantly or repeatedly, for more than 5 minutes: disk full."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
           - exp_labels: {severity: warning, system: etcd, target: skewed, member: n1, operation: write}
             exp_annotations:
               summary: "A member cannot write, but other members serve the clients."
-              description: "etcd skewed: n1 has been unable to write for more than 5 minutes."
+              description: "etcd skewed: n1 has been unable to write, constantly or repeatedly, for more than 5 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
       - alertname: QuorumwatchWritesFailing
         eval_time: 8m
@@ -337,12 +337,12 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: t, member: n1, operation: read}
             exp_annotations:
               summary: "A member cannot serve reads, but other members can."
-              description: "etcd t: reads through n1 have been failing for more than 5 minutes: disk full."
+              description: "etcd t: reads through n1 have been failing, constantly or repeatedly, for more than 5 minutes: disk full."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing"
           - exp_labels: {severity: warning, system: etcd, target: skewed, member: n1, operation: read}
             exp_annotations:
               summary: "A member cannot serve reads, but other members can."
-              description: "etcd skewed: reads through n1 have been failing for more than 5 minutes."
+              description: "etcd skewed: reads through n1 have been failing, constantly or repeatedly, for more than 5 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing"
       - alertname: QuorumwatchReadsFailing
         eval_time: 8m

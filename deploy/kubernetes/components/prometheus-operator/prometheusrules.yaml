@@ -2655,9 +2655,15 @@ spec:
               stop the old primary before any failover.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
+        # 0 while a check fails, or fails anew twice in every 2 minutes. QuorumwatchMemberUnanswered reports a member whose probes do too.
+        - record: quorumwatch:service:failing
+          expr: >-
+            quorumwatch_service_up == 0
+            or 0 * (changes(quorumwatch_service_up[2m]) > 2) unless on (instance, system, target, member) changes(quorumwatch_member_up[2m]) > 2
+
         - alert: QuorumwatchWritesFailing
           expr: >-
-            min without (instance, node, pod) (quorumwatch_service_up{operation="write"} == 0
+            min without (instance, node, pod) (quorumwatch:service:failing{operation="write"}
             unless on (instance, system, target) (quorumwatch_service_outage_seconds{operation="write"}
             or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
             or quorumwatch_alarm_active == 1)
@@ -2667,7 +2673,7 @@ spec:
           annotations:
             summary: A member cannot write, but other members serve the clients.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been unable to write for more than 5 minutes
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been unable to write, constantly or repeatedly, for more than 5 minutes
               {{- with printf "quorumwatch_service_failure_info{system=%q,target=%q,member=%q,operation='write'}"
               $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
@@ -2701,7 +2707,7 @@ spec:
         # A member that has lost its leader is already reported as that.
         - alert: QuorumwatchReadsFailing
           expr: >-
-            min without (instance, node, pod) (quorumwatch_service_up{operation="read"} == 0
+            min without (instance, node, pod) (quorumwatch:service:failing{operation="read"}
             unless on (instance, system, target) (quorumwatch_service_outage_seconds
             or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
             or quorumwatch_slots_unserved > 0)
@@ -2712,7 +2718,7 @@ spec:
           annotations:
             summary: A member cannot serve reads, but other members can.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: reads through {{ $labels.member }} have been failing for more than 5 minutes
+              {{ $labels.system }} {{ $labels.target }}: reads through {{ $labels.member }} have been failing, constantly or repeatedly, for more than 5 minutes
               {{- with printf "quorumwatch_service_failure_info{system=%q,target=%q,member=%q,operation='read'}"
               $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
