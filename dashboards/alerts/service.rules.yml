@@ -155,8 +155,7 @@ groups:
       # Kubernetes waits up to 5 minutes between restarts, so a crash loop has three in the window, and an upgrade with a rollback has two.
       - record: quorumwatch:restarts:repeated
         expr: >-
-          max without (instance, node, pod) (
-          quorumwatch_member_restarts_total - min_over_time(quorumwatch_member_restarts_total[20m])
+          (quorumwatch_member_restarts_total - min_over_time(quorumwatch_member_restarts_total[20m])
           unless quorumwatch_member_restarts_total - max_over_time(quorumwatch:folded:restarts[20m]) < 3
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause!="process_unresponsive"}) >= 3
       # The count at a restart that followed the previous one within a minute.
@@ -166,7 +165,7 @@ groups:
       # A restarted daemon needs time to count three again. A backoff at most doubles, so a rapid loop is over after 100 s without a restart.
       - alert: QuorumwatchMemberRestarting
         expr: >-
-          last_over_time(quorumwatch:restarts:repeated[15m])
+          max without (instance, node, pod) (last_over_time(quorumwatch:restarts:repeated[15m]))
           unless max without (instance, node, pod) (quorumwatch_member_restarts_total offset 100s
           == last_over_time(quorumwatch:restarts:rapid[35m]) == quorumwatch_member_restarts_total)
         labels: {severity: warning}
