@@ -53,15 +53,12 @@ groups:
             stop the old primary before any failover.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
-      # 0 while a check fails, or fails anew twice in every 2 minutes. QuorumwatchMemberUnanswered reports a member whose probes do too.
-      - record: quorumwatch:service:failing
-        expr: >-
-          quorumwatch_service_up == 0
-          or 0 * (changes(quorumwatch_service_up[2m]) > 2) unless on (instance, system, target, member) changes(quorumwatch_member_up[2m]) > 2
-
+      # Also for a check that fails anew twice in every 2 minutes. QuorumwatchMemberUnanswered reports a member whose probes do that too.
       - alert: QuorumwatchWritesFailing
         expr: >-
-          min without (instance, node, pod) (quorumwatch:service:failing{operation="write"}
+          min without (instance, node, pod) ((quorumwatch_service_up{operation="write"} == 0
+          or changes(quorumwatch_service_up{operation="write"}[2m]) > 2
+          unless on (instance, system, target, member) changes(quorumwatch_member_up[2m]) > 2)
           unless on (instance, system, target) (quorumwatch_service_outage_seconds{operation="write"}
           or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
           or quorumwatch_alarm_active == 1)
@@ -105,7 +102,9 @@ groups:
       # A member that has lost its leader is already reported as that.
       - alert: QuorumwatchReadsFailing
         expr: >-
-          min without (instance, node, pod) (quorumwatch:service:failing{operation="read"}
+          min without (instance, node, pod) ((quorumwatch_service_up{operation="read"} == 0
+          or changes(quorumwatch_service_up{operation="read"}[2m]) > 2
+          unless on (instance, system, target, member) changes(quorumwatch_member_up[2m]) > 2)
           unless on (instance, system, target) (quorumwatch_service_outage_seconds
           or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
           or quorumwatch_slots_unserved > 0)
