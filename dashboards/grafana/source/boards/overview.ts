@@ -209,6 +209,7 @@ export const overview = (rule: Find): Board => ({
             title: "Check duration", unit: "s",
             is: "Duration of the last successful read or write check, on the slowest member of each target.",
             absent: "the operation is not verified, or no check succeeds.",
+            runbooks: [rule("ServiceSlow")],
           },
           [worst(of("quorumwatch_service_duration_seconds"), "operation"), "{{system}} {{target}} {{operation}}"],
         ),
