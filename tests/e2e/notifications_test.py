@@ -73,8 +73,6 @@ GROUPS = {
         [("pager", "SplitBrain shop"), ("pager", "QuorumLost shop"), ("tickets", "ViewsDiffer shop")]),
     "another target inhibits nothing": (
         alerts("QuorumLost control", "NoLeader orders"), [("pager", "QuorumLost control"), ("pager", "NoLeader orders")]),
-    "a pause of the daemon": (
-        alerts("RoundsMissed control", "RoundsMissed orders"), [("tickets", "RoundsMissed control", "RoundsMissed orders")]),
     "another site inhibits nothing": (
         [alert("QuorumLost control", cluster="east"), alert("NoLeader control", cluster="west")],
         [("pager", "QuorumLost control"), ("pager", "NoLeader control")]),
@@ -278,6 +276,11 @@ class Notifications(unittest.TestCase):
         keys = {name_of(one["labels"]): body["groupKey"] for body in self.webhooks("later") for one in body["alerts"]}
         self.assertEqual(keys["NoLeader orders@node-1"], keys["NoLeader orders@node-2"])
         self.assertEqual(len(set(keys.values())), 3)
+
+    def test_a_pause_of_the_daemon_is_one_ticket_for_all_targets(self):
+        self.post("pause", alerts("RoundsMissed control", "RoundsMissed orders"))
+        (body,) = self.wait(lambda: self.webhooks("pause"), lambda: "no notification")
+        self.assertEqual((body["receiver"], sorted(one["labels"]["target"] for one in body["alerts"])), ("tickets", ["control", "orders"]))
 
     def test_the_routes_name_only_existing_alerts(self):
         text = Path(ROOT, "deploy/alertmanager.yml").read_text(encoding="utf-8")
