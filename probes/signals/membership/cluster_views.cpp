@@ -23,6 +23,7 @@ void ClusterViews::begin() {
   first_poll_ = true;
   views_.clear();
   unreachable_.clear();
+  without_view_.clear();
   readings_.clear();
 }
 
@@ -32,6 +33,9 @@ void ClusterViews::observe(const Facts& facts) {
   if (!std::exchange(first_poll_, false)) return;
   views_ = facts.views;
   for (const auto& one : facts.unanswered) unreachable_.insert(one.member);
+  without_view_ = unreachable_;
+  for (const auto& one : facts.responded) without_view_.insert(one.member);
+  for (const auto& view : views_) without_view_.erase(view.member);
   auto before = std::exchange(histories_, {});
   for (const auto& member : unreachable_) histories_.insert(before.extract(member));
   for (auto& view : views_) {
@@ -51,7 +55,7 @@ ScopeSamples ClusterViews::report(SteadyTime now) {
     out.add(leadership_family(metric::kQuorumMembers), quorum->voters);
     out.add(leadership_family(metric::kQuorumFailuresTolerated), quorum->failures_tolerated);
   }
-  if (const auto split = split_.evaluate(views_, unreachable_, now))
+  if (const auto split = split_.evaluate(views_, without_view_, now))
     out.add(leadership_family(metric::kSplitBrain), *split ? 1 : 0, {"kind", "unfenced"});
   return out;
 }

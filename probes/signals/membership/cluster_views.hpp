@@ -34,6 +34,7 @@ class ClusterViews {
   bool first_poll_ = true;
   std::vector<ClusterView> views_;
   MemberNames unreachable_;
+  MemberNames without_view_;  ///< the unreachable members, and those that responded without a view
   std::map<std::string, History> histories_;  ///< by member
   Liveness liveness_;
   SplitSides split_;

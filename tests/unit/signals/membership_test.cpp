@@ -149,6 +149,16 @@ TEST_F(ClusterViewsTest, ASplitBrainIsRememberedWhileOneSideIsUnreachable) {
   EXPECT_EQ(split(), std::nullopt) << "neither confirmed nor ruled out";
 }
 
+TEST_F(ClusterViewsTest, ASplitBrainIsRememberedWhileOneSideRespondsWithoutAView) {
+  on_side("a", "a", 1);
+  on_side("b", "bc", 2);
+  rounds(5);
+  views_.erase("a");
+  others_.responded.push_back({"a"});
+  rounds(3);
+  EXPECT_EQ(split(), 1);
+}
+
 TEST_F(ClusterViewsTest, WithoutAMajorityRuleMembersThatMissEachOtherAreSplit) {
   sees("a", {{"b", PeerState::dead}}).accepts_writes = true;
   sees("b", {{"a", PeerState::alive}}).accepts_writes = true;
