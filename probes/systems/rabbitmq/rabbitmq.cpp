@@ -1,6 +1,8 @@
 // Monitors the backlog of each RabbitMQ queue, the leaders of quorum queues, and network partitions. Queries
 // every node for its view of the cluster, and one node of the largest partition for the queues. Never
 // consumes a message.
+#include "daemon/base/name_some.hpp"
+#include "daemon/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
@@ -34,15 +36,9 @@ struct RabbitmqState {
   std::string self;
   std::vector<wire::RabbitmqNode> nodes;
   std::uint64_t queues = 0;
+  /// /api/nodes timed out. That request waits for all peers, so the node itself may be healthy.
+  bool lacks_view = false;
 };
-
-/// A node queries all its peers before it responds to /api/nodes.
-Error explain_node_list_error(const Error& error) {
-  if (error.kind() != ErrorKind::timeout) return error;
-  return error.reworded(
-      "the node responds, but /api/nodes times out; that request waits for all nodes, so another node or the "
-      "network between them may be slow");
-}
 
 class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
  public:
@@ -73,7 +69,10 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     auto nodes = co_await member.get(
         "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm,uptime",
         &wire::parse_rabbitmq_nodes, deadline);
-    if (!nodes) co_return std::unexpected(explain_node_list_error(nodes.error()));
+    if (!nodes && nodes.error().kind() == ErrorKind::timeout)
+      co_return NodeAnswer{
+          member.name(), self->times, {std::move(self->value.node), {}, self->value.queues, true}};
+    if (!nodes) co_return std::unexpected(nodes.error());
     co_return NodeAnswer{member.name(),
                          nodes->times,
                          {std::move(self->value.node), std::move(nodes->value), self->value.queues}};
@@ -85,13 +84,29 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     for (const auto& answer : answers) {
       same_.observe(answer.member, answer.state.self);
       // The only address of a multi-node cluster may be a load balancer, so it is not mapped to a node.
-      if (size() == 1 && answer.state.nodes.size() > 1) continue;
+      if (size() == 1 && (answer.state.lacks_view || answer.state.nodes.size() > 1)) continue;
       std::erase_if(names_, [&answer](const auto& known) { return known.second == answer.member; });
       names_[answer.state.self] = same_.representative(answer.member);
     }
-    for (const auto& answer : answers) facts.views.push_back(view_of(answer));
+    add_views(answers, facts);
     add_alarms(answers, facts);
     return facts;
+  }
+
+  static void add_views(std::span<const NodeAnswer> answers, Facts& facts) {
+    std::vector<std::string> waiting;
+    for (const auto& answer : answers) {
+      if (answer.state.lacks_view) {
+        waiting.push_back(answer.member);
+      } else {
+        facts.views.push_back(view_of(answer));
+      }
+    }
+    if (waiting.empty()) return;
+    facts.warnings.push_back(gap(GapPart::membership, GapReason::timeout,
+                                 "/api/nodes times out on " + name_some(waiting) +
+                                     "; that request waits for all nodes, so check for a hung node and for a "
+                                     "slow network between the nodes"));
   }
 
   /// `partitions` stays empty during a partition, and permanently after a short one.
@@ -142,16 +157,37 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
 
   bool queries_cluster() const override { return true; }
   Task<void> query_cluster(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
-    const auto& best = *std::ranges::max_element(answers, {}, [this](const NodeAnswer& one) {
-      return std::pair(std::ranges::count_if(one.state.nodes, &wire::RabbitmqNode::running),
-                       one.member != queues_->failed_member());
+    // The nodes without a view may all be in one partition.
+    const auto waiting = std::ranges::count_if(answers, [](const auto& one) { return one.state.lacks_view; });
+    const auto& best = *std::ranges::max_element(answers, {}, [&](const NodeAnswer& one) {
+      const auto running = std::ranges::count_if(one.state.nodes, &wire::RabbitmqNode::running);
+      return std::tuple(one.state.lacks_view ? waiting : running, !one.state.lacks_view,
+                        one.member != queues_->failed_member());
     });
-    RabbitmqNodes nodes{.members = names_, .running = {}, .queues = best.state.queues, .times = best.times};
-    for (const auto& node : best.state.nodes) {
-      if (node.running) nodes.running.insert(node.name);
+    if (!update_running(best, answers)) {
+      queues_->skip_round();
+      into.warnings.push_back(
+          gap(GapPart::queues, GapReason::timeout, "the queues are not listed until /api/nodes responds"));
+      co_return;
     }
+    RabbitmqNodes nodes{
+        .members = names_, .running = running_, .queues = best.state.queues, .times = best.times};
     if (std::exchange(in_round_, true)) queues_->forget();
     co_await queues_->query(client_of(best), std::move(nodes), into, deadline);
+  }
+
+  /// Returns false if the running nodes are unknown. A node that is left out counts as a lost voter.
+  bool update_running(const NodeAnswer& best, std::span<const NodeAnswer> answers) {
+    if (best.state.lacks_view) {
+      if (running_.empty() && (size() == 1 || answers.size() < size())) return false;
+      for (const auto& answer : answers) running_.insert(answer.state.self);
+      return true;
+    }
+    running_.clear();
+    for (const auto& node : best.state.nodes) {
+      if (node.running) running_.insert(node.name);
+    }
+    return true;
   }
 
   Task<void> check_service(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
@@ -192,6 +228,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   WriteCheck::Write write_;
   bool in_round_ = false;                     ///< stays set if the round is canceled
   std::map<std::string, std::string> names_;  ///< member names, by node
+  std::set<std::string> running_;             ///< nodes, in the latest view of the largest partition
 };
 
 ProbeMaker read_rabbitmq(config::Fields& fields) {

@@ -42,13 +42,29 @@ TEST(Rabbitmq, AWrongPasswordIsAFailedLogin) {
   EXPECT_EQ(one.round().facts->unanswered.at(0).error.code(), "HTTP_401");
 }
 
-TEST(Rabbitmq, ANodeListThatTimesOutPointsToTheOtherNodes) {
+TEST(Rabbitmq, ANodeWhoseNodeListTimesOutIsStillUp) {
   auto words = broker("");
   words["GET /api/nodes"] = kNoReply;
   const TextCluster one(kRabbitmq, {words}, kUser);
-  const auto& error = one.round().facts->unanswered.at(0).error;
-  EXPECT_EQ(error.kind(), ErrorKind::timeout);
-  EXPECT_THAT(error.message(), HasSubstr("another node or the network between them may be slow"));
+  EXPECT_TRUE(one.round().success);
+  EXPECT_TRUE(one.round().facts->unanswered.empty());
+  EXPECT_TRUE(one.round().facts->views.empty());
+  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "part", "membership"), 1);
+  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "part", "queues"), 1);
+  EXPECT_THAT(one.warnings(), HasSubstr("/api/nodes times out on " + one.name(0)));
+}
+
+TEST(Rabbitmq, QueuesKeepTheirQuorumWhileTheNodeListTimesOut) {
+  const auto queue = quorum_queue(
+      R"("messages":0,"messages_ready":0,"messages_unacknowledged":0,"leader":"a","members":["a","b","c"],"online":["a","b","c"])");
+  TextCluster one(
+      kRabbitmq,
+      {broker(queue, "a",
+              R"({"name":"a","running":true},{"name":"b","running":true},{"name":"c","running":true})")},
+      kUser);
+  one.member(0)["GET /api/nodes"] = kNoReply;
+  one.run_round();
+  EXPECT_EQ(one.value("quorumwatch_quorum_failures_tolerated", "scope", "shop/jobs"), 1);
 }
 
 TEST(Rabbitmq, QueuesAreRememberedAcrossAChangeOfMembers) {
