@@ -220,6 +220,7 @@ class Kafka final : public Probe {
       return;
     }
     brokers_.add_readings(cluster_, facts);
+    brokers_.add_hung_leaders(cluster_, facts);
     if (cluster_.is_fresh() && !cluster_.id().empty())
       facts.histories.push_back({.member = {}, .identity = cluster_.id()});
     facts.service.push_back(not_verified(Operation::read, "a fetch needs the Read permission on a topic"));

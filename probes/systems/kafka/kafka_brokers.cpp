@@ -185,4 +185,33 @@ void KafkaBrokers::add_readings(const KafkaCluster& cluster, Facts& into) const 
   }
 }
 
+/// Heartbeats have their own thread, so the controller does not fence a broker whose disk hangs. A timeout
+/// alone could be the daemon's own problem, so the other leaders must also have lost a follower.
+void KafkaBrokers::add_hung_leaders(const KafkaCluster& cluster, Facts& into) const {
+  const auto is_missing = [](const auto& broker) { return !broker->gone && !broker->announced; };
+  if (!cluster.is_fresh() || !missed_.empty() || std::ranges::any_of(brokers_, is_missing)) return;
+  std::map<std::int32_t, const Unanswered*> hung;
+  for (const auto& broker : brokers_) {
+    if (broker->gone || broker->well || !broker->trouble) continue;
+    const auto& error = broker->trouble->error;
+    if (error.kind() == ErrorKind::timeout && error.step() > ErrorStep::connect)
+      hung[broker->address.id] = &*broker->trouble;
+  }
+  if (hung.empty()) return;
+  const auto leaders = cluster.leaders();
+  if (std::ranges::none_of(leaders,
+                           [&hung](const auto& one) { return one.second && !hung.contains(one.first); }))
+    return;
+  for (const auto& [id, failure] : hung) {
+    if (!leaders.contains(id)) continue;
+    into.service.push_back({.member = failure->member,
+                            .asked = failure->asked,
+                            .operation = Operation::write,
+                            .outcome = ServiceOutcome::unavailable,
+                            .reported = true,
+                            .essential = true,
+                            .reason = "the broker hangs, but the controller keeps it as a partition leader"});
+  }
+}
+
 }  // namespace qw::probes

@@ -85,6 +85,8 @@ class KafkaBrokers {
   void add_warnings(Facts& into) const;
   /// Which brokers answer, and whom the cluster misses.
   void add_readings(const KafkaCluster& cluster, Facts& into) const;
+  /// Reports failing writes for each broker that hangs but remains a partition leader.
+  void add_hung_leaders(const KafkaCluster& cluster, Facts& into) const;
 
  private:
   void fail_broker(KafkaBroker& broker, std::string_view what, SteadyTime sent, const Error& error);

@@ -171,6 +171,17 @@ bool KafkaCluster::lacks_replicas() const {
   });
 }
 
+std::map<std::int32_t, bool> KafkaCluster::leaders() const {
+  std::map<std::int32_t, bool> out;
+  for (const auto& [name, topic] : topics_) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.leader >= 0)
+        out[partition.leader] |= partition.in_sync + partition.adding < partition.replicas;
+    }
+  }
+  return out;
+}
+
 void KafkaCluster::update(const kafka::ListPartitionReassignmentsReply& reply) {
   for (auto& [name, topic] : topics_) {
     for (auto& partition : topic.partitions) partition.adding = 0;

@@ -97,6 +97,8 @@ class KafkaCluster {
   std::vector<std::string_view> due_configs();
   /// Whether some partition has a replica that is not in sync, be it only on its way to another broker.
   bool lacks_replicas() const;
+  /// The brokers that lead a partition, and for each whether one of its partitions is under-replicated.
+  std::map<std::int32_t, bool> leaders() const;
   /// Whether update() was called in this round.
   bool is_fresh() const { return updated_ == round_; }
 

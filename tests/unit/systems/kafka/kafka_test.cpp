@@ -152,6 +152,26 @@ TEST_F(KafkaRound, ASilentBrokerDarkensOnlyItsShare) {
   EXPECT_TRUE(facts.unanswered.empty());
 }
 
+TEST_F(KafkaRound, ALeaderThatHangsFailsWritesOnceItsPeersHaveLostAFollower) {
+  auto& orders = topic("orders", {1, 2});
+  orders.partitions[0].replicas = orders.partitions[0].in_sync = {1, 2};
+  broker(2);
+  watch();
+  ask();
+  const auto has_failure = [this] {
+    const Facts facts = ask(2s);
+    const auto* result = find_in(facts.service, &ServiceResult::member, broker(2).address());
+    return result != nullptr && result->essential && result->outcome == ServiceOutcome::unavailable;
+  };
+  broker(2).silent = {Api::api_versions, Api::metadata, Api::list_groups};
+  ask(2s);
+  EXPECT_FALSE(has_failure()) << "only the daemon observes a problem";
+  orders.partitions[0].in_sync = {1};
+  EXPECT_TRUE(has_failure());
+  orders.partitions[1].leader = 1;
+  EXPECT_FALSE(has_failure()) << "the broker leads no partition";
+}
+
 TEST_F(KafkaRound, ABrokerThatFallsSilentAmidTheRoundKeepsWhatItSaid) {
   topic("orders", {1, 2});
   group(broker(1), "shop", "orders", 40);
