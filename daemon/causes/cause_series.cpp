@@ -164,10 +164,12 @@ void CauseSeries::add_cause(const Cause& cause, const Affected& affected, const 
   // Annotations find a bad path by its far end, and the alert finds it by its own labels.
   if (cause.kind == Kind::bad_path) add(kInfoFamily, with_label(labels, "reason", cause.summary), input.now);
   add(kInfoFamily, with_label(of_alert, "reason", cause.summary), input.now);
-  const std::pair key(affected.target, labels);
-  if (affected.can_damage)
-    damage_[key] = {.summary = cause.summary, .until = input.now + kLinger, .last_found = input.now};
-  if (const auto known = damage_.find(key); known != damage_.end()) known->second.last_found = input.now;
+  if (affected.can_damage) {
+    damage_[{affected.target, labels}] = {
+        .summary = cause.summary, .until = input.now + kLinger, .last_found = input.now};
+  } else if (const auto known = damage_.find({affected.target, labels}); known != damage_.end()) {
+    known->second.last_found = input.now;
+  }
   if (!input.explain || !has_level) return;
   add_symptoms(cause, affected, of_alert, input.now);
   if (has_alert_in_0_2_0(cause, *input.targets, team)) add_explained(cause, affected, labels, input);
