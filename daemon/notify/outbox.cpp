@@ -72,6 +72,7 @@ std::size_t Outbox::SameLabels::operator()(const AlertPtr& alert) const {
 
 void Outbox::adopt(Outbox&& other) {
   entries_ = std::move(other.entries_);
+  is_failing_ = other.is_failing_;
   unchanged_.clear();
   other.unchanged_.clear();
 }
