@@ -245,8 +245,8 @@ groups:
       # The threshold is 25% of the rounds at any interval, or any share if the member fails anew twice in every 2 minutes.
       # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
       # outage stays in the window for 5 minutes and must not fire the alert.
-      # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert: for a
-      # removed member, and 30 s after a single outage. A flapping member must respond for 90 s.
+      # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series shows flapping, and ends
+      # the alert for a removed member and 30 s after a single outage. A flapping member must respond for 90 s.
       # The reason is not a label, because a change of reason would start a new alert.
       - alert: QuorumwatchMemberUnanswered
         expr: >-
