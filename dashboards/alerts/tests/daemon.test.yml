@@ -211,6 +211,23 @@ tests:
     alert_rule_test:
       - {alertname: QuorumwatchMonitoringIncomplete, eval_time: 6m, exp_alerts: []}
       - {alertname: QuorumwatchMonitoringIncomplete, eval_time: 9m, exp_alerts: []}
+  - name: QuorumwatchMonitoringIncomplete reports a gap that keeps returning, with its last details
+    interval: 5s
+    input_series:
+      - series: 'quorumwatch_target_incomplete{system="rabbitmq",target="broker",part="membership",reason="timeout"}'
+        values: &recurring_gap "1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _ 1 1 1 1 stale _ _ _"
+      - series: 'quorumwatch_fault_info{system="rabbitmq",target="broker",what="target_incomplete",part="membership",reason="/api/nodes times out"}'
+        values: *recurring_gap
+    alert_rule_test:
+      - alertname: QuorumwatchMonitoringIncomplete
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "rabbitmq", target: "broker", part: "membership", reason: "timeout"}
+            exp_annotations:
+              description: "rabbitmq broker: monitoring of membership has been incomplete for more than 5 minutes, so related alerts may not fire. The server does not reply in time. Raise the target's timeout or reduce the server's load. Details: /api/nodes times out."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
+              summary: "Monitoring of the target is incomplete."
+      - {alertname: QuorumwatchMonitoringIncomplete, eval_time: 9m, exp_alerts: []}
   - name: QuorumwatchMonitoringIncomplete is one alert from several daemons, and ends with its series
     interval: 1m
     input_series:

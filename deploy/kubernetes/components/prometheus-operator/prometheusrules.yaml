@@ -680,8 +680,8 @@ spec:
         # The threshold is 25% of the rounds at any interval, or any share if the member fails anew twice in every 2 minutes.
         # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
         # outage stays in the window for 5 minutes and must not fire the alert.
-        # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series only ends the alert: for a
-        # removed member, and 30 s after a single outage. A flapping member must respond for 90 s.
+        # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series shows flapping, and ends
+        # the alert for a removed member and 30 s after a single outage. A flapping member must respond for 90 s.
         # The reason is not a label, because a change of reason would start a new alert.
         - alert: QuorumwatchMemberUnanswered
           expr: >-
@@ -704,15 +704,18 @@ spec:
               {{- with printf "topk(1, increase(quorumwatch_member_probe_failures_total{system=%q,target=%q,member=%q}[5m]))"
               $labels.system $labels.target $labels.member | query }} (reason: {{ . | first | label "reason" }}){{ end }}.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='member_up',member=%q}"
-              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}
+              $labels.system $labels.target $labels.member | printf "%[1]s or on () last_over_time(%[1]s[1m])" | query | sortByLabel "reason" }}
               Error: {{ . | first | label "reason" }}.{{ else }} The target's status page shows the full error.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
               $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
+        # Also for a gap that ends twice in every 2 minutes, which would otherwise restart the wait.
         - alert: QuorumwatchMonitoringIncomplete
           expr: >-
-            max without (instance, node, pod) (quorumwatch_target_incomplete
+            max without (instance, node, pod) ((quorumwatch_target_incomplete
+            or last_over_time(quorumwatch_target_incomplete[1m])
+            and resets((1 * quorumwatch_target_incomplete or 0 * last_over_time(quorumwatch_target_incomplete[1m]))[2m:5s]) > 1)
             unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) > 0
           for: 5m
           labels: {severity: warning}
@@ -729,7 +732,7 @@ spec:
               {{- else if eq $labels.reason "unsupported" }}The server's settings hide the data. Change the setting.
               {{- else }}Requests for it fail. Check the server's health and logs.{{ end }}
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='target_incomplete',part=%q}"
-              $labels.system $labels.target $labels.part | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.
+              $labels.system $labels.target $labels.part | printf "%[1]s or on () last_over_time(%[1]s[1m])" | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.
               {{- else }} The warning on the target's status page has the details.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
         # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
