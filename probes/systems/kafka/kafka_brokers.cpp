@@ -68,6 +68,19 @@ void KafkaBrokers::recall_names(std::map<std::string, std::string>& stored) {
     current.insert(*found);
   }
   stored = std::move(current);
+  name_by_elimination(taken);
+}
+
+/// If the bootstrap list has every other broker under its advertised address, the address that is left over
+/// belongs to the only missing broker.
+void KafkaBrokers::name_by_elimination(const std::set<std::string>& taken) {
+  if (missed_.size() != 1 || !recalled_.empty()) return;
+  std::set<std::string> left;
+  for (const auto& address : configured_) left.insert(address.print());
+  for (const auto& name : taken) {
+    if (left.erase(name) == 0) return;
+  }
+  if (!taken.empty() && left.size() == 1) recalled_[missed_.front()] = *left.begin();
 }
 
 void KafkaBrokers::begin_round() {

@@ -2,6 +2,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -89,6 +90,7 @@ class KafkaBrokers {
   void add_hung_leaders(const KafkaCluster& cluster, Facts& into) const;
 
  private:
+  void name_by_elimination(const std::set<std::string>& taken);
   void fail_broker(KafkaBroker& broker, std::string_view what, SteadyTime sent, const Error& error);
 
   KafkaAccess access_;

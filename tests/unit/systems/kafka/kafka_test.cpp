@@ -470,6 +470,21 @@ TEST_F(KafkaRound, ADeadBrokerKeepsItsNameInTheNextProbe) {
   }
 }
 
+TEST_F(KafkaRound, ABrokerThatIsMissingFromTheStartGetsTheBootstrapAddressThatIsLeft) {
+  auto& partition = topic("orders", {1}).partitions[0];
+  partition.replicas = {2, 1};
+  const auto name = broker(2).address();
+  cluster_.alive.erase(2);
+  const auto listed = broker(1).address() + ", " + name;
+  configure("bootstrap: [" + listed + "]");
+  EXPECT_EQ(reading_in(ask(), "quorumwatch_kafka_broker_up", name), 0);
+
+  const auto other = broker(3).address();
+  cluster_.alive.erase(3);
+  configure("bootstrap: [" + listed + ", " + other + "]");
+  EXPECT_EQ(reading_in(ask(), "quorumwatch_kafka_broker_up", "broker 2"), 0) << "two addresses are left";
+}
+
 TEST_F(KafkaRound, TheNextProbeRemembersTheAssignorOfARebalancingGroup) {
   topic("orders", {1});
   auto& shop = group(broker(1), "shop", "orders", 40);
