@@ -371,7 +371,7 @@ groups:
         annotations:
           summary: quorumwatch crashed or was killed, and has restarted.
           description: >-
-            The daemon stopped after an internal error or was killed
+            The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} had an internal error, was killed or went down with its host
             {{- with printf "ceil((time() - max(process_start_time_seconds{instance=%q,job=%q})) / 60) > 0" $labels.instance $labels.job
             | query }}, and restarted within the last {{ . | first | value }} min{{ end }}.
             Nothing was monitored while it was down. The last log lines before the restart show the cause.

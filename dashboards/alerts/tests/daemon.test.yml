@@ -346,12 +346,12 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations: &failed
-              description: "The daemon stopped after an internal error or was killed. Nothing was monitored while it was down. The last log lines before the restart show the cause."
+              description: "The daemon on broken had an internal error, was killed or went down with its host. Nothing was monitored while it was down. The last log lines before the restart show the cause."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed"
               summary: "quorumwatch crashed or was killed, and has restarted."
           - exp_labels: {instance: "restarted", severity: "warning"}
             exp_annotations:
-              description: "The daemon stopped after an internal error or was killed, and restarted within the last 4 min. Nothing was monitored while it was down. The last log lines before the restart show the cause."
+              description: "The daemon on restarted had an internal error, was killed or went down with its host, and restarted within the last 4 min. Nothing was monitored while it was down. The last log lines before the restart show the cause."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed"
               summary: "quorumwatch crashed or was killed, and has restarted."
       - {alertname: QuorumwatchTaskFailed, eval_time: 62m, exp_alerts: []}
