@@ -186,6 +186,11 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     running_.clear();
     for (const auto& node : best.state.nodes) {
       if (node.running) running_.insert(node.name);
+      if (node.name != best.state.self) continue;
+      // After a partition has healed, Mnesia stays split, but quorum queues work again.
+      for (const auto& answer : answers) {
+        if (std::ranges::count(node.partitions, answer.state.self) > 0) running_.insert(answer.state.self);
+      }
     }
     return true;
   }

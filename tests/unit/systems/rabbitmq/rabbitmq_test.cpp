@@ -67,6 +67,21 @@ TEST(Rabbitmq, QueuesKeepTheirQuorumWhileTheNodeListTimesOut) {
   EXPECT_EQ(one.value("quorumwatch_quorum_failures_tolerated", "scope", "shop/jobs"), 1);
 }
 
+TEST(Rabbitmq, QueuesHaveTheirQuorumWhileOnlyMnesiaIsSplit) {
+  const auto node = [](const std::string& self, const std::string& other) {
+    return broker(
+        quorum_queue(
+            R"("messages":0,"messages_ready":0,"messages_unacknowledged":0,"leader":"a","members":["a","b"],"online":["a","b"])"),
+        self,
+        fmt::format(
+            R"({{"name":"{0}","running":true,"partitions":["{1}"]}},{{"name":"{1}","running":false}})", self,
+            other));
+  };
+  const TextCluster two(kRabbitmq, {node("a", "b"), node("b", "a")}, kUser);
+  EXPECT_EQ(two.value("quorumwatch_quorum_failures_tolerated", "scope", "shop/jobs"), 0);
+  EXPECT_EQ(two.value("quorumwatch_leaders", "scope", "shop/jobs"), 1);
+}
+
 TEST(Rabbitmq, QueuesAreRememberedAcrossAChangeOfMembers) {
   const auto with_depth = [](int depth) {
     return broker(quorum_queue(
