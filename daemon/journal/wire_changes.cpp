@@ -96,13 +96,12 @@ void judge_slow(const Way& way, const std::string& subject, Findings& out) {
 
 /// Only where packets are sent for their own sake: elsewhere a member that says nothing is one that did not
 /// answer.
-void judge_answers(const Way& way, const std::string& subject, Findings& out) {
+void judge_answers(const Way& way, std::optional<double> seconds, const std::string& subject, Findings& out) {
   if (!way.samples) return;
-  if (way.seconds) {
-    return out.fine(
-        Kind::round_trip, "no_answer", subject,
-        fmt::format("peer is replying again; round-trip time is {}", spoken_duration(*way.seconds)),
-        evidence_of(way));
+  if (seconds) {
+    return out.fine(Kind::round_trip, "no_answer", subject,
+                    fmt::format("peer is replying again; round-trip time is {}", spoken_duration(*seconds)),
+                    evidence_of(way));
   }
   out.holds({.kind = Kind::round_trip,
              .severity = Severity::warning,
@@ -139,11 +138,16 @@ void find_wires(const Picked& samples, Findings& out) {
     const auto& labels = sample.series->labels;
     take(sample, ways[{labels.get("member"), labels.get("method")}]);
   }
+  // A peer is probed by one method at a time, but the loss figures of the previous method last for a minute.
+  std::map<std::string_view, std::optional<double>> seconds_by_member;
+  for (const auto& [key, way] : ways) {
+    if (way.seconds) seconds_by_member[key.first] = way.seconds;
+  }
   for (const auto& [key, way] : ways) {
     const auto subject = subject_of(fmt::format("{} by {}", key.first, key.second));
     judge_loss(way, subject, out);
     judge_slow(way, subject, out);
-    judge_answers(way, subject, out);
+    judge_answers(way, seconds_by_member[key.first], subject, out);
   }
   judge_self(ways, out);
 }

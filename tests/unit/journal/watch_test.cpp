@@ -341,6 +341,16 @@ TEST(Watch, ALossHasItsDirectionWhereThatIsKnown) {
   EXPECT_THAT(words(watch.on_round(rounds.good(3))), ElementsAre("began no_answer 10.0.0.2 by stamp"));
 }
 
+TEST(Watch, APeerThatRepliesToAnotherMethodIsNoProblem) {
+  Watch watch;
+  Rounds rounds("nodes", "mesh");
+  const Samples::Label member{"member", "10.0.0.2"};
+  rounds.say("rtt_loss_samples", 3, {member, {"method", "icmp"}});
+  rounds.say("rtt_loss_samples", 50, {member, {"method", "stamp"}});
+  rounds.say("rtt_seconds", 0.001, {member, {"method", "stamp"}});
+  EXPECT_THAT(watch.on_round(rounds.good(0)), IsEmpty());
+}
+
 /// Rounds one second after the other in which we send late, or do not.
 class Late {
  public:
