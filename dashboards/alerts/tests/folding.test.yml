@@ -22,6 +22,18 @@ tests:
         eval_time: 10m30s
         exp_samples:
           - {labels: '{alertname="QuorumwatchReplicationLinkDown",severity="warning"}', value: 1}
+  - name: a timeout in monitoring is folded under an unreachable member's cause, but a missing permission is not
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause_level{cause="link_fault",host="h"}', values: "1x30"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="rabbitmq",target="a",member="h:1",kind="reachability",cause="link_fault",host="h"}', values: "0+15x30"}
+      - {series: 'quorumwatch_target_incomplete{system="rabbitmq",target="a",part="membership",reason="timeout"}', values: "1x30"}
+      - {series: 'quorumwatch_target_incomplete{system="rabbitmq",target="a",part="queues",reason="permission"}', values: "1x30"}
+    promql_expr_test:
+      - expr: count by (reason) (ALERTS{alertname="QuorumwatchMonitoringIncomplete", alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{reason="permission"}', value: 1}
   # The same happens if the alert of the cause is disabled.
   - name: a warning fires 5 minutes late if its cause raises no alert
     interval: 15s

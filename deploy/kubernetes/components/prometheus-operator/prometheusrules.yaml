@@ -710,12 +710,15 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
               $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
-        # Also for a gap that ends twice in every 2 minutes, which would otherwise restart the wait.
+        # Also for a gap that ends twice in every 2 minutes, which would otherwise restart the wait. Requests that wait for an unreachable
+        # member time out on the other members too.
         - alert: QuorumwatchMonitoringIncomplete
           expr: >-
             max without (instance, node, pod) ((quorumwatch_target_incomplete
             or last_over_time(quorumwatch_target_incomplete[1m])
             and resets((1 * quorumwatch_target_incomplete or 0 * last_over_time(quorumwatch_target_incomplete[1m]))[2m:5s]) > 1)
+            unless (last_over_time(quorumwatch_target_incomplete{reason="timeout"}[1m])
+            and on (instance, system, target) quorumwatch:folded:warning{kind="reachability"})
             unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) > 0
           for: 5m
           labels: {severity: warning}
