@@ -41,6 +41,8 @@ struct Affected {
   bool blind = false;
   /// The cause can produce an outage, an election or a split brain, because it hits a leader or the quorum.
   bool can_damage = false;
+  /// Other members that the daemon probes across a lossy or slow path.
+  std::vector<std::string> delayed = {};
   bool operator==(const Affected&) const = default;
 };
 

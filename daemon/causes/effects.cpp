@@ -44,7 +44,11 @@ class Reach {
       const bool is_obstructed =
           obstructed_.contains({target.id.system, target.id.name, member.name}) || loses_packets(member);
       if (is_obstructed) out.obstructed.push_back(member.name);
-      if (is_obstructed || is_at_fault(target, member)) out.members.push_back(member.name);
+      if (is_obstructed || is_at_fault(target, member)) {
+        out.members.push_back(member.name);
+      } else if (degraded_hosts_.contains(member.host)) {
+        out.delayed.push_back(member.name);
+      }
     }
     if (out.members.empty() || cause_->kind == Kind::clock_skewed) return out;
     if (paths_.empty() && !blinds()) add_dependents(target, out);

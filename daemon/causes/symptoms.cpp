@@ -24,7 +24,10 @@ std::vector<Explained> symptoms_of(const Cause& cause, const Affected& affected)
   // Its symptoms are the only alerts that it has.
   if (cause.kind == Kind::member_isolated) return out;
   if (cause.kind != Kind::process_unresponsive) add(Symptom::reachability, affected.obstructed);
-  if (cause.kind == Kind::bad_path) add(Symptom::latency, affected.members);
+  if (cause.kind == Kind::bad_path) {
+    add(Symptom::latency, affected.members);
+    add(Symptom::latency, affected.delayed);
+  }
   add(Symptom::redundancy, affected.members);
   add(Symptom::redundancy, affected.dependents);
   if (affected.whole) out.push_back({.symptom = Symptom::redundancy, .member = {}});

@@ -7,6 +7,7 @@
 #include <functional>
 #include <set>
 
+#include "daemon/causes/symptoms.hpp"
 #include "daemon/model/facts.hpp"
 #include "daemon/model/metric_names.hpp"
 #include "daemon/model/tuning.hpp"
@@ -449,6 +450,28 @@ TEST_F(Estate, ADaemonBehindABadLinkCannotJudgeItsClusters) {
   failures_["c:1"] = ErrorKind::timeout;
   run(3);
   EXPECT_TRUE(is_blind() && finder_.causes()[0].critical);
+}
+
+TEST_F(Estate, TheDaemonsOwnBadLinkExplainsTheLatencyOfMembersThatStillRespond) {
+  own_host_ = "a";
+  more_ = [&](const std::string& member, Round& round, Samples& samples) {
+    if (member != "b:2" && member != "c:2") return;
+    auto& train = round.facts->trains.emplace_back();
+    train.member = member;
+    train.sent = 10;
+    train.received = 6;
+    samples.add(kLoss, 0.4, {{"member", member}});
+    samples.add(kConfirmed, 1, {{"member", member}});
+  };
+  run(3);
+  ASSERT_THAT(found(), ElementsAre("bad_path a"));
+  const auto& cause = finder_.causes()[0];
+  std::vector<Symptom> of_b;
+  for (const auto& [symptom, member] : symptoms_of(cause, *cause.find({"toy", "one"}))) {
+    if (member == "b:1") of_b.push_back(symptom);
+  }
+  EXPECT_THAT(of_b, Contains(Symptom::latency));
+  EXPECT_THAT(of_b, Not(Contains(Symptom::reachability)));
 }
 
 void add_clock(Samples& samples, const std::string& member, double offset, bool outlier) {
