@@ -261,8 +261,8 @@ bool AlertStates::is_unknown(const ActiveAlert& alert, Millis at, const DataHeal
 bool AlertStates::is_too_new(const ActiveAlert& alert, std::optional<Millis> watched_since, Millis at) const {
   if (!watched_since) return true;
   if (alert.active_at >= *watched_since) return false;
-  const auto hold = is_about_settings(*selectors_) ? std::min(rule_->hold, kSettingsWatched) : rule_->hold;
-  return at - *watched_since < std::max({kLeastWatched, hold, range_});
+  const auto needed = std::max({kLeastWatched, rule_->hold, range_});
+  return at - *watched_since < (is_about_settings(*selectors_) ? std::min(needed, kSettingsWatched) : needed);
 }
 
 /// A duration such as "nobody leads since" begins anew with our first look. One that has lasted nearly as

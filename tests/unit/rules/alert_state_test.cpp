@@ -322,7 +322,8 @@ TEST(AlertStates, AfterAStartNothingIsOverBeforeItWasLookedAtForLongEnough) {
 }
 
 TEST(AlertStates, ARestartThatFixesAPermissionResolvesTheAlertBeforeItsForHasPassed) {
-  Story story(rule("quorumwatch_target_incomplete > 0", 300 * kSecond));
+  Story story(rule("quorumwatch_target_incomplete or last_over_time(quorumwatch_target_incomplete[3m])",
+                   300 * kSecond));
   story.answers(true);
   story.health().since = 1000 * kSecond;
   story.health().targets[0].watched_since = 1000 * kSecond;
