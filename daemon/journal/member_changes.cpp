@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
@@ -6,6 +7,7 @@
 #include "daemon/journal/event_json.hpp"
 #include "daemon/journal/finders.hpp"
 #include "daemon/model/fact_members.hpp"
+#include "daemon/model/warnings.hpp"
 
 namespace qw::journal {
 
@@ -74,6 +76,11 @@ void find_unmonitored_parts(const Round& round, Memory& memory, Findings& out) {
 }
 
 void find_another_cluster(const Round& round, Memory& memory, Findings& out) {
+  // Without permission to read the cluster's ID, a probe may report a substitute, as for MongoDB.
+  if (std::ranges::any_of(round.facts->warnings, [](const Warning& one) {
+        return one.reason == GapReason::permission && one.part == name(GapPart::membership);
+      }))
+    return;
   std::set<std::string> led;
   for (const auto& claim : round.facts->claims) {
     if (claim.scope.empty() && claim.claim == Claim::leader && !claim.tenure.lineage.empty())

@@ -552,6 +552,12 @@ TEST(Watch, AnotherClusterAtTheSameAddressesIsToldOnce) {
   EXPECT_THAT(led({"a", "b"}), IsEmpty()) << "a split, which is told as such";
   EXPECT_THAT(led({"b"}), ElementsAre("happened another_cluster"));
   EXPECT_THAT(led({"b"}), IsEmpty());
+
+  auto denied = well(rounds).good(++second);
+  denied.facts->claims.emplace_back().claim = Claim::leader;
+  denied.facts->claims.back().tenure.lineage = "substitute";
+  denied.facts->warnings.push_back({"", "the login failed", "membership", GapReason::permission});
+  EXPECT_THAT(words(watch.on_round(denied)), ::testing::Not(::testing::Contains("happened another_cluster")));
 }
 
 TEST(Watch, IsBoundedForOneRoundAndForOneTarget) {
