@@ -714,12 +714,12 @@ spec:
         # member time out on the other members too.
         - alert: QuorumwatchMonitoringIncomplete
           expr: >-
-            max without (instance, node, pod) ((quorumwatch_target_incomplete
-            or last_over_time(quorumwatch_target_incomplete[1m])
+            max without (instance, node, pod) ((quorumwatch_target_incomplete > 0
+            or last_over_time(quorumwatch_target_incomplete[1m]) > 0
             and resets((1 * quorumwatch_target_incomplete or 0 * last_over_time(quorumwatch_target_incomplete[1m]))[2m:5s]) > 1)
             unless (last_over_time(quorumwatch_target_incomplete{reason="timeout"}[1m])
             and on (instance, system, target) quorumwatch:folded:warning{kind="reachability"})
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) > 0
+            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"})
           for: 5m
           labels: {severity: warning}
           annotations:
