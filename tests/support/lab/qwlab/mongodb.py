@@ -115,8 +115,14 @@ def _start_set(keeper, options, stem, set_name, members, role=None):
         # Without it, mongos refuses a shard that has an arbiter.
         run(primary, {"setDefaultRWConcern": 1, "defaultWriteConcern": {"w": 1}})
     voters = [address for address, more in zip(addresses, members, strict=True) if not more]
-    keeper.wait(lambda: all("primary" in hello(address) for address in voters), f"the secondaries of {set_name}", 120)
+    keeper.wait(lambda: all(map(_has_joined, voters)), f"the secondaries of {set_name}", 120)
     return names
+
+
+def _has_joined(address):
+    """A secondary knows its primary about a second before it has replicated the user."""
+    with Client(address, PORT, ("admin", "lab", "lab")) as client:
+        return "primary" in client.run({"isMaster": 1})
 
 
 def _private_file(keeper, name, content):
