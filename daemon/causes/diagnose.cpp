@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -103,14 +104,28 @@ void join_equal(std::vector<Finding>& findings) {
   findings = std::move(joined);
 }
 
+/// The host whose failures began last.
+std::string_view last_lost_host(std::span<const Observation* const> failures) {
+  std::map<std::string_view, SteadyTime> lost_at;
+  for (const auto* one : failures) {
+    auto& first = lost_at.try_emplace(one->host, one->since).first->second;
+    first = std::min(first, one->since);
+  }
+  const auto last = std::ranges::max_element(lost_at, {}, [](const auto& one) { return one.second; });
+  return last == lost_at.end() ? std::string_view() : last->first;
+}
+
 /// A host that was found unreachable while others still responded stays so when the daemon loses them too.
 void keep_unreachable_hosts(std::vector<Finding>& findings, const Causes& before) {
   const auto isolated =
       std::ranges::find(findings, Kind::monitor_isolated, [](const auto& one) { return one.cause.kind; });
   if (isolated == findings.end()) return;
   const auto failures = isolated->failures;
+  // The last host to be lost is blamed until its shared observations expire, although no other responded.
+  const bool was_isolated = std::ranges::count(before, Kind::monitor_isolated, &Cause::kind) > 0;
+  const auto unproven = was_isolated ? std::string_view() : last_lost_host(failures);
   for (const auto& cause : before) {
-    if (cause.kind != Kind::host_unreachable) continue;
+    if (cause.kind != Kind::host_unreachable || cause.host == unproven) continue;
     Finding kept{.cause = {.kind = cause.kind, .host = cause.host, .summary = cause.summary},
                  .failures = {},
                  .suspects = {}};

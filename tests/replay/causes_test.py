@@ -118,6 +118,11 @@ class CampaignRuns(unittest.TestCase):
     def test_a_daemon_is_isolated_although_a_member_on_its_host_replicates_over_another_network(self):
         self.assertEqual(names_in(self.replay(427, "node-1")), ["MonitorIsolated node-1"])
 
+    def test_a_daemon_that_becomes_isolated_stops_blaming_the_last_host_that_it_lost(self):
+        names = names_in(self.replay(1217, "node-1"))
+        self.assertIn("MonitorIsolated node-1", names)
+        self.assertNotIn("HostUnreachable node-3", names)
+
     def test_a_slow_path_that_a_single_daemon_cannot_measure_is_reported_as_slow_service(self):
         self.assertEqual(names_in(self.replay(212, "monitor")), ["ServiceSlow control"])
 

@@ -88,6 +88,16 @@ class Estate : public testing::Test {
     failures_[host + ":1"] = failures_[host + ":2"] = kind;
   }
 
+  /// Reports that 40% of the packets to a member are lost.
+  static void add_loss(const std::string& member, Round& round, Samples& samples) {
+    auto& train = round.facts->trains.emplace_back();
+    train.member = member;
+    train.sent = 10;
+    train.received = 6;
+    samples.add(kLoss, 0.4, {{"member", member}});
+    samples.add(kConfirmed, 1, {{"member", member}});
+  }
+
   std::vector<std::string> found() const {
     std::vector<std::string> out;
     for (const auto& cause : finder_.causes())
@@ -251,6 +261,20 @@ TEST_F(Estate, AnIsolatedMonitorBlamesNoHostBeforeOrAfter) {
     for (const auto& cause : found()) ever.insert(cause);
   }
   EXPECT_THAT(ever, ElementsAre("monitor_isolated a"));
+}
+
+TEST_F(Estate, AnIsolatedMonitorBlamesOnlyTheHostsThatItLostWhileAnotherResponded) {
+  own_host_ = "a";
+  run(2);
+  fail_host("b");
+  run(10);
+  ASSERT_THAT(found(), ElementsAre("host_unreachable b"));
+  fail_host("c");
+  run(20);
+  EXPECT_THAT(found(), ElementsAre("monitor_isolated a", "host_unreachable b"));
+  fail_host("b", ErrorKind::unreachable);
+  run(20);
+  EXPECT_THAT(found(), ElementsAre("monitor_isolated a", "host_unreachable b"));
 }
 
 TEST_F(Estate, ASingleUnreachableClusterDoesNotIsolateTheMonitor) {
@@ -417,13 +441,7 @@ TEST_F(Estate, ALossyLinkDoesNotBecomeAPathWhenAWitnessIsMissing) {
   std::set<std::string> pinged{"b:2", "c:2"};
   own_host_ = "a";
   more_ = [&](const std::string& member, Round& round, Samples& samples) {
-    if (!pinged.contains(member)) return;
-    auto& train = round.facts->trains.emplace_back();
-    train.member = member;
-    train.sent = 10;
-    train.received = 6;
-    samples.add(kLoss, 0.4, {{"member", member}});
-    samples.add(kConfirmed, 1, {{"member", member}});
+    if (pinged.contains(member)) add_loss(member, round, samples);
   };
   run(3);
   ASSERT_THAT(found(), ElementsAre("bad_path a"));
@@ -454,14 +472,8 @@ TEST_F(Estate, ADaemonBehindABadLinkCannotJudgeItsClusters) {
 
 TEST_F(Estate, TheDaemonsOwnBadLinkExplainsTheLatencyOfMembersThatStillRespond) {
   own_host_ = "a";
-  more_ = [&](const std::string& member, Round& round, Samples& samples) {
-    if (member != "b:2" && member != "c:2") return;
-    auto& train = round.facts->trains.emplace_back();
-    train.member = member;
-    train.sent = 10;
-    train.received = 6;
-    samples.add(kLoss, 0.4, {{"member", member}});
-    samples.add(kConfirmed, 1, {{"member", member}});
+  more_ = [](const std::string& member, Round& round, Samples& samples) {
+    if (member == "b:2" || member == "c:2") add_loss(member, round, samples);
   };
   run(3);
   ASSERT_THAT(found(), ElementsAre("bad_path a"));
