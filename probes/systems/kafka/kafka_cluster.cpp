@@ -175,8 +175,7 @@ std::map<std::int32_t, bool> KafkaCluster::leaders() const {
   std::map<std::int32_t, bool> out;
   for (const auto& [name, topic] : topics_) {
     for (const auto& partition : topic.partitions) {
-      if (partition.leader >= 0)
-        out[partition.leader] |= partition.in_sync + partition.adding < partition.replicas;
+      if (partition.leader >= 0) out[partition.leader] |= partition.is_under_replicated();
     }
   }
   return out;

@@ -40,6 +40,8 @@ struct KafkaPartition {
   std::optional<std::uint64_t> start;
 
   bool lacks_replicas() const { return in_sync < replicas; }
+  /// Replicas that a reassignment is still adding do not count.
+  bool is_under_replicated() const { return in_sync + adding < replicas; }
 };
 
 struct KafkaTopic {

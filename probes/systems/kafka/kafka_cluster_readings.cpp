@@ -92,7 +92,7 @@ void count(const KafkaTopic& topic, const KafkaPartition& partition, Counts& cou
     ++counts.led[partition.leader];
     if (partition.preferred >= 0 && partition.preferred != partition.leader) ++counts.not_preferred;
   }
-  if (partition.in_sync + partition.adding < partition.replicas) ++counts.under_replicated;
+  if (partition.is_under_replicated()) ++counts.under_replicated;
   // Leaderless partitions are counted separately.
   if (!partition.lacks_replicas() || (partition.leader < 0 && !partition.hidden)) return;
   if (!topic.min_in_sync) {
