@@ -43,6 +43,8 @@ class Redis(_Redis, QueueColumn):
         self.variables = {"SENTINELS": " ".join(f"{self.address(name)}:26379" for name in self.sentinels)}
         self.shell("cp redis.password sentinel.password")
         self.paste("sentinel")
+        for name in self.sentinels:
+            self.command(name, "SENTINEL", "FLUSHCONFIG")
         self.grant()
         self.restore()
 
