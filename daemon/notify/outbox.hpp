@@ -37,7 +37,8 @@ class Outbox {
     /// These alerts report that the daemon is cut off. If they cannot be delivered for that reason, they
     /// would arrive just after the repair, so they are first given `settling` to resolve.
     std::set<std::string, std::less<>> about_being_cut_off = {};
-    Nanoseconds settling = std::chrono::seconds(75);
+    /// QuorumwatchMonitorIsolated outlasts its cause by up to 75 s, and the cause ends some rounds late.
+    Nanoseconds settling = std::chrono::seconds(100);
   };
   explicit Outbox(Options options) : options_(options) {}
 

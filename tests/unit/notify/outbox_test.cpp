@@ -192,9 +192,15 @@ TEST_F(OutboxOfACutOffDaemon, DoesNotPageForAnIsolationThatHasJustBeenRepaired) 
   EXPECT_EQ(deliver(), "isolated ended");
 }
 
+TEST_F(OutboxOfACutOffDaemon, DoesNotPageWhileTheAlertForAFlappingLinkIsStillResolving) {
+  fail();
+  now += 90s;
+  EXPECT_EQ(deliver(), "damage fires");
+}
+
 TEST_F(OutboxOfACutOffDaemon, SendsAnIsolationThatOutlastsTheOutageOfAlertmanager) {
   fail();
-  now += 74s;
+  now += 99s;
   EXPECT_EQ(deliver(), "damage fires");
   now += 1s;
   EXPECT_EQ(deliver(), "isolated fires");
