@@ -1,5 +1,7 @@
 #include "probes/wire/json_reader.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace qw::wire {

@@ -1,5 +1,7 @@
 #include "probes/wire/selection.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
 

@@ -1,6 +1,8 @@
 // Measures how many servers of each HAProxy backend are usable, how even their load is, and which one HAProxy
 // treats as the leader. Reads the CSV statistics from the page or a socket (permissions: kHaproxy.asks).
 // Cannot see sessions that an old process keeps after a reload.
+#include <fmt/format.h>
+
 #include "daemon/base/typed_text.hpp"
 #include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"

@@ -2,6 +2,8 @@
 // Sends `hello` to every member, and the commands in kMongodb.asks where the user has the privileges.
 // Also reports restarts and the replica set's ID. The optional write check updates one document.
 // Cannot see whether a rollback discarded client data, or the state of chunk migrations.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <functional>
 #include <map>

@@ -1,6 +1,8 @@
 // Measures which MySQL or MariaDB servers accept writes and which receive them, replication lag, and errant
 // transactions. Sends read-only statements to every server (permissions: kMysql.asks).
 // Only the optional write check writes. Cannot see writes that are in no binary log.
+#include <fmt/format.h>
+
 #include <set>
 #include "daemon/base/letters.hpp"
 #include "daemon/base/text.hpp"

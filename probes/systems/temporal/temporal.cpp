@@ -1,5 +1,7 @@
 // Monitors the backlogs and pollers of Temporal task queues, and workflows that keep failing. Checks that
 // every frontend responds, and queries one for the task queues. The HTTP API does not report shard ownership.
+#include <fmt/format.h>
+
 #include "daemon/base/percent.hpp"
 #include "daemon/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
