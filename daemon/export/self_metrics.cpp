@@ -61,7 +61,8 @@ constexpr MetricFamily kLastSuccess{
     "Unix time at which the last successful probe round started. Absent before the first one.",
     "system target"};
 constexpr MetricFamily kMissed{"quorumwatch_probe_rounds_missed_total", counter,
-                               "Probe rounds skipped because the previous one was still running.",
+                               "Probe rounds skipped because the previous one was still running, or "
+                               "discarded because they timed out while the daemon was delayed.",
                                "system target"};
 constexpr MetricFamily kLateness{"quorumwatch_probe_start_lateness_seconds", histogram,
                                  "Delay between the scheduled and actual start of a probe round.", ""};

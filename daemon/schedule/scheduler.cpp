@@ -1,12 +1,15 @@
 #include "daemon/schedule/scheduler.hpp"
 
+#include <algorithm>
 #include <boost/asio/error.hpp>
 #include <boost/system/system_error.hpp>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "daemon/async/slots.hpp"
 #include "daemon/base/text.hpp"
+#include "daemon/schedule/delay_meter.hpp"
 
 namespace qw::schedule {
 
@@ -14,12 +17,13 @@ namespace qw::schedule {
 // gone.
 struct Scheduler::State {
   State(asio::any_io_executor executor_, const Clock& clock_, Observer& observer_,
-        async::TaskGroup::OnBug on_bug_, std::size_t max_in_flight)
+        async::TaskGroup::OnBug on_bug_, std::size_t max_in_flight, Nanoseconds longest_doubt_)
       : executor(std::move(executor_)),
         clock(clock_),
         observer(observer_),
         on_bug(std::move(on_bug_)),
-        slots(std::make_shared<async::Slots>(max_in_flight)) {}
+        slots(std::make_shared<async::Slots>(max_in_flight)),
+        longest_doubt(longest_doubt_) {}
 
   void start(const std::shared_ptr<Runner>& runner);
   void ended(Runner& runner);
@@ -30,6 +34,7 @@ struct Scheduler::State {
   Observer& observer;
   async::TaskGroup::OnBug on_bug;
   std::shared_ptr<async::Slots> slots;
+  Nanoseconds longest_doubt;
   std::map<TargetId, std::shared_ptr<Runner>> running;
   std::map<TargetId, std::shared_ptr<Runner>> ending;  ///< cancelled, not ended yet; at most one of a name
   bool stopped = false;
@@ -66,19 +71,21 @@ struct Scheduler::Runner {
   std::unique_ptr<probes::Probe> next_probe;  ///< for the rounds to come; null: the target keeps its own
   bool started = false;
   bool canceled = false;
-  bool over = false;  ///< its coroutine has ended
+  bool over = false;                        ///< its coroutine has ended
+  std::optional<SteadyTime> doubted_since;  ///< every round since then had a timeout and was delayed
   async::TaskGroup group;
 
   static Task<void> run(std::shared_ptr<Runner> self);
   Task<void> rounds();
-  Task<Result<void>> attempt(SteadyTime deadline, RoundPtr& into);
+  Task<Result<void>> attempt(SteadyTime deadline, std::function<bool()> was_delayed, RoundPtr& into);
+  /// Null if the round is discarded.
   Task<RoundPtr> one_round(SteadyTime began);
 };
 
 Scheduler::Scheduler(asio::any_io_executor executor, const Clock& clock, Observer& observer,
-                     async::TaskGroup::OnBug on_bug, std::size_t max_in_flight)
-    : state_(
-          std::make_shared<State>(std::move(executor), clock, observer, std::move(on_bug), max_in_flight)) {}
+                     async::TaskGroup::OnBug on_bug, std::size_t max_in_flight, Nanoseconds longest_doubt)
+    : state_(std::make_shared<State>(std::move(executor), clock, observer, std::move(on_bug), max_in_flight,
+                                     longest_doubt)) {}
 
 Scheduler::~Scheduler() {
   state_->stopped = true;
@@ -191,6 +198,7 @@ Task<void> Scheduler::Runner::rounds() {
   while (true) {
     const bool awake = co_await async::sleep_until(due);
     if (!awake || canceled) co_return;
+    bool discarded = false;
     {
       const auto slot = co_await state->slots->acquire();
       if (!slot || canceled) co_return;
@@ -202,30 +210,46 @@ Task<void> Scheduler::Runner::rounds() {
       state->observer.on_start(id, began - due);
       auto round = co_await one_round(began);
       // What a cancelled round found out is not published: its target may be gone from the configuration.
-      if (!canceled && target->is_large()) round = co_await state->observer.prepare(std::move(round));
+      if (round && !canceled && target->is_large())
+        round = co_await state->observer.prepare(std::move(round));
       if (canceled) co_return;
-      state->observer.on_round(std::move(round), due);
+      discarded = !round;
+      if (round) state->observer.on_round(std::move(round), due);
     }
     std::uint64_t missed = 0;
     due = next_due(due, state->clock.steady(), interval, missed);
+    if (discarded) ++missed;
     if (missed > 0) state->observer.on_missed(id, missed);
   }
 }
 
 Task<RoundPtr> Scheduler::Runner::one_round(SteadyTime began) {
   const auto deadline = began + timeout;
+  const auto tolerated = std::max(timeout / 4, kLeastDelay);
+  const DelayMeter delay(state->executor, state->clock, tolerated / 5);
+  const auto earlier_doubt = std::exchange(doubted_since, std::nullopt);
+  const std::function<bool()> was_delayed = [&] {
+    if (delay.total() < tolerated) return false;
+    doubted_since = earlier_doubt.value_or(began);
+    return began - *doubted_since < state->longest_doubt;
+  };
   RoundPtr measured;
   [[maybe_unused]] const auto in_time =
-      co_await async::with_deadline(attempt(deadline, measured), deadline + kGrace);
+      co_await async::with_deadline(attempt(deadline, was_delayed, measured), deadline + kGrace);
   // The deadline is for the probe. A round that was still being judged on a worker is late, but whole.
   if (measured) co_return measured;
+  if (was_delayed()) {
+    target->discard_round();
+    co_return nullptr;
+  }
   co_return std::make_shared<const Round>(
       target->abandon("internal error: the probe round exceeded its deadline and was canceled"));
 }
 
-Task<Result<void>> Scheduler::Runner::attempt(SteadyTime deadline, RoundPtr& into) {
-  auto round = co_await target->measure(deadline);
-  into = std::make_shared<const Round>(std::move(round));
+Task<Result<void>> Scheduler::Runner::attempt(SteadyTime deadline, std::function<bool()> was_delayed,
+                                              RoundPtr& into) {
+  auto round = co_await target->measure_unless_delayed(deadline, std::move(was_delayed));
+  if (round) into = std::make_shared<const Round>(std::move(*round));
   co_return Result<void>();
 }
 
