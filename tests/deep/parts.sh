@@ -82,6 +82,7 @@ deep_long() {
   might "random faults" tests/deep/campaign
   might "rare faults" tests/deep/rare_faults
   might "healthy set-ups" tests/deep/healthy
+  QW_PATIENCE=240 might "a busy hour" tests/deep/busy_hour
   might "a Celery application" tests/deep/celery
   check "short of memory" tests/deep/short_of_memory
   check "the large demo" tests/deep/large_demo
