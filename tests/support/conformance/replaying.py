@@ -24,6 +24,8 @@ _DISABLED = {f"Quorumwatch{name}": {"enabled": False} for name in ("LoopLag", "R
 WITHOUT_DELAYS = {name: {"for": "0s"} for name, rule in (RULES | MEMBER_RULES).items() if "for" in rule}
 # Replay takes a gap of a minute for downtime of the daemon.
 _LONGEST_GAP_NS = 50 * 10**9
+# Servers truncate their uptime to seconds.
+_UPTIME_TOLERANCE_NS = 2 * 10**9
 
 
 @dataclass(frozen=True, repr=False)
@@ -95,8 +97,9 @@ class Replayed:
 def in_simulated_time(cell, recording, slowdown, overrides=None):
     """Replays a recording with the rounds of its steady phase moved apart, as if the probe interval had been longer.
 
-    No round is invented or changed, and the transitions before and after the steady phase keep their real speed."""
+    Uptimes grow with the simulated time. Nothing else is changed, and the transitions before and after the steady phase keep their real speed."""
     rounds, shift, last = [], 0, None
+    processes = {}  # for each member, the real start of its process and the shift at which it was first seen
 
     def moved(head):
         nonlocal shift, last
@@ -107,9 +110,18 @@ def in_simulated_time(cell, recording, slowdown, overrides=None):
         rounds.append((at / 1e9, (at + shift) / 1e9))
         return f" started={started + shift} at={at + shift}"
 
+    def aged(process):
+        member, uptime = process[2], int(process[3])
+        if member not in processes or last - uptime > processes[member][0] + _UPTIME_TOLERANCE_NS:
+            processes[member] = (last - uptime, shift)
+        return f"{process[1]}{uptime + shift - processes[member][1]}"
+
+    def simulated(line):
+        return re.sub(r"^(process member=(\S+) .*\buptime=)(\d+)", aged, re.sub(r" started=(\d+) at=(\d+)", moved, line))
+
     with tempfile.TemporaryDirectory(prefix="qw-replay-") as directory:
         config, file = Path(directory, "quorumwatch.yml"), Path(directory, "recording")
         config.write_text(json.dumps({"targets": [], "rules": rule_settings(overrides or {})}), encoding="utf-8")
-        file.write_text(re.sub(r" started=(\d+) at=(\d+)", moved, recording), encoding="utf-8")
+        file.write_text("\n".join(map(simulated, recording.split("\n"))), encoding="utf-8")
         output = replay(f"--config.file={config}", file)
         return Replayed([alert for alert, _ in rows(output)], list(problem_rows(output)), rounds)
