@@ -30,6 +30,8 @@ schedule("^bench\\." LABELS timed RUN_SERIAL ON)
 schedule("^integration\\.[a-z_.]+$|^packaging\\.|^e2e\\.|^replay\\.|^smoke$" COST 50)
 schedule("^integration\\..*(Kafka|Zookeeper)|^e2e\\.(accounts|runbooks_hardened|runbooks_secured)$|^integration\\..*\\.(cassandra|events|managed|queues)$"
   PROCESSORS 3 COST 100)
+# The 40 hand-overs of `tests/run deep` take about ten minutes.
+schedule("^integration\\.consul\\.ConsulServers\\.CountEachElectionOnce" TIMEOUT 1500)
 # A control plane and two nodes.
 schedule("^packaging\\.nodes$" PROCESSORS 2)
 # It first bootstraps a Debian tree.

@@ -383,8 +383,10 @@ TEST_P(EtcdHandovers, AreEachCountedOnceAndNeverAFalseSplitBrain) {
         break;
     }
   }
-  expect_quiet(handovers_of.watch(), {{"QuorumwatchUnplannedElections", "the test forces them"},
-                                      {"QuorumwatchElectionStorm", "the test forces the elections"}});
+  expect_quiet(handovers_of.watch(),
+               {{"QuorumwatchUnplannedElections", "the test forces them"},
+                {"QuorumwatchElectionStorm", "the test forces the elections"},
+                {"QuorumwatchMemberRestarting", "QW_HANDOVERS may force three or more restarts"}});
 }
 
 INSTANTIATE_TEST_SUITE_P(PreVote, EtcdHandovers, ::testing::Bool(),

@@ -70,6 +70,8 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
   const char* requested = std::getenv("QW_HANDOVERS");
   const int planned = requested ? std::atoi(requested) : 1;
   const int kills = (planned + 3) / 4;
+  std::vector<Allowed> forced;
+  if (planned + kills > 10) forced.push_back({"QuorumwatchElectionStorm", "the test forces the elections"});
   for (int i = 0; i < planned + kills && !::testing::Test::HasFailure(); ++i) {
     const auto holder = holder_in(leases.until([&](const Round& now) {
       const auto response = schedulers.round();
@@ -79,15 +81,14 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
     }));
     ASSERT_TRUE(i < planned ? lab.run({"kill", holder, "--in-order"}) : lab.run({"kill", holder}));
     until_another(leases, holder);
-    if (i < planned) expect_quiet(leases);
+    if (i < planned) expect_quiet(leases, forced);
     ASSERT_TRUE(lab.start(holder));
   }
   const auto round = leases.round();
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total"), planned + kills);
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "cause", "planned"), planned);
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "cause", "unplanned"), kills);
-  const std::vector<Allowed> forced{
-      {"QuorumwatchUnplannedElections", "QW_HANDOVERS may force three or more"}};
+  forced.push_back({"QuorumwatchUnplannedElections", "QW_HANDOVERS may force three or more"});
   expect_quiet(leases, forced);
   expect_quiet(schedulers, forced);
 
