@@ -28,6 +28,10 @@ class Etcd(Column):
     def keys(self):
         return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "locks": [self.named]}
 
+    def load(self):
+        self.token = None  # A token expires after five minutes without use.
+        return super().load()
+
     def write_once(self):
         address = self.addresses()[0]
         self.token = self.token or ask.post(address, 2379, "/v3/auth/authenticate", {"name": "root", "password": "lab"}, timeout=30)["token"]
