@@ -5,6 +5,7 @@
 #include "daemon/base/name_some.hpp"
 #include "daemon/model/warnings.hpp"
 #include "daemon/net/url.hpp"
+#include "probes/common/bookmarks.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/members/balancers.hpp"
@@ -363,14 +364,15 @@ class Nats final : public Probe {
        const std::shared_ptr<net::TlsContext>& client_tls, const NatsOptions& options)
       : servers_(context, std::move(members), options),
         listing_(context.memory.keep<NatsListing>("", context, options.path, options.filter, options.queues)),
-        write_check_(WriteCheck::make(context, options.write_check.enabled, WriteCheck::Path::any_member)) {
+        write_check_(WriteCheck::make(context, options.write_check.enabled, WriteCheck::Path::any_member)),
+        history_(context.memory.keep<NatsWriteHistory>()),
+        bookmarks_(context, "write_check") {
     if (!write_check_->is_enabled()) return;
-    const auto history = context.memory.keep<NatsWriteHistory>();
     for (const auto& member : options.access.members) {
       const net::HostPort to{.host = member.host,
                              .port = static_cast<std::uint16_t>(options.write_check.port)};
       writers_[member.print()] = std::make_shared<NatsWriter>(
-          Connector(context.net, context.clock, to, client_tls), options.write_check, history);
+          Connector(context.net, context.clock, to, client_tls), options.write_check, history_);
     }
   }
 
@@ -381,12 +383,21 @@ class Nats final : public Probe {
     servers_.set_round(whole ? &round : nullptr);
     auto facts = co_await servers_.ask(std::move(question), deadline);
     if (whole && facts) co_await listing_->add_backlogs(std::move(round), *facts, deadline);
+    if (whole && facts && write_check_->is_enabled()) co_await remember_stream(*facts);
     if (whole && facts) co_await check_writes(*facts, deadline);
     if (whole) in_round_ = false;
     co_return facts;
   }
 
  private:
+  /// Otherwise a daemon that restarts during an outage would report that the stream was never created.
+  Task<void> remember_stream(Facts& into) {
+    co_await bookmarks_.load();
+    if (history_->has_stream) bookmarks_.values()["stream"] = "responded";
+    history_->has_stream = bookmarks_.values().contains("stream");
+    bookmarks_.save(into);
+  }
+
   /// Any server forwards a publication to the stream's leader.
   Task<void> check_writes(Facts& into, SteadyTime deadline) {
     into.service.push_back(not_verified(Operation::read, "the monitoring port serves no messages"));
@@ -407,6 +418,8 @@ class Nats final : public Probe {
   NatsServers servers_;
   std::shared_ptr<NatsListing> listing_;
   std::shared_ptr<WriteCheck> write_check_;
+  std::shared_ptr<NatsWriteHistory> history_;
+  Bookmarks bookmarks_;
   std::map<std::string, std::shared_ptr<NatsWriter>> writers_;  ///< by member
   bool in_round_ = false;                                       ///< stays set if the round is canceled
 };

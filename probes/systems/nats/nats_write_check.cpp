@@ -85,8 +85,9 @@ CheckResult NatsWriter::result_of(const wire::NatsOperation& reply) {
     // A stream without a leader looks the same as one that does not exist.
     if (history_->has_stream)
       return CheckResult::unavailable("no stream responds on the subject quorumwatch.write_check");
-    return CheckResult::impossible(GapReason::missing,
-                                   "create a stream for the subject quorumwatch.write_check");
+    return CheckResult::impossible(
+        GapReason::missing,
+        "no stream responds on the subject quorumwatch.write_check: create one if it does not exist");
   }
   stream_.reset();
   if (reply.kind == Kind::tls_required)

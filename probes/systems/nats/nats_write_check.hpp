@@ -20,7 +20,7 @@ struct NatsWriteOptions {
 };
 NatsWriteOptions read_nats_write_options(config::Fields& fields);
 
-/// Kept across a change of members.
+/// Kept across a change of members, and in bookmarks across a restart.
 struct NatsWriteHistory {
   bool has_stream = false;  ///< it has responded to this daemon
 };

@@ -48,13 +48,17 @@ class Service(Watching):
 
     def test_a_nats_stream_that_is_gone_pages_with_the_write_check(self):
         hosts = self.servers("nats")
-        daemon = self.watch(target("nats", hosts, 8222, "write_check: true"))
+        targets = target("nats", hosts, 8222, "write_check: true")
+        daemon = self.watch(targets)
         daemon.shows('q_target_incomplete{part="write_check", reason="missing"}', 1)
         self.variables = {"NATS_HOST": hosts[0]}
         self.paste("nats-write-check")
         daemon.shows('q_service_up{operation="write"}', 1)
         self.shell(BLOCKS["sh nats-write-check"].replace("STREAM.CREATE", "STREAM.DELETE").replace("exec 3", "stream=; exec 3"))
         daemon.raises("WritesFailing", "no stream responds")
+
+        self.lab("kill", "daemon")
+        self.watch(targets).shows('q_service_up{operation="write"}', 0)
 
     def test_postgres_without_its_synchronous_standby_pages_once(self):
         hosts = self.servers("postgres", "--sync")
