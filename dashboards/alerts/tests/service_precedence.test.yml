@@ -125,3 +125,18 @@ tests:
               first_step: "Check the log, the free disk space and the limits of the failing member. Never delete a WAL or transaction log manually, and stop the old primary before any failover."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
               summary: "Writes to the cluster fail."
+  - name: A quorum that returns for moments pages, unless QuorumwatchQuorumLost already has
+    interval: 5s
+    input_series:
+      - {series: 'quorumwatch_service_checked{instance="a",system="nats",target="flapping",operation="write"}', values: "1x24"}
+      - {series: 'quorumwatch_service_up{instance="a",system="nats",target="flapping",operation="write"}', values: "1 0x23"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{instance="a",system="nats",target="flapping"}', values: "1 -1x3 0 -1x3 0 -1x3 0 -1x8"}
+      - {series: 'quorumwatch_service_checked{instance="a",system="nats",target="lost",operation="write"}', values: "1x24"}
+      - {series: 'quorumwatch_service_up{instance="a",system="nats",target="lost",operation="write"}', values: "1 0x23"}
+      - {series: 'quorumwatch_quorum_failures_tolerated{instance="a",system="nats",target="lost"}', values: "1 -1 0 -1x21"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 110s
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchWritesFailing",target="flapping"}', value: 1}
+          - {labels: '{alertname="QuorumwatchQuorumLost",target="lost"}', value: 1}

@@ -2637,7 +2637,10 @@ spec:
             or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
             unless on (system, target) (ALERTS{alertname=~"Quorumwatch(TargetDown|NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
             or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
-            or quorumwatch:writes:interrupted
+            or quorumwatch:writes:interrupted unless on (system, target) (
+            (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", scope="", system!="redis"}
+            or ALERTS{alertname="QuorumwatchNoLeader", alertstate="firing", scope=""})
+            unless on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
             or (quorumwatch_service_outage_seconds{operation="write"} or last_over_time(quorumwatch_service_outage_seconds{operation="write"}[3m])
             and on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0 <= quorumwatch_leader_absent_limit_seconds))
             and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
