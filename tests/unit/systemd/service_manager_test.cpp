@@ -105,7 +105,11 @@ TEST(ServiceManager, FollowsAReloadAndSaysWhyABadOneWasNotTaken) {
   folder.write("q.yml", "targets: []\n");
   daemon.signal(SIGHUP);
   EXPECT_THAT(manager.until("RELOADING=1"), Not(HasSubstr("not reloaded")));
-  EXPECT_THAT(manager.until("STATUS="), Not(HasSubstr("not reloaded"))) << manager.before();
+  // A status that is sent during a slow reload still has the earlier error.
+  auto status = manager.until("READY=1");
+  if (!status.contains("STATUS=")) status = manager.until("STATUS=");
+  EXPECT_THAT(status, testing::AllOf(HasSubstr("STATUS="), Not(HasSubstr("not reloaded"))))
+      << manager.before();
   daemon.signal(SIGTERM);
   EXPECT_EQ(daemon.wait_exit(), 0) << daemon.output();
 }
