@@ -324,6 +324,7 @@ Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   const SteadyTime since = clock_.steady();
   if (const auto ip = cluster_.announced_ips().find(node.name); ip != cluster_.announced_ips().end())
     node.connection.fall_back_to(ip->second, options_.tls);
+  const auto own_writes = node.writer ? node.writer->take_writes() : 0;
   const RedisPipeline pipeline = node_pipeline();
   const auto exchange = co_await node.connection.exchange(pipeline, deadline);
   if (!exchange) co_return no_answer(node, since, exchange.error());
@@ -331,8 +332,10 @@ Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   auto said = read_node(node.name, *exchange);
   // Whoever was refused logs in again next time: the password may have been set or changed since.
   if (std::holds_alternative<Unanswered>(said)) node.connection.close();
-  if (auto* const known = std::get_if<RedisNodeState>(&said))
+  if (auto* const known = std::get_if<RedisNodeState>(&said)) {
+    known->own_writes = own_writes;
     co_await cluster_.query(node.connection, *known, deadline);
+  }
   co_return said;
 }
 

@@ -26,6 +26,7 @@ void RedisHistory::learn(const RedisNodeState& said) {
   const bool same_history = same_process && node.replid == info.replid;
   const bool same_office = leads && node.leads && (same_history || (same_process && info.replid2.empty()));
   if (!same_office) node.tenure = info.replid;
+  if (node.changes) *node.changes += said.own_writes;
   // A save sets the count back to 0.
   if (!same_history || node.changes != info.changes || node.last_save != info.last_save)
     node.unchanged_from = info.repl_offset.value_or(UINT64_MAX);

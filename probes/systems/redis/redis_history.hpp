@@ -16,7 +16,7 @@ namespace qw::probes {
 /// each 2 s, and publications are replicated. The old master of a clean fail-over gained 1781 bytes in the 11
 /// s until it was demoted, and not one write. So a leader that has changed no data
 /// (rdb_changes_since_last_save) since before another left its history has written nothing there that could
-/// be lost.
+/// be lost. The write check's own changes do not count.
 ///
 /// Its replid changes without any election when it has had no replica for repl-backlog-ttl (an hour). Unlike
 /// a promotion that leaves no second replid.

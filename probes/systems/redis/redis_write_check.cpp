@@ -32,7 +32,10 @@ Task<CheckResult> RedisWriter::write(std::shared_ptr<RedisWriter> self, SteadyTi
     if (!exchange) co_return CheckResult::from(exchange.error());
     const auto& reply = exchange->value(0);
     const auto code = wire::error_code(reply);
-    if (code.empty()) co_return CheckResult::succeeded();
+    if (code.empty()) {
+      ++self->writes_;
+      co_return CheckResult::succeeded();
+    }
     if (code != "MOVED" && code != "ASK") co_return redis_write_failure(reply);
     ++self->key_number_;
   }

@@ -179,12 +179,19 @@ TEST(Redis, CountsAForcedFailOverOnceAndSeesNoSplitBrainInIt) {
   expect_quiet(watched);
 }
 
-TEST(Redis, PlannedFailOversPageNobody) {
+class RedisWriteCheck : public ::testing::TestWithParam<bool> {};
+
+INSTANTIATE_TEST_SUITE_P(Redis, RedisWriteCheck, ::testing::Bool(),
+                         [](const auto& enabled) { return enabled.param ? "On" : "Off"; });
+
+TEST_P(RedisWriteCheck, PlannedFailOversPageNobody) {
   QW_NEED_LAB();
   lab::Lab lab;
   const auto up = lab.up({"redis", "--fast"});
   ASSERT_TRUE(up) << up.error().message();
-  Watched watched(members_of(lab));
+  // In a long interval, a Sentinel's hello usually follows the check's write and the promotion.
+  const WatchedTarget::Pace pace{.interval = GetParam() ? 2s : kPace.interval, .timeout = kLongTimeout};
+  WatchedTarget watched(kRedis, fmt::format("{}, write_check: {}", members_of(lab), GetParam()), pace);
   const double before = elections(watched.until(is_healthy));
   constexpr int kFailOvers = 4;
   for (int i = 1; i <= kFailOvers && !HasFailure(); ++i) {

@@ -46,6 +46,18 @@ TEST(RedisHistory, DistinguishesSentinelHellosFromWrites) {
   EXPECT_FALSE(amended(history, {leader("old", "a", 700, 8)}).data_until) << "and that stays so";
 }
 
+TEST(RedisHistory, DoesNotTakeTheWriteCheckForAClient) {
+  const auto checked = [](std::uint64_t offset, std::uint64_t changes) {
+    RedisResponse response = leader("old", "a", offset, changes);
+    std::get<RedisNodeState>(response).own_writes = 1;
+    return response;
+  };
+  RedisHistory history;
+  amended(history, {leader("old", "a", 100, 7)});
+  EXPECT_EQ(amended(history, {checked(380, 8), promoted("new", "b", "a", 111)}).data_until, 110U);
+  EXPECT_FALSE(amended(history, {checked(560, 10)}).data_until) << "a client has written too";
+}
+
 TEST(RedisHistory, ExcusesNothingThatItHasNotSeen) {
   RedisHistory history;
   EXPECT_FALSE(amended(history, {leader("old", "a", 380, 7), promoted("new", "b", "a", 111)}).data_until)
