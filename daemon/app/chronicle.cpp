@@ -119,6 +119,7 @@ std::optional<std::map<std::string, SteadyTime>> Chronicle::absences(const Targe
 
 void Chronicle::record(std::vector<Event> events) {
   log_alerts_and_elections(events);
+  earlier_alerts_.observe(events);
   if (!early_) return journal_.add(std::move(events));
   early_->insert(early_->end(), std::make_move_iterator(events.begin()),
                  std::make_move_iterator(events.end()));
@@ -127,8 +128,12 @@ void Chronicle::record(std::vector<Event> events) {
 /// What an earlier run left open goes on, or ends where nobody looks any more.
 void Chronicle::on_past(const journal::Journal::Past& past) {
   const auto now = clock_.wall();
+  for (const auto& event : past.open) {
+    if (event.kind == Kind::alert) earlier_alerts_.add(event);
+  }
   if (early_) {
     auto early = *std::exchange(early_, std::nullopt);
+    earlier_alerts_.observe(early);
     std::vector<std::pair<std::string, std::string>> evidence{{"version", version_},
                                                               {"targets", std::to_string(targets_.size())}};
     if (past.last_alive)
@@ -146,18 +151,8 @@ void Chronicle::on_past(const journal::Journal::Past& past) {
   }
   std::vector<Event> conditions, deliveries, gone;
   for (const auto& event : past.open) {
-    if (event.kind == Kind::alert) {
-      // Ending an alert needs neither its text nor its evidence, and there may be thousands.
-      left_open_.push_back({.at = event.at,
-                            .kind = event.kind,
-                            .change = event.change,
-                            .severity = event.severity,
-                            .target = event.target,
-                            .subject = event.subject,
-                            .what = event.what,
-                            .text = {},
-                            .evidence = {}});
-    } else if (event.kind == Kind::cause) {
+    if (event.kind == Kind::alert) continue;
+    if (event.kind == Kind::cause) {
       causes_.restore(event);
     } else if (event.kind == Kind::delivery) {
       deliveries.push_back(event);
@@ -226,14 +221,8 @@ void Chronicle::on_alerts(const rules::RuleEngine& engine, bool restored) {
 
 /// Alerts that fired before the restart, and that no rule has found again.
 void Chronicle::settle_alerts() {
-  if (left_open_.empty() || clock_.steady() < settle_at_) return;
-  auto ends = std::exchange(left_open_, {});
-  std::erase_if(ends, [open = alerts_.open()](const Event& event) {
-    return open.contains({event.target, event.subject, event.what});
-  });
-  for (auto& event : ends)
-    event = journal::end_of(event, clock_.wall(), "resolved while the daemon was down");
-  record(std::move(ends));
+  if (earlier_alerts_.empty() || clock_.steady() < settle_at_) return;
+  record(earlier_alerts_.settle(alerts_.open(), clock_.wall()));
 }
 
 void Chronicle::look_at_deliveries() {

@@ -13,6 +13,7 @@
 #include "daemon/journal/alert_watch.hpp"
 #include "daemon/journal/cause_watch.hpp"
 #include "daemon/journal/delivery_watch.hpp"
+#include "daemon/journal/earlier_alerts.hpp"
 #include "daemon/journal/journal.hpp"
 #include "daemon/journal/watch.hpp"
 #include "daemon/members/watch.hpp"
@@ -106,8 +107,7 @@ class Chronicle {
   std::optional<std::vector<journal::Event>> early_ = std::vector<journal::Event>();
   SteadyTime started_{};
   WallTime started_wall_{};
-  /// Alerts that an earlier run left open, until rules have had the time to find them again.
-  std::vector<journal::Event> left_open_;
+  journal::EarlierAlerts earlier_alerts_;
   SteadyTime settle_at_{};
   async::TaskGroup tasks_;
 };

@@ -1,0 +1,25 @@
+#pragma once
+#include <map>
+#include <span>
+#include <vector>
+
+#include "daemon/journal/alert_watch.hpp"
+#include "daemon/journal/event.hpp"
+
+namespace qw::journal {
+
+/// The alerts that an earlier run left open in the journal, until the rules have had time to find them again.
+class EarlierAlerts {
+ public:
+  void add(const Event& began);
+  /// Forgets the alerts that these events of the current run end.
+  void observe(std::span<const Event> events);
+  bool empty() const { return alerts_.empty(); }
+  /// Returns the ends of the alerts that are not `open`, and forgets all alerts.
+  std::vector<Event> settle(const AlertWatch::Open& open, WallTime at);
+
+ private:
+  std::map<AlertWatch::Open::key_type, Event> alerts_;
+};
+
+}  // namespace qw::journal
