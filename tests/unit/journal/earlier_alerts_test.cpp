@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "daemon/journal/open_events.hpp"
 #include "tests/unit/journal/rounds.hpp"
 
 namespace qw::journal {
