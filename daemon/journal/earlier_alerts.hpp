@@ -1,10 +1,11 @@
 #pragma once
-#include <map>
+#include <optional>
 #include <span>
 #include <vector>
 
 #include "daemon/journal/alert_watch.hpp"
 #include "daemon/journal/event.hpp"
+#include "daemon/journal/open_events.hpp"
 
 namespace qw::journal {
 
@@ -14,12 +15,12 @@ class EarlierAlerts {
   void add(const Event& began);
   /// Forgets the alerts that these events of the current run end.
   void observe(std::span<const Event> events);
-  bool empty() const { return alerts_.empty(); }
+  bool empty() const { return !alerts_; }
   /// Returns the ends of the alerts that are not `open`, and forgets all alerts.
   std::vector<Event> settle(const AlertWatch::Open& open, WallTime at);
 
  private:
-  std::map<AlertWatch::Open::key_type, Event> alerts_;
+  std::optional<OpenEvents> alerts_;  ///< from the first add() until settle()
 };
 
 }  // namespace qw::journal
