@@ -16,11 +16,17 @@ import unittest
 from e2e.compat.installation import ALERTMANAGER, DAEMON, HERE, STORED_EVENTS, Installation, enter_own_network, request, total
 
 MOST_DOWNTIME = 3600  # seconds; kMostDowntime in daemon/rules/state_file.hpp
+HISTORY_SLOT = 300  # seconds; Week::kSlot in daemon/status/week.hpp
 SLACK = 2  # seconds between the save of the state and the modification time of its file
 
 
 def seconds(text):
     return datetime.datetime.fromisoformat(text).timestamp()
+
+
+def is_update(event):
+    """The API leaves out the records that update an earlier event. The report applies them."""
+    return "update" in dict(event.get("evidence", []))
 
 
 class Release:
@@ -125,7 +131,7 @@ class Release:
             self.assertTrue(any(re.match(row, one) for one in rows), f"no row matches {row}:\n" + "\n".join(rows))
 
     def test_every_journal_event_is_read(self):
-        stored = self.stored_events()
+        stored = [event for event in self.stored_events() if not is_update(event)]
         self.assertLessEqual({"started", "firing", "pending"}, {event["what"] for event in stored})
         self.start()
         served = json.loads(self.site.get("/api/v1/journal?since=2020-01-01T00:00:00Z&limit=1000"))["data"]["events"]
@@ -187,6 +193,37 @@ class SinceDiscovery(SinceRecordings):
         self.assertRegex(self.history("report"), r"\*\*Cause:\*\* .*db-1")
 
 
+class SinceHistory(SinceDiscovery):
+    """The checks for 309cf4c2 and later, which also store a week of history, and which clusters had data. Both expire, so the tests move the times in their copy."""
+
+    def test_the_history_of_each_target_is_kept(self):
+        file = self.site.storage / "history"
+        slots = int(time.time() - self.stored["saved_at"] - 86400) // HISTORY_SLOT
+        moved = re.sub(r"^run\t(\d+)", lambda run: f"run\t{int(run[1]) + slots}", file.read_text(), flags=re.M)
+        file.write_text(re.sub(r"^until\t(\d+)", lambda until: f"until\t{int(until[1]) + slots * HISTORY_SLOT}", moved, flags=re.M))
+        stored, written = re.findall(r"^target\t.*\n(?:(?:leader|run)\t.*\n)+", moved, re.M), file.stat().st_mtime_ns
+        self.assertEqual(len(stored), self.targets)
+        self.start()
+        # The daemon saves the history only after its first sample, which takes up to 5 s (History::kSampleEvery).
+        self.site.wait_for(lambda: self.site.rounds() >= 8, "the first sample")
+        self.assertEqual(self.site.stop(), 0, self.site.log())
+        self.assertGreater(file.stat().st_mtime_ns, written, "the daemon did not save the history")
+        for target in stored:
+            self.assertIn(target, file.read_text())
+
+    def test_the_report_has_the_updated_diagnosis(self):
+        updates = [event for event in self.stored_events() if event["kind"] == "cause" and is_update(event)]
+        self.assertIn(f"**Cause:** {updates[-1]['text']}", self.history("report"))
+
+    def test_a_master_that_lost_its_data_during_the_upgrade_is_reported(self):
+        for file in (self.site.storage / "bookmarks").iterdir():
+            file.write_text(re.sub(r"^(current.*,)\d+$", rf"\g<1>{int(time.time())}", file.read_text(), flags=re.M))
+        self.site.start_redis()
+        self.site.redis("FLUSHALL")
+        self.site.start()
+        self.assertEqual(self.measured("quorumwatch_cluster_reset"), 1)
+
+
 class Release955eb63(Release, unittest.TestCase):
     name, version = "955eb63", "0.1.0"
 
@@ -206,6 +243,10 @@ class ReleaseDdee9e3(SinceDiscovery, unittest.TestCase):
 
 class Release020(SinceDiscovery, unittest.TestCase):
     name, version = "0.2.0", "0.2.0"
+
+
+class Release309cf4c2(SinceHistory, unittest.TestCase):
+    name, version = "309cf4c2", "0.2.0"
 
 
 class Fixtures(unittest.TestCase):

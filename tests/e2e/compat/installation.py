@@ -82,6 +82,9 @@ class Installation(contextlib.ExitStack):
         until(lambda: self.redis("PING") == "PONG", PATIENCE, "Redis did not start")
         self.redis("SET", "leader", "worker-1", "EX", "3600")
         self.redis("RPUSH", "jobs", "first", "second")
+        # The daemon remembers that a master had data only if the master has saved at least 32 keys.
+        self.redis("MSET", *(f"item:{number // 2}" for number in range(64)))
+        self.redis("SAVE")
 
     def start_alertmanager(self):
         """Also adds it to this copy of the configuration."""
