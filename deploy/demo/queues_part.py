@@ -26,7 +26,7 @@ def start() -> None:
     for kind in _running(shown):
         stage.must(_client(shown, kind, "declare"))
         demo.lab("run", f"{kind}-worker", "--", *_client(shown, kind, "work"))
-        demo.lab("run", f"{kind}-producer", "--", *_client(shown, kind, "send", "0"))
+        demo.lab("run", f"{kind}-producer", "--", *_client(shown, kind, "feed", "0.2"))
 
 
 def targets(shown: stage.Shown) -> str:

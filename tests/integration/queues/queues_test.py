@@ -92,7 +92,7 @@ class Queues(Watching):
     def losses(self, daemon):
         self.client("rabbitmq", "rejected", "declare")
         self.work("rabbitmq", "rejected", "drop")
-        self.lab("run", "feeder", "--", CLIENT, "rabbitmq", self.at["rabbitmq"][0], "rejected", "send", "0")
+        self.lab("run", "feeder", "--", CLIENT, "rabbitmq", self.at["rabbitmq"][0], "rejected", "feed", "0.2")
         self.client("rabbitmq", "temporary", "declare", "x-expires=3600000")
         self.client("rabbitmq", "temporary", "send", "2")
         self.client("nats", "orphan", "declare", 'mirror={"name": "missing"}')

@@ -288,7 +288,7 @@ class QueueColumn(Column):
 
     @contextlib.contextmanager
     def load(self):
-        for name, *words in (("worker", "work"), ("producer", "send", "0")):
+        for name, *words in (("worker", "work"), ("producer", "feed", str(2 * self.load_period))):
             self.run(name, QUEUE_CLIENT, self.system, self.addresses()[0], "jobs", *words)
         yield
         self.end_load("producer", "worker")

@@ -54,7 +54,7 @@ class Kafka(Column):
     @contextlib.contextmanager
     def load(self):
         self.run("consumer", *self.command("consume orders --group billing"))
-        self.run("producer", *self.command("produce orders --rate 50"))
+        self.run("producer", *self.command(f"produce orders --rate {5 / self.load_period:.0f}"))
         yield
         self.end_load("producer", "consumer")
 
