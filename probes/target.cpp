@@ -50,17 +50,6 @@ bool any_member_spoke(const Facts& facts) {
          !facts.round_trips.empty() || !facts.clocks.empty() || !facts.clock_states.empty();
 }
 
-bool has_timeout(const Result<Facts>& facts) {
-  if (!facts) return facts.error().kind() == ErrorKind::timeout;
-  return std::ranges::any_of(facts->unanswered,
-                             [](const auto& one) { return one.error.kind() == ErrorKind::timeout; }) ||
-         std::ranges::any_of(facts->warnings,
-                             [](const auto& one) { return one.reason == GapReason::timeout; }) ||
-         std::ranges::any_of(facts->service, [](const auto& one) {
-           return one.outcome == ServiceOutcome::unavailable && !one.reported;
-         });
-}
-
 /// "connection refused (a, b, c and 2 more), deadline exceeded (d)", the most common first.
 std::string reasons_of(const std::vector<Unanswered>& unanswered) {
   std::map<std::string, std::vector<std::string_view>> by_reason;
@@ -157,13 +146,13 @@ Target::Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock, Ea
       samples_(id_.system, id_.name) {}
 
 Task<Round> Target::measure(SteadyTime deadline) {
-  auto measuring = measure_unless_delayed(deadline, [] { return false; });
+  auto measuring = measure_unless_delayed(deadline, [] { return OwnDelay::none; });
   auto round = co_await std::move(measuring);
   co_return std::move(round).value_or(Round());
 }
 
 Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
-                                                          std::function<bool()> was_delayed) {
+                                                          std::function<OwnDelay()> own_delay) {
   thread_.check();
   Round round;
   ++rounds_;
@@ -174,7 +163,9 @@ Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
   cancelled_ = false;
   const auto first_deadline = round.started + (deadline - round.started) / 100 * kFirstLookPercent;
   auto first = co_await probe_->ask(Question(), first_deadline);
-  if (has_timeout(first) && was_delayed()) co_return std::nullopt;
+  const auto delay = has_timeout(first) ? own_delay() : OwnDelay::none;
+  if (delay == OwnDelay::recent) co_return std::nullopt;
+  if (delay == OwnDelay::lasting) mention_own_delay(first);
   if (first) {
     pod_hosts_.observe(first->traits.pods);
     apply_tuning();

@@ -9,6 +9,7 @@
 
 #include "daemon/base/thread_owner.hpp"
 #include "daemon/model/round.hpp"
+#include "probes/own_delay.hpp"
 #include "probes/pod_hosts.hpp"
 #include "probes/probe.hpp"
 #include "probes/signals/coverage/fault_texts.hpp"
@@ -39,9 +40,9 @@ class Target {
   /// Asks everybody, lets the signals ask again at once where they must (at most kMaxLooks looks, all before
   /// `deadline`), and returns the whole round. Never fails: what went wrong is in the round.
   Task<Round> measure(SteadyTime deadline);
-  /// Like measure(), but calls `was_delayed` if a request has timed out. If that returns true, the timeout
-  /// may be the daemon's own fault, so the signals do not see the facts and there is no round.
-  Task<std::optional<Round>> measure_unless_delayed(SteadyTime deadline, std::function<bool()> was_delayed);
+  /// Like measure(), but calls `own_delay` if a request has timed out, because that may be the daemon's own
+  /// fault. After a recent delay, the signals do not see the facts and there is no round.
+  Task<std::optional<Round>> measure_unless_delayed(SteadyTime deadline, std::function<OwnDelay()> own_delay);
   /// The last round is not published, so the next one gets its number.
   void discard_round() { --rounds_; }
   /// The rounds to come ask by `probe`, because the list of members changed. Between two rounds. What the

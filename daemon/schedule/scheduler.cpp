@@ -77,7 +77,8 @@ struct Scheduler::Runner {
 
   static Task<void> run(std::shared_ptr<Runner> self);
   Task<void> rounds();
-  Task<Result<void>> attempt(SteadyTime deadline, std::function<bool()> was_delayed, RoundPtr& into);
+  Task<Result<void>> attempt(SteadyTime deadline, std::function<probes::OwnDelay()> own_delay,
+                             RoundPtr& into);
   /// Null if the round is discarded.
   Task<RoundPtr> one_round(SteadyTime began);
 };
@@ -228,27 +229,30 @@ Task<RoundPtr> Scheduler::Runner::one_round(SteadyTime began) {
   const auto tolerated = std::max(timeout / 4, kLeastDelay);
   const DelayMeter delay(state->executor, state->clock, tolerated / 5);
   const auto earlier_doubt = std::exchange(doubted_since, std::nullopt);
-  const std::function<bool()> was_delayed = [&] {
-    if (delay.total() < tolerated) return false;
+  const std::function<probes::OwnDelay()> own_delay = [&] {
+    if (delay.total() < tolerated) return probes::OwnDelay::none;
     doubted_since = earlier_doubt.value_or(began);
-    return began - *doubted_since < state->longest_doubt;
+    return began - *doubted_since < state->longest_doubt ? probes::OwnDelay::recent
+                                                         : probes::OwnDelay::lasting;
   };
   RoundPtr measured;
   [[maybe_unused]] const auto in_time =
-      co_await async::with_deadline(attempt(deadline, was_delayed, measured), deadline + kGrace);
+      co_await async::with_deadline(attempt(deadline, own_delay, measured), deadline + kGrace);
   // The deadline is for the probe. A round that was still being judged on a worker is late, but whole.
   if (measured) co_return measured;
-  if (was_delayed()) {
+  const auto delayed = own_delay();
+  if (delayed == probes::OwnDelay::recent) {
     target->discard_round();
     co_return nullptr;
   }
-  co_return std::make_shared<const Round>(
-      target->abandon("internal error: the probe round exceeded its deadline and was canceled"));
+  const std::string late = "the probe round exceeded its deadline and was canceled";
+  co_return std::make_shared<const Round>(target->abandon(
+      delayed == probes::OwnDelay::lasting ? probes::with_own_delay(late) : "internal error: " + late));
 }
 
-Task<Result<void>> Scheduler::Runner::attempt(SteadyTime deadline, std::function<bool()> was_delayed,
-                                              RoundPtr& into) {
-  auto round = co_await target->measure_unless_delayed(deadline, std::move(was_delayed));
+Task<Result<void>> Scheduler::Runner::attempt(SteadyTime deadline,
+                                              std::function<probes::OwnDelay()> own_delay, RoundPtr& into) {
+  auto round = co_await target->measure_unless_delayed(deadline, std::move(own_delay));
   if (round) into = std::make_shared<const Round>(std::move(*round));
   co_return Result<void>();
 }

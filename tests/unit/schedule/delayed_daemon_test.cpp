@@ -95,13 +95,36 @@ TEST_F(DelayedDaemon, KeepsAFailureThatTheDelayCannotExplain) {
 TEST_F(DelayedDaemon, KeepsATimeoutIfTheDelayIsSmallBesideIt) {
   timeout_ = std::chrono::minutes(1);
   EXPECT_EQ(count_discarded({Reply::times_out}), 0);
-  EXPECT_EQ(first_round().facts->unanswered.size(), 1U);
+  ASSERT_EQ(first_round().facts->unanswered.size(), 1U);
+  EXPECT_EQ(first_round().facts->unanswered[0].error.message(), "failed");
 }
 
 TEST_F(DelayedDaemon, DoesNotHideTimeoutsForEver) {
   longest_doubt_ = kLongDelay;
   EXPECT_EQ(count_discarded({Reply::times_out, Reply::times_out}), 1);
-  EXPECT_EQ(first_round().facts->unanswered.size(), 1U);
+  ASSERT_EQ(first_round().facts->unanswered.size(), 1U);
+  const auto& error = first_round().facts->unanswered[0].error;
+  EXPECT_EQ(error.kind(), ErrorKind::timeout);
+  EXPECT_EQ(error.message(), "failed; quorumwatch itself was delayed, which can cause timeouts");
+}
+
+TEST_F(DelayedDaemon, MentionsALastingDelayInAFailedWriteCheck) {
+  longest_doubt_ = {};
+  EXPECT_EQ(count_discarded({Reply::write_times_out}), 0);
+  EXPECT_TRUE(first_round().facts->service.at(0).reason.contains("quorumwatch itself was delayed"));
+}
+
+TEST_F(DelayedDaemon, MentionsALastingDelayInAGap) {
+  longest_doubt_ = {};
+  EXPECT_EQ(count_discarded({Reply::locks_time_out}), 0);
+  EXPECT_TRUE(first_round().facts->warnings.at(0).text.contains("quorumwatch itself was delayed"));
+}
+
+TEST_F(DelayedDaemon, DoesNotCallARoundThatALastingDelayEndedAnInternalError) {
+  longest_doubt_ = {};
+  EXPECT_EQ(count_discarded({Reply::never}), 0);
+  EXPECT_TRUE(first_round().reason.contains("quorumwatch itself was delayed")) << first_round().reason;
+  EXPECT_FALSE(first_round().reason.contains("internal error"));
 }
 
 }  // namespace

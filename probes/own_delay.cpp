@@ -1,0 +1,48 @@
+#include "probes/own_delay.hpp"
+
+#include <algorithm>
+#include <expected>
+
+namespace qw::probes {
+namespace {
+
+bool member_timed_out(const Unanswered& member) {
+  return member.error.kind() == ErrorKind::timeout;
+}
+
+bool part_timed_out(const Warning& warning) {
+  return warning.reason == GapReason::timeout;
+}
+
+bool check_timed_out(const ServiceResult& result) {
+  return result.outcome == ServiceOutcome::unavailable && !result.reported;
+}
+
+}  // namespace
+
+bool has_timeout(const Result<Facts>& facts) {
+  if (!facts) return facts.error().kind() == ErrorKind::timeout;
+  return std::ranges::any_of(facts->unanswered, member_timed_out) ||
+         std::ranges::any_of(facts->warnings, part_timed_out) ||
+         std::ranges::any_of(facts->service, check_timed_out);
+}
+
+std::string with_own_delay(std::string_view timeout) {
+  return std::string(timeout) + "; quorumwatch itself was delayed, which can cause timeouts";
+}
+
+void mention_own_delay(Result<Facts>& facts) {
+  const auto reworded = [](const Error& error) { return error.reworded(with_own_delay(error.message())); };
+  if (!facts) {
+    facts = std::unexpected(reworded(facts.error()));
+    return;
+  }
+  for (auto& member : facts->unanswered)
+    if (member_timed_out(member)) member.error = reworded(member.error);
+  for (auto& warning : facts->warnings)
+    if (part_timed_out(warning)) warning.text = with_own_delay(warning.text);
+  for (auto& result : facts->service)
+    if (check_timed_out(result)) result.reason = with_own_delay(result.reason);
+}
+
+}  // namespace qw::probes
