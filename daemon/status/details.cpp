@@ -21,8 +21,9 @@ void write_details(const View& view, Html& html) {
   RowList lines(html, {.rows = 30, .bytes = 8'000});
   {
     const auto list = html.in("ul", {{"class", "just"}});
-    for (const auto& [target, detail] : shown) {
-      const auto write = [&](Html& row) {
+    for (const auto& entry : shown) {
+      const auto write = [&entry](Html& row) {
+        const auto& [target, detail] = entry;
         const auto item = row.in("li");
         write_target(row, *target);
         row.text(" " + detail.subject + ": " + detail.text);
