@@ -14,6 +14,8 @@ select_parts() {
 deep() {
   local part
   export QW_HANDOVERS=40 QW_ALERTMANAGER_AWAY=75
+  # A member that 40 hand-overs cut off repeatedly keeps the warning QuorumwatchReadsFailing pending for up to 2 minutes.
+  export QW_PATIENCE=${QW_PATIENCE:-150}
   for part in "${parts[@]}"; do "deep_$part"; done
 }
 
