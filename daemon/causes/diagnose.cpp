@@ -47,7 +47,8 @@ void keep_known_link(Diagnosis& diagnosis, const Causes& before) {
 }
 
 bool is_path_fault(const Finding& finding) {
-  return finding.cause.kind == Kind::link_fault && !finding.cause.peer.empty();
+  return finding.cause.kind == Kind::link_fault && !finding.cause.peer.empty() &&
+         std::ranges::count(finding.suspects, Resource::Type::disk, &Resource::type) == 0;
 }
 
 void absorb(Finding& into, const Finding& other) {

@@ -113,10 +113,15 @@ std::vector<std::string> list_evidence(const Diagnosis& diagnosis,
     if (diagnosis.find(type) != nullptr) return lines;
   }
   const auto most = lines.size() + kMostSuccessLines;
+  const auto* const suspected_disk = diagnosis.find(disk);
   for (const auto* one : observations) {
     if (lines.size() == most) break;
-    if (one->failed() && one->step == Step::write && one->member.empty() && hosts.contains(one->host))
+    if (!one->failed() || one->step != Step::write || !one->member.empty()) continue;
+    if (hosts.contains(one->host) || (suspected_disk != nullptr && suspected_disk->first == one->host))
       add_line(describe_write(*one), lines);
+  }
+  for (const auto* one : observations) {
+    if (lines.size() == most) break;
     if (auto line = describe_success(*one, hosts);
         !line.empty() && one->at >= diagnosis.failures.front()->since)
       add_line(std::move(line), lines);

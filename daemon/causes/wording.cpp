@@ -6,6 +6,7 @@
 #include <cmath>
 #include <functional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "daemon/base/duration.hpp"
@@ -45,6 +46,8 @@ class Wording {
       const auto reported = all(disk, {Mode::all});
       return reported.empty() ? unresponsive_process(found.front()) : faulty_disk(reported.front());
     }
+    if (const auto reported = all(disk, {Mode::all}); !reported.empty() && only_replication_stalls())
+      return faulty_disk(reported.front());
     if (diagnosis_->find(peering) != nullptr && !any(is_by_daemon)) return isolated_member();
     if (diagnosis_->find(path) != nullptr || diagnosis_->find(link) != nullptr) return network_fault();
     if (const auto* found = diagnosis_->find(disk)) return faulty_disk(*found);
@@ -70,6 +73,15 @@ class Wording {
   }
   bool any(Step step) const {
     return any([step](const Observation& one) { return one.step == step; });
+  }
+  bool only_replication_stalls() const {
+    return !any([](const Observation& one) { return is_by_daemon(one) || one.outcome != Outcome::stalled; });
+  }
+  /// The failed probe that the network is least likely to have affected.
+  const Observation& most_direct_probe() const {
+    return **std::ranges::min_element(diagnosis_->failures, {}, [](const Observation* one) {
+      return std::tuple(!is_by_daemon(*one), one->observer != one->host, one->outcome != Outcome::refused);
+    });
   }
   std::set<std::string_view> distinct(std::string Observation::* field, const Test& test = {}) const {
     std::set<std::string_view> values;
@@ -158,7 +170,7 @@ class Wording {
   }
 
   std::optional<Cause> unresponsive_process(const Resource& process) const {
-    const auto& probe = *first(is_by_daemon);
+    const auto& probe = most_direct_probe();
     // A peer that echoes no packets is not a process, and a Pod without an address has no known host.
     if (probe.step == Step::echo || probe.outcome == Outcome::stalled) return std::nullopt;
     // A server that still replicates may hang in part, or its large responses may be lost.
@@ -228,6 +240,9 @@ class Wording {
     } else if (disk.mode == Mode::all && any(is_by_daemon)) {
       cause.summary =
           fmt::format("Servers on host {} fail while a disk of that host is full or hangs.", disk.first);
+    } else if (disk.mode == Mode::all && only_replication_stalls()) {
+      cause.summary = fmt::format(
+          "Replication to or from host {} stalls while a disk of that host is full or hangs.", disk.first);
     } else if (count_targets() > 1) {
       const auto observers = distinct(&Observation::observer);
       const bool may_be_path =
