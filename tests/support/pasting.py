@@ -75,7 +75,7 @@ class Pasting(unittest.TestCase):
         done = subprocess.run([*prefix, self.daemon, "once", "--output=json", "--config.file=quorumwatch.yml"], cwd=self.folder,
                               capture_output=True, text=True, check=False)
         self.assertNotEqual(done.stdout, "", done.stderr)
-        return Round(json.loads(done.stdout))
+        return Round(json.loads(done.stdout), done.stderr)
 
     def until(self, condition, what, prefix=()):
         """The first round of which this holds."""
@@ -100,8 +100,9 @@ class Pasting(unittest.TestCase):
 class Round:
     """What `quorumwatch once --output=json` says of one target."""
 
-    def __init__(self, parsed):
+    def __init__(self, parsed, stderr=""):
         self.all = parsed
+        self.stderr = stderr
         self.success = parsed["success"]
         self.reasons = "; ".join(f"{one['member']}: {one['reason']}" for one in parsed["facts"]["unanswered"])
 

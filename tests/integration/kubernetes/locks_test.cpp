@@ -90,6 +90,8 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "cause", "unplanned"), kills);
   forced.push_back({"QuorumwatchUnplannedElections", "QW_HANDOVERS may force three or more"});
   expect_quiet(leases, forced);
+  if (planned + kills > 10)
+    forced.push_back({"QuorumwatchMemberUnanswered", "the test stops the schedulers for minutes"});
   expect_quiet(schedulers, forced);
 
   ASSERT_TRUE(lab.kill("apiserver-1-etcd"));

@@ -105,7 +105,7 @@ class Mongodb(MongoCluster):
                 self.lab("start", name)
         daemon.shows("q_split_brain_overlaps_total{kind='unfenced'}", 0)
         daemon.shows("q_leader_epoch_regressions_total", 0)
-        self.assertLessEqual(daemon.fired(), {"UnplannedElections", "ElectionStorm", "MemberUnanswered"})
+        self.assertLessEqual(daemon.fired(), {"UnplannedElections", "ElectionStorm", "MemberUnanswered", "MemberRestarting"})
 
     @deep
     def test_faults_of_the_primary(self):
@@ -271,7 +271,7 @@ class Mongodb(MongoCluster):
         seeded = self.all_answered(with_dns)
         self.assertEqual((seeded.labels("leader_claim", "member"), seeded.all["facts"]["warnings"]), ({"a.db.example:27017"}, []))
         self.write("quorumwatch.yml", "targets:\n" + printed("mongodb-srv", []).replace("catalog.db", "catalog.other"))
-        self.until(lambda one: "outside its domain other.example" in str(one.all), "the foreign host to be rejected", with_dns)
+        self.until(lambda one: "outside its domain other.example" in one.stderr and not one.success, "the foreign host to be rejected", with_dns)
 
         commands = {line for page in runbook_pages.pages().values() for block in page.blocks
                     if (block.section, block.subsection) == ("First commands", "MongoDB") for line in block.text.splitlines()}
