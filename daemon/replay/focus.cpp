@@ -1,11 +1,14 @@
 #include "daemon/replay/focus.hpp"
 
 #include <algorithm>
+#include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "daemon/model/metric_names.hpp"
+#include "daemon/promql/emptiness.hpp"
 #include "probes/target.hpp"
 
 namespace qw::replay {
@@ -24,9 +27,39 @@ bool selects_alert(const rules::RuleSelector& selector, const std::string& alert
   return rules::RuleSelector(of_alert_name).matches(Labels{{"alertname", alert}});
 }
 
+/// The rules that have no result while the metric has no series.
+std::set<const rules::Rule*> empty_without(std::string_view metric,
+                                           const std::vector<rules::RuleGroup>& groups) {
+  if (metric.empty()) return {};
+  // How many rules may still produce each metric.
+  std::map<std::string_view, std::size_t> producers{{metric, 0}};
+  for (const auto& group : groups) {
+    for (const auto& rule : group.rules) {
+      if (!rule->alerting) ++producers[rule->name];
+    }
+  }
+  const promql::SpreadOf spread_of = [&producers](const promql::VectorSelector& selector, promql::Millis) {
+    const auto found = producers.find(selector.name);
+    return found != producers.end() && found->second == 0 ? std::optional(store::Spread()) : std::nullopt;
+  };
+  std::set<const rules::Rule*> empty;
+  for (bool grown = true; std::exchange(grown, false);) {
+    for (const auto& group : groups) {
+      for (const auto& rule : group.rules) {
+        if (empty.contains(rule.get()) || !promql::is_surely_empty(*rule->expr, spread_of)) continue;
+        empty.insert(rule.get());
+        if (!rule->alerting) --producers[rule->name];
+        grown = true;
+      }
+    }
+  }
+  return empty;
+}
+
 }  // namespace
 
-Focus::Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups) {
+Focus::Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups, std::string_view absent) {
+  const auto empty = empty_without(absent, groups);
   std::set<const rules::Rule*> needed;
   // Rules may read each other's results, in any order.
   for (bool grown = true; std::exchange(grown, false);) {
@@ -34,6 +67,10 @@ Focus::Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups
       for (const auto& rule : group.rules) {
         if (needed.contains(rule.get())) continue;
         if (!(rule->alerting && rule->name == alert) && !reads_result_of(*rule)) continue;
+        if (empty.contains(rule.get())) {
+          absent_ = absent;
+          continue;
+        }
         needed.insert(rule.get());
         add(*rule);
         grown = true;
@@ -49,6 +86,11 @@ Focus::Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups
     }
     if (!group.rules.empty()) groups_.push_back(std::move(group));
   }
+}
+
+bool Focus::is_too_narrow_for(const Round& round) const {
+  return std::ranges::any_of(round.samples,
+                             [this](const Sample& sample) { return sample.series->family->name == absent_; });
 }
 
 void Focus::add(const rules::Rule& rule) {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "daemon/model/metric.hpp"
+#include "daemon/model/round.hpp"
 #include "daemon/rules/rule_file.hpp"
 #include "daemon/rules/selectors.hpp"
 
@@ -12,7 +13,11 @@ namespace qw::replay {
 /// The part of the rules and of the data that decides whether one alert fires.
 class Focus {
  public:
-  Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups);
+  /// Assumes that the metric `absent` has no series, and omits the rules that then have no result.
+  Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups, std::string_view absent = {});
+
+  /// Whether the round has the metric that was assumed to be absent, so that an omitted rule is needed.
+  bool is_too_narrow_for(const Round& round) const;
 
   /// The alert's rules and those whose results they read, without annotations.
   const std::vector<rules::RuleGroup>& groups() const { return groups_; }
@@ -31,6 +36,7 @@ class Focus {
   std::vector<rules::RuleSelector> selectors_;
   /// Label templates that run queries, which are known only when they run. They may read any name in them.
   std::string queries_;
+  std::string absent_;  ///< empty if the alert does not depend on the assumption
 };
 
 }  // namespace qw::replay

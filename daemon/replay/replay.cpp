@@ -8,6 +8,7 @@
 #include "daemon/causes/finder.hpp"
 #include "daemon/journal/cause_watch.hpp"
 #include "daemon/journal/journal_files.hpp"
+#include "daemon/model/metric_names.hpp"
 #include "daemon/replay/families.hpp"
 #include "daemon/replay/focus.hpp"
 #include "daemon/replay/rule_thread.hpp"
@@ -20,6 +21,9 @@ namespace {
 struct Stopped {
   Error why;
 };
+
+/// Thrown to start again with all rules that the alert depends on.
+struct FocusTooNarrow {};
 
 /// Estimates the memory of a replay. The factors are measured by tests/bench/large_installation.
 class Budget {
@@ -57,7 +61,8 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
   std::list<RuleThread> tried;
   Outcome out;
   for (auto& groups : rules) {
-    out.unrecorded.merge(find_unrecorded(groups));
+    // play_alert() has checked this, with the rules that the focus omits.
+    if (focus == nullptr) out.unrecorded.merge(find_unrecorded(groups));
     tried.emplace_back(std::move(groups), settings, focus);
   }
   SignalPlayer signals(tunings, focus != nullptr ? focus->omitted() : std::vector<const MetricFamily*>());
@@ -67,6 +72,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
   const auto find_causes = [&](const Round& round) {
     const auto update = finder.on_round(round);
     if (!update.series) return;
+    if (focus != nullptr && focus->is_too_narrow_for(*update.series)) throw FocusTooNarrow();
     for (auto& set : tried) set.observe(update.series);
     if (!update.changed || focus != nullptr) return;
     for (auto& event : cause_watch.on_causes(finder.causes(), round.at + (round.finished - round.started)))
@@ -123,10 +129,18 @@ Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view al
   const Focus focus(alert, groups);
   if (auto unrecorded = find_unrecorded(focus.groups()); unrecorded.contains(alert))
     return Outcome{.span = {}, .fired = {{}}, .unrecorded = std::move(unrecorded), .read = {}};
-  auto out =
-      play_within(&focus, Budget(most_bytes), read, since, {focus.groups()}, settings, stop, tunings, {});
-  if (out) std::erase_if(out->fired.front(), [alert](const Fired& fired) { return fired.alert != alert; });
-  return out;
+  const auto play_with = [&](const Focus& chosen) {
+    auto out =
+        play_within(&chosen, Budget(most_bytes), read, since, {chosen.groups()}, settings, stop, tunings, {});
+    if (out) std::erase_if(out->fired.front(), [alert](const Fired& fired) { return fired.alert != alert; });
+    return out;
+  };
+  // The folding rules read all alerts, and thus all data, but only matter if a cause explains a symptom.
+  try {
+    return play_with(Focus(alert, groups, metric::kCauseSymptomSeconds));
+  } catch (const FocusTooNarrow&) {
+    return play_with(focus);
+  }
 }
 
 Result<std::vector<Fired>> raised_then(const std::string& journal_directory, const Span& span,

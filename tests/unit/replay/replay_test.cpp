@@ -24,6 +24,12 @@ constexpr std::string_view kRules = R"(groups:
 std::vector<rules::RuleGroup> read_rules(std::string_view text) {
   return rules::read_rule_file(text, "r.yml").groups;
 }
+std::string shipped_daemon_rules() {
+  std::string text;
+  EXPECT_TRUE(storage::read_file(qw::test::source_dir() + "/dashboards/alerts/daemon.rules.yml",
+                                 [&text](std::string_view block) { text += block; }));
+  return text;
+}
 rules::GroupSettings every_second() {
   rules::GroupSettings out;
   out.interval = 1000;
@@ -101,10 +107,7 @@ std::string record_flaky_member() {
 }
 
 TEST(Replay, RaisesOneSteadyAlertForAFlakyMemberAndOneForAGap) {
-  std::string shipped;
-  ASSERT_TRUE(storage::read_file(qw::test::source_dir() + "/dashboards/alerts/daemon.rules.yml",
-                                 [&shipped](std::string_view block) { shipped += block; }));
-  const auto played = play_text(record_flaky_member(), shipped);
+  const auto played = play_text(record_flaky_member(), shipped_daemon_rules());
   ASSERT_TRUE(played) << played.error().message();
   EXPECT_EQ(played->read.problem, "");
   const auto& fired = played->fired.at(0);
@@ -268,6 +271,50 @@ TEST(Replay, TooManyQueuesRefuseOnlyTheAlertsThatReadThem) {
   const auto played = replay("Leaderless");
   ASSERT_TRUE(played);
   EXPECT_EQ(played->fired[0].size(), 1U);
+}
+
+/// Replays one of these alerts beside the shipped folding rules.
+Result<Outcome> play_with_folding(const std::string& text, std::string_view alert, bool explain) {
+  auto groups = read_rules(R"(groups:
+- name: g
+  rules:
+  - {alert: Backlog, expr: quorumwatch_consumer_lag_messages > 0}
+  - {alert: Leaderless, expr: 'quorumwatch_leader_absent_seconds > 30 unless on (target) quorumwatch:folded:warning'}
+  - {alert: Down, expr: 'quorumwatch_member_up == 0 unless on (target) quorumwatch:folded:warning', for: 1m}
+)");
+  for (auto& group : read_rules(shipped_daemon_rules())) groups.push_back(std::move(group));
+  Tunings tunings;
+  tunings.explain = explain;
+  return play_alert(from_text(text), WallTime(), alert, groups, every_second(), tunings, 1U << 20U);
+}
+
+TEST(Replay, FoldingNeedsNoQueuesWhileThereIsNoCause) {
+  for (const bool explain : {false, true}) {
+    const auto played = play_with_folding(record_queues(1000), "Leaderless", explain);
+    ASSERT_TRUE(played) << played.error().message();
+    EXPECT_EQ(played->fired[0].size(), 1U);
+    EXPECT_TRUE(played->unrecorded.empty());
+  }
+}
+
+TEST(Replay, OneAlertIsStillFoldedUnderItsCause) {
+  // The host 10.0.0.3 fails in two clusters after 30 s.
+  std::string text = "quorumwatch-recording 1\nrun began=1797870653000000000 line=1797870653000000000\n";
+  for (std::int64_t i = 1; i <= 36; ++i) {
+    for (const int port : {2379, 2479}) {
+      text += fmt::format(
+          "round system=etcd target=t{0} number={1} started={2} took=1000\nlook ended=1000\n"
+          "claim member=10.0.0.1:{0} claim=leader\nclaim member=10.0.0.2:{0} claim=not_leader\n",
+          port, i, i * 5'000'000'000);
+      text += i <= 6 ? fmt::format("claim member=10.0.0.3:{} claim=not_leader\n", port)
+                     : fmt::format("unanswered member=10.0.0.3:{} error=timeout\n", port);
+    }
+  }
+  for (const bool explain : {false, true}) {
+    const auto played = play_with_folding(text + "end\n", "Down", explain);
+    ASSERT_TRUE(played) << played.error().message();
+    EXPECT_EQ(played->fired[0].size(), explain ? 0U : 2U);
+  }
 }
 
 }  // namespace
