@@ -30,11 +30,11 @@ std::vector<rules::RuleGroup> shipped_rules() {
 
 }  // namespace
 
-OnCall::OnCall() {
+OnCall::OnCall(Rules use) {
   static const auto kGroups = shipped_rules();
   rules::GroupSettings settings;
   settings.external_labels = std::make_shared<const Labels>();
-  engine_.replace(kGroups, settings, 0);
+  engine_.replace(use == Rules::shared ? kGroups : shipped_rules(), settings, 0);
   store_.set_retention(std::max<Nanoseconds>(std::chrono::minutes(5), rules::keep_history(store_, engine_)));
 }
 

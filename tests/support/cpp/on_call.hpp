@@ -1,4 +1,5 @@
 #pragma once
+#include <cstdint>
 #include <functional>
 #include <set>
 #include <string>
@@ -16,7 +17,10 @@ class OnCall {
  public:
   using Names = std::set<std::string, std::less<>>;
 
-  OnCall();
+  /// Shared rules are read only once, and keep their lazily parsed templates until the process ends.
+  enum class Rules : std::uint8_t { shared, own };
+
+  explicit OnCall(Rules use = Rules::shared);
   void hear(const RoundPtr& round);
   /// Whether an alert of that name has ever fired.
   bool paged(std::string_view alert) const { return fired_.contains(alert); }
