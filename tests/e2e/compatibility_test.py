@@ -249,6 +249,10 @@ class Release309cf4c2(SinceHistory, unittest.TestCase):
     name, version = "309cf4c2", "0.2.0"
 
 
+class Release030(SinceHistory, unittest.TestCase):
+    name, version = "0.3.0", "0.3.0"
+
+
 class Fixtures(unittest.TestCase):
     releases = [one for one in globals().values() if isinstance(one, type) and issubclass(one, Release) and one.name]
 
