@@ -222,6 +222,8 @@ class Play:
             self.observe(seconds, restart=False)
             self.restart_daemon(seconds)
         self.expect(self.cell.writes_failed in (0, written[-1]), "the client's writes succeeded again during the fault")
+        # The cell ends here. A thawed Redis primary accepts writes until Sentinel demotes it, which is a real split brain.
+        self.watched.stop()
         self.column.lab("heal")
 
     def expect(self, holds, problem):
