@@ -36,7 +36,8 @@ class Opensearch(Column):
     def settle(self):
         """An operator also waits for the replicas before stopping the next node."""
         super().settle()
-        wait(lambda: self.request("GET", "/_cluster/health")["status"] == "green", "the replicas to recover")
+        wait(lambda: self.request("GET", "/_cluster/health")["status"] == "green",
+             lambda: f"the replicas to recover: {self.request('GET', '/_cluster/state/routing_nodes')['routing_nodes']}")
 
     def replace(self, name):
         self.stop_member(name)
