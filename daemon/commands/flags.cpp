@@ -261,7 +261,7 @@ const std::vector<Flag>& all_flags() {
        {Command::replay}},
       {"compare",
        "FILE",
-       "second, complete rule set; only the alerts that differ are shown; repeatable",
+       "rule file of a second, complete rule set; only the alerts that differ are shown; repeatable",
        true,
        add_compare,
        {Command::replay}},
