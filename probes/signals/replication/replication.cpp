@@ -1,6 +1,7 @@
 #include "probes/signals/replication/replication.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
@@ -189,6 +190,7 @@ struct Replication::State {
   Standpoint& look_up(std::string_view member);
   History& history_of(const ReplicaPosition& leader);
   void follow_leaders();
+  void forget_old_histories();
   const History* find_history(const ReplicaPosition& replica) const;
   std::optional<Lag> measure(Standpoint& member, SteadyTime now) const;
   void report_furthest(ScopeSamples& out) const;
@@ -241,6 +243,7 @@ void Replication::forget_leaders() {
 void Replication::report(SteadyTime now, ScopeSamples& out) {
   state_->leader_answered = std::ranges::any_of(state_->members, &Standpoint::leads);
   state_->follow_leaders();
+  state_->forget_old_histories();
   if (!state_->leader_answered) state_->report_furthest(out);
   for (auto& member : state_->members) {
     const auto* position = member.position();
@@ -302,7 +305,6 @@ Standpoint& Replication::State::look_up(std::string_view member) {
 History& Replication::State::history_of(const ReplicaPosition& leader) {
   const auto found = std::ranges::find(histories, leader.lineage, &History::lineage);
   if (found != histories.end()) return *found;
-  if (histories.size() == kMostHistories) histories.erase(histories.begin());
   History history{.lineage = leader.lineage, .forked_from = leader.forked_from, .past = {}, .now = {}};
   if (leader.forked_from) {
     const auto from = std::ranges::find(histories, leader.forked_from->lineage, &History::lineage);
@@ -338,6 +340,12 @@ void Replication::State::follow_leaders() {
     const auto& furthest = history_of(*member.own).now;
     if (member.own->position == furthest->position) member.complete_until = middle(furthest->asked);
   }
+}
+
+// A history that has a leader is in use, whatever its age. The number of members bounds such histories.
+void Replication::State::forget_old_histories() {
+  for (auto oldest = histories.begin(); oldest != histories.end() && histories.size() > kMostHistories;)
+    oldest = oldest->now ? std::next(oldest) : histories.erase(oldest);
 }
 
 // The history that the replica's position counts in: its own lineage, if somebody leads in it; else one that

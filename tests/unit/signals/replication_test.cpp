@@ -287,6 +287,34 @@ TEST(Replication, ComparesNothingAcrossLineages) {
   EXPECT_EQ(story.value(kBytes), kNothing);
 }
 
+TEST(Replication, KeepsTheHistoryOfALeaderWhileOtherLineagesComeAndGo) {
+  Story story(redis());
+  story.round({pair(0, 100, 100)});
+  story.round({pair(1000, 200, 100)});
+  const auto first_lag = story.value(kLag).value_or(-1);
+  for (int second = 2; second < 30; ++second) {
+    const auto lineage = "restart-" + std::to_string(second);
+    story.round({pair(second * 1000, 200, 100).stands("rival", Role::leader, lineage, 5)});
+    EXPECT_EQ(story.value(kBytes), 100);
+    EXPECT_NEAR(story.value(kLag).value_or(-1), first_lag + second - 1, 1e-6);
+    EXPECT_EQ(story.value(kLowerBound), 0);
+  }
+}
+
+TEST(Replication, MeasuresLagBehindEachOfManyLeaders) {
+  constexpr std::uint64_t kLeaders = 20;
+  Story story(redis());
+  Look look(0, 2);
+  for (std::uint64_t i = 0; i < kLeaders; ++i) {
+    const auto lineage = std::to_string(i);
+    look.stands("l" + lineage, Role::leader, lineage, 100 + i)
+        .stands("r" + lineage, Role::replica, lineage, 100, Link::up);
+  }
+  story.round({look});
+  for (std::uint64_t i = 0; i < kLeaders; ++i)
+    EXPECT_EQ(story.value("replication_lag_bytes{member=r" + std::to_string(i) + "}"), i);
+}
+
 TEST(Replication, FollowsALineageThroughTheForkOfItsSuccessor) {
   Story story(redis());
   for (double t = 0; t <= 5000; t += 1000)
