@@ -11,11 +11,12 @@ from support.daemon import Daemon
 from support.waiting import PATIENCE, until
 from support.watching import Watching, main
 
+# An alert that fires in the new Pod keeps its new start, so `for` must outlast the 5 s between attempts to fetch the state.
 RULES = """\
 groups:
   - name: test
     rules:
-      - {alert: QuorumwatchOfNode, expr: 'quorumwatch_probe_success{system="host"}', for: 3s, labels: {severity: warning}}
+      - {alert: QuorumwatchOfNode, expr: 'quorumwatch_probe_success{system="host"}', for: 20s, labels: {severity: warning}}
       - {alert: QuorumwatchOfDaemon, expr: quorumwatch_config_last_reload_successful, for: 1h, labels: {severity: warning}}
       - {alert: QuorumwatchLinked, expr: quorumwatch_config_last_reload_successful, labels: {severity: warning}}
 """
@@ -65,14 +66,19 @@ class ReplacedPods(Watching):
         """The seconds since the epoch at which the node's alert became active."""
         return self.on(node).values(f'ALERTS_FOR_STATE{{alertname="Quorumwatch{name}",host="{node}"}}')
 
+    def inherited_start(self, node, name):
+        """Waits until the alert is older than the Pod. The series shows that only in the evaluation after the state has arrived."""
+        # The series is rounded down, so an alert of this Pod can appear to be up to a second older than the Pod.
+        return until(lambda: [one for one in self.since(node, name) if one < self.began(node) - 1], PATIENCE,
+                     lambda: f"{name} on {node}: {self.since(node, name)}\n{self.log(node)}")[0]
+
     def test_names_alerts_and_links_outlive_the_pods(self):
         nodes = ("node1", "node2", "node3")
         self.start(*nodes)
         for node in nodes:
             self.on(node).shows('count by (host) (q_member_up{system="nodes",host=~"node[123]"} == 1)', 1, 1, 1)
             self.on(node).shows(f'ALERTS{{alertname="QuorumwatchOfNode",alertstate="firing",host="{node}",member=""}}', 1)
-        before = {(node, name): until(lambda node=node, name=name: self.since(node, name), PATIENCE, name)[0]
-                  for node in nodes for name in ("OfNode", "OfDaemon")}
+        before = {node: self.since(node, "OfNode")[0] for node in nodes}
 
         incident, = (one for one in json.loads(self.on("node1").get("/api/v1/incidents"))["data"]["incidents"] if "Linked" in one["subject"])
         self.assertIn("QuorumwatchLinked host=node1", self.on("node2").get("/incident/" + incident["id"]))
@@ -84,11 +90,9 @@ class ReplacedPods(Watching):
             until(lambda keeper=keeper, node=node: b"OfDaemon" in self.copy(keeper, node), PATIENCE, f"a copy of {node}'s state")
             self.stop(node)
             self.start(node)
-            for name in ("OfNode", "OfDaemon"):
-                # The time without a daemon does not count towards `for`, so the start of a pending alert moves by that much.
-                until(lambda node=node, name=name: "took over" in self.log(node) and self.since(node, name) < [self.began(node)],
-                      PATIENCE, lambda node=node, name=name: f"{name} on {node}: {self.since(node, name)}\n{self.log(node)}")
-            self.assertAlmostEqual(self.since(node, "OfNode")[0], before[node, "OfNode"], delta=2)
+            self.assertAlmostEqual(self.inherited_start(node, "OfNode"), before[node], delta=2)
+            # The time without a daemon does not count towards `for`, so the start of a pending alert moves by that much.
+            self.inherited_start(node, "OfDaemon")
         for node in nodes:
             self.on(node).shows('count by (host) (q_member_up{system="nodes",host=~"node[123]"} == 1)', 1, 1, 1)
 
