@@ -93,6 +93,7 @@ class ReplacedPods(Watching):
             self.assertAlmostEqual(self.inherited_start(node, "OfNode"), before[node], delta=2)
             # The time without a daemon does not count towards `for`, so the start of a pending alert moves by that much.
             self.inherited_start(node, "OfDaemon")
+            until(lambda node=node: "took over" in self.log(node), PATIENCE, lambda node=node: self.log(node))
         for node in nodes:
             self.on(node).shows('count by (host) (q_member_up{system="nodes",host=~"node[123]"} == 1)', 1, 1, 1)
 
