@@ -132,11 +132,6 @@ std::string label_values() {
   std::string statuses;
   for (std::size_t i = 0; i < kConsumerStatuses; ++i)
     statuses += fmt::format("{}`{}`", i ? ", " : "", name(static_cast<ConsumerStatus>(i)));
-  std::string reasons;
-  for (const auto kind :
-       {ErrorKind::refused, ErrorKind::timeout, ErrorKind::unreachable, ErrorKind::rejected,
-        ErrorKind::protocol, ErrorKind::too_large, ErrorKind::credentials, ErrorKind::internal})
-    reasons += fmt::format("{}`{}`", reasons.empty() ? "" : ", ", name(kind));
   return fmt::format(
       R"(
 ## Label values
@@ -144,14 +139,14 @@ std::string label_values() {
 | Label | Values |
 |---|---|
 | `status` | {}. See the `QuorumwatchConsumerLagging` runbook. `poison`: a message is redelivered repeatedly. `failing`: messages are dropped or moved to an error queue. `unattended`: the queue has no consumer and may not need one. `abandoned`: an old message stays unacknowledged. `parked`: the queue intentionally has no consumers. |
-| `reason` | For a failed probe: {}. See the `QuorumwatchTargetDown` runbook. |
+| `reason` | For a failed probe, `quorumwatch_member_probe_failures_total` lists the values. See the `QuorumwatchTargetDown` runbook. |
 | `cause` | For an election: `planned` (leadership transfer or switchover), `unplanned`, `unknown` (either of the two), `failed` (an epoch without a leader). For a cause: see [Causes](causes.md). |
 | `scope` | A shard (named by its slots), a partition or a lock. Only series about such a part of a target have this label. |
 | `window` | The period in which elections are counted: `1m` or `15m` |
 | `port_class` | The system of the target that is probed on this port, or `other`. |
-| `what` | The kind of series that was dropped: `topic` or `partition` |
+| `what` | For `quorumwatch_consumer_left_out`, the kind of series that was dropped: `topic` or `partition` |
 )",
-      statuses, reasons);
+      statuses);
 }
 
 std::vector<MetricFamily> own_families() {
