@@ -13,7 +13,7 @@ SIGNALS = {
     "leader": ("Leader", {"NoLeader", "ElectionStorm", "SplitBrain", "LeaderViewsDisagree", "HostPartitioned"}),
     "quorum": ("Quorum", {"QuorumLost", "QuorumAtRisk", "HostPartitioned"}),
     "replication_lag": ("Replication lag", {"ReplicationLag", "ReplicationLagLong"}),
-    "service": ("Reads and writes", {"WritesFailing", "ReadsFailing", "ServiceSlow", "DiskFault"}),
+    "service": ("Reads and writes", {"WritesFailing", "ServiceSlow", "DiskFault"}),
     "consumer_lag": ("Consumer lag", {"ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "ConsumerLagLong"}),
     "locks": ("Locks", {"LockNotInUse"}),
     "round_trip": ("Round-trip time", {"RoundTripSlow", "HostUnreachable", "MonitorIsolated", "LinkFault", "ProbingBlocked"}),
