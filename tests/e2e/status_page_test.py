@@ -308,7 +308,8 @@ def an_unreachable_host_is_one_red_row(url, lab_folder, shown):
         lab(lab_folder, "cut", victim, "--from-monitor")
         for page in (phone, desktop):
             # The two Redis targets are critical and unrelated, so the cause is a card and not the headline.
-            assert page.wait_for(f"document.querySelector('#wrong .cause')?.innerText.includes('Host {host} is')", 60), page.text("#wrong")
+            # Until the mesh confirms the failure too, the cause suspects a firewall and names the etcd port.
+            assert page.wait_for(f"document.querySelector('#wrong .cause')?.innerText.match(/Host {host} is (unreachable|down or cut off)[.]/)", 60), page.text("#wrong")
             assert page.wait_for(f"{row}.querySelectorAll('.bad').length === 3"), page.text("#hosts")
             assert page.wait_for(f"""document.querySelector('#history [aria-label^="{host}: all probes failed"]') !== null""", 30), page.text("#history")
             # The recent events below the faults name the member too, if it won the last election.
