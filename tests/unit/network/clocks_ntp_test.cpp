@@ -13,6 +13,7 @@
 #include "probes/network/clocks/clocks_member.hpp"
 #include "probes/wire/big_endian.hpp"
 #include "probes/wire/ntp_time.hpp"
+#include "tests/unit/ahead_clock.hpp"
 
 namespace qw::probes {
 namespace {
@@ -51,6 +52,7 @@ class NtpMemberTest : public ::testing::Test {
         make_ntp_member(ProbeContext{.net = net_, .clock = clock_, .memory = memory_}, std::move(*address));
   }
   void remove_member() { member_.reset(); }
+  void advance(Nanoseconds time) { clock_.ahead += time; }
 
   Facts ask(Nanoseconds limit) {
     Facts facts;
@@ -85,7 +87,7 @@ class NtpMemberTest : public ::testing::Test {
   }
 
   asio::io_context io_{1};
-  SystemClock clock_;
+  test::AheadClock clock_;
   net::Resolver resolver_{io_.get_executor(), {}};
   net::Net net_{io_.get_executor(), resolver_};
   asio::ip::udp::socket socket_{io_, asio::ip::udp::endpoint(asio::ip::address_v4::loopback(), 0)};
@@ -176,6 +178,18 @@ TEST_F(NtpMemberTest, WhoWantsToBeAskedLessIsStillThere) {
     return std::vector<Packet>{reply};
   });
   EXPECT_EQ(ask(2s).clocks.size(), 1u);
+  advance(16s);
+  const auto limited = ask(2s);
+  EXPECT_EQ(requests_, 2u);
+  EXPECT_EQ(limited.clocks.size(), 1u);
+  EXPECT_TRUE(limited.unanswered.empty());
+  // The RATE reply has doubled the interval.
+  advance(16s);
+  ask(2s);
+  EXPECT_EQ(requests_, 2u);
+  advance(16s);
+  ask(2s);
+  EXPECT_EQ(requests_, 3u);
 }
 
 TEST_F(NtpMemberTest, WhoIsSilentIsUnanswered) {
