@@ -212,6 +212,11 @@ Task<Result<void>> PostgresConnection::open_database(std::string database, Stead
 Task<Result<void>> PostgresConnection::open_at(std::string address, std::string database,
                                                SteadyTime deadline) {
   if (!abandoned_.expired()) {
+    if (step_ < ErrorStep::login) {
+      co_return fail(ErrorKind::internal,
+                     "the previous connection attempt has not returned: quorumwatch may be short of CPU, or "
+                     "blocked on a TLS file");
+    }
     const Error busy(
         ErrorKind::rejected,
         "the previous login is still hashing the password: the server requires too many SCRAM iterations");
@@ -250,6 +255,10 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
     if (bytes_received(PQsocket(handle->conn)) > kMostBytes) {
       co_return fail(ErrorKind::too_large, fmt::format("the handshake is larger than {} bytes", kMostBytes));
     }
+    // After a timeout, the thread may close libpq's descriptor at any time, so the limit needs a duplicate.
+    stream_descriptor socket(net_.executor());
+    if (const int duplicate = duplicate_socket(PQsocket(handle->conn)); duplicate >= 0)
+      socket.assign(duplicate);
     // libpq and OpenSSL look at nothing but what is there, but hashing a password takes milliseconds, and as
     // long as the server likes.
     auto turn = turns_.run([handle] { handle->polled = PQconnectPoll(handle->conn); });
@@ -257,7 +266,9 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
     const auto polled = co_await async::with_deadline(std::move(turn), deadline);
     // The thread may still be at it: what belongs to libpq is not to be touched then.
     if (!polled && polled.error().kind() == ErrorKind::timeout) {
-      co_return std::unexpected(net::deadline_error("connecting"));
+      const auto timeout = net::deadline_error("connecting");
+      limit_->abandon(socket.release(), request_name(), timeout.at(step_));
+      co_return std::unexpected(timeout);
     }
     if (!polled) co_return std::unexpected(polled.error());
     abandoned_.reset();
