@@ -4,20 +4,20 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <vector>
 
 #include "probes/systems/postgres/postgres_connection.hpp"
 #include "tests/unit/journal/scratch.hpp"
+#include "tests/unit/systems/redis/redis_fixture.hpp"
 
 namespace qw::probes {
 namespace {
 
 using namespace std::chrono_literals;
 
-class PostgresSlowHandshake : public ::testing::Test {
+class PostgresSlowHandshake : public RedisFixture {
  protected:
   void SetUp() override {
     ASSERT_EQ(::mkfifo(ca_file_.c_str(), 0600), 0);
@@ -26,14 +26,11 @@ class PostgresSlowHandshake : public ::testing::Test {
 
   void TearDown() override {
     release_thread();
-    tasks_.cancel();
-    while (tasks_.size() > 0) io_.run_one();
+    RedisFixture::TearDown();
   }
 
   Error failed_query(Nanoseconds timeout) {
-    Result<PostgresTable> result;
-    tasks_.spawn("query", query(timeout, result));
-    while (tasks_.size() > 1) io_.run_one();
+    const auto result = run(connection_.query("SELECT 1", clock_.steady() + timeout));
     return result ? Error(ErrorKind::internal, "the query succeeded") : result.error();
   }
 
@@ -47,11 +44,6 @@ class PostgresSlowHandshake : public ::testing::Test {
   std::size_t connections() const { return accepted_.size(); }
 
  private:
-  Task<void> query(Nanoseconds timeout, Result<PostgresTable>& into) {
-    auto result = co_await connection_.query("SELECT 1", clock_.steady() + timeout);
-    into = std::move(result);
-  }
-
   Task<void> offer_tls_and_hang() {
     while (true) {
       auto socket = co_await acceptor_.async_accept(asio::use_awaitable);
@@ -61,10 +53,6 @@ class PostgresSlowHandshake : public ::testing::Test {
 
   const journal::Scratch directory_;
   const std::string ca_file_ = directory_.path("ca.pem");
-  asio::io_context io_{1};
-  SystemClock clock_;
-  net::Resolver resolver_{io_.get_executor(), {}};
-  net::Net net_{io_.get_executor(), resolver_};
   asio::ip::tcp::acceptor acceptor_{io_, {asio::ip::address_v4::loopback(), 0}};
   std::vector<asio::ip::tcp::socket> accepted_;
   HandshakeTurns turns_;
@@ -78,8 +66,6 @@ class PostgresSlowHandshake : public ::testing::Test {
                              .server_name = {}};
   PostgresConnection connection_{
       net_, clock_, turns_, {"127.0.0.1", acceptor_.local_endpoint().port()}, login_};
-  async::TaskGroup tasks_{io_.get_executor(),
-                          [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }};
 };
 
 TEST_F(PostgresSlowHandshake, CountsTowardsTheConnectionLimit) {
