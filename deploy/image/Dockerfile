@@ -7,8 +7,8 @@ ARG BASE=debian:12-slim
 FROM $BASE AS build
 WORKDIR /src
 # The build dependencies have their own layer, so a change to the source does not reinstall them.
-COPY tests/packages tests/
-RUN tests/packages build
+COPY deploy/dependencies deploy/dependencies
+RUN deploy/dependencies/install package
 COPY . .
 # A preset of CMakePresets.json.
 ARG PRESET=release

@@ -10,6 +10,7 @@
 
 #include "daemon/base/text.hpp"
 #include "tests/integration/support.hpp"
+#include "tests/support/cpp/source_dir.hpp"
 #include "tests/support/lab/lab.hpp"
 
 namespace qw::probes {
@@ -44,7 +45,8 @@ std::optional<double> series(const Round& round, std::string_view family, std::s
 
 /// Fields as `chronyc -c` prints them.
 std::vector<std::string> chronyc(const lab::Node& node, const std::string& command) {
-  const auto text = shell(fmt::format("chronyc -h {} -c {}", node.address, command));
+  const auto text = shell(fmt::format("PATH=$PATH:'{}/.cache/packages/bin' chronyc -h {} -c {}",
+                                      test::source_dir(), node.address, command));
   std::vector<std::string> fields;
   for (const auto field : split(trim(text), ',')) fields.emplace_back(field);
   return fields;

@@ -5,7 +5,7 @@ import os
 import shutil
 import sys
 
-from . import ask
+from . import ask, unpacked
 from .command import run
 from .conda import CACHE
 from .errors import LabError
@@ -29,9 +29,7 @@ def program():
 
     AppArmor attaches a profile to /usr/sbin/chronyd, even in a privileged container, and that profile denies access to the lab's files.
     """
-    installed = shutil.which("chronyd")
-    if not installed:
-        raise LabError("chronyd is not installed (tests/packages installs it)")
+    installed = unpacked.program("chronyd")
     copy = os.path.join(CACHE, "chrony", "chronyd")
     if not (os.path.exists(copy) and filecmp.cmp(installed, copy)):
         os.makedirs(os.path.dirname(copy), exist_ok=True)
@@ -89,8 +87,9 @@ def _start(keeper, name, date):
 
 def _offset(address):
     """What chronyd says once it is synchronised."""
+    chronyc = unpacked.program("chronyc")
     try:
-        fields = run(["chronyc", "-h", address, "-p", str(COMMAND_PORT), "-c", "tracking"]).strip().split(",")
+        fields = run([chronyc, "-h", address, "-p", str(COMMAND_PORT), "-c", "tracking"]).strip().split(",")
     except LabError as problem:
         raise ask.NotReady(str(problem)) from None
     if len(fields) < 14 or fields[13] == "Not synchronised":

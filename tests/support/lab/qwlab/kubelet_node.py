@@ -15,7 +15,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from . import cgroups
+from . import cgroups, unpacked
 from .command import run
 
 # The node's root on this machine. The kernel checks this ID, not the mapped one, before it changes a global parameter.
@@ -23,7 +23,8 @@ ROOT = 1_000_000
 USERS = 65536
 # Where the node finds its configuration and the kubelet.
 FILES = "/run/node"
-_ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin"}
+_CONTAINERD = "/run/containerd-programs"
+_ENVIRONMENT = {"PATH": f"/usr/sbin:/usr/bin:{_CONTAINERD}"}
 _NEW_MOUNTS, _NEW_CGROUP, _NEW_UTS, _NEW_IPC = 0x20000, 0x2000000, 0x4000000, 0x8000000
 _NEW_USER, _NEW_PID, _NEW_NET = 0x10000000, 0x20000000, 0x40000000
 _PR_SET_PDEATHSIG, _PR_SET_DUMPABLE = 1, 4
@@ -74,6 +75,8 @@ def _mount_directories(directory: Path, kubelet: str) -> None:
     os.mkdir(FILES)
     run(["mount", "--bind", "-o", "ro", str(directory / "files"), FILES])
     run(["mount", "--bind", "-o", "ro", kubelet, f"{FILES}/kubelet"])
+    os.mkdir(_CONTAINERD)
+    run(["mount", "--bind", "-o", "ro", os.path.dirname(unpacked.program("containerd")), _CONTAINERD])
     for name in ("log", "lib"):
         run(["mount", "--bind", str(directory / name), f"/var/{name}"])
     run(["mount", "-t", "tmpfs", "tmpfs", "/tmp"])
