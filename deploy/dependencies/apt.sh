@@ -48,15 +48,11 @@ install_packages() {
   announce "will install, with all services disabled" "${added[@]}"
   announce "will upgrade, because other packages need the newer version" "${upgraded[@]}"
 
-  # After an interruption, this file must stay until PostgreSQL is configured.
-  if [[ " ${added[*]} " =~ \ postgresql-[0-9]+\  ]]; then
-    mkdir -p "${no_cluster%/*}"
-    echo 'create_main_cluster = false' >"$no_cluster"
-  fi
   # Without a terminal of its own, dpkg receives the same signals as this script.
   apt_get install -y --no-remove -o "DPkg::Path=$dpkg_path" -o DPkg::Options::=--force-confold -o DPkg::Use-Pty=false \
-    -o "DPkg::Pre-Install-Pkgs::=${root@Q}/deploy/dependencies/keep-disabled" "$@" </dev/null 9<&- 2>&1 |
+    -o "DPkg::Pre-Install-Pkgs::=${root@Q}/deploy/dependencies/keep-disabled $no_cluster" "$@" </dev/null 9<&- 2>&1 |
     tee "$scratch/log" | show_progress || fail "apt failed:"$'\n'"$(tail -n 40 "$scratch/log")"
+  # After an interruption, this file stays until PostgreSQL is configured.
   rm -f "$no_cluster"
 }
 
