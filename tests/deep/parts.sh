@@ -93,6 +93,7 @@ deep_long() {
 
 deep_packages() {
   check "Debian package, compiled twice" tests/packaging/package --deep build/release
+  might "all dependencies in a booted system" tests/packaging/dependencies build/release --all
   might "package formats" tests/deep/formats build/release
   might "upgrade from the previous release" tests/deep/upgrade build/release
   might "container image" tests/deep/image

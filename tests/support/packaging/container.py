@@ -25,7 +25,7 @@ def tree_for(package):
 class Container:
     """Shares one network namespace with the lab; everything else is its own."""
 
-    def __init__(self, tree, namespace):
+    def __init__(self, tree, namespace, size="2G"):
         self.folder = tempfile.mkdtemp(prefix="qw-booted-")
         self.root = os.path.join(self.folder, "root")
         self.namespace = namespace
@@ -33,7 +33,7 @@ class Container:
         self._nspawn = None
         self._leader = None
         try:
-            _run("mount", "-t", "tmpfs", "-o", "size=2G", "tmpfs", self.folder)
+            _run("mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", self.folder)
             upper, work = os.path.join(self.folder, "upper"), os.path.join(self.folder, "work")
             for one in (upper, work, self.root):
                 os.mkdir(one)
@@ -58,6 +58,14 @@ class Container:
                 raise RuntimeError("the container did not boot:\n" + self.console())
             time.sleep(0.1)
 
+    def reboot(self) -> None:
+        # On SIGTERM, systemd-nspawn shuts the system down in order.
+        self._nspawn.terminate()
+        self._nspawn.wait(120)
+        self._log.close()
+        self._leader = None
+        self.boot()
+
     def _up(self):
         self._leader = self._leader or self._first_process()
         return self._leader and self.call("systemctl", "is-system-running").stdout.strip() in ("running", "degraded")
@@ -74,16 +82,18 @@ class Container:
                 continue
         return None
 
-    def call(self, *command, timeout=120):
+    def call(self, *command, timeout=120, online=False):
         """Runs a command inside; the finished process, whatever its exit code."""
+        # An online command uses this machine's network. The services that systemd starts never do.
+        network = [] if online else ["-n"]
         return subprocess.run(
-            ["nsenter", "-t", self._leader, "-m", "-u", "-i", "-n", "-p", "-C", "env", "-i", "HOME=/root", "LC_ALL=C",
+            ["nsenter", "-t", self._leader, "-m", "-u", "-i", *network, "-p", "-C", "env", "-i", "HOME=/root", "LC_ALL=C",
              "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND=noninteractive", *command],
             stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, timeout=timeout)
 
-    def run(self, *command, timeout=120):
+    def run(self, *command, timeout=120, online=False):
         """The same, which must succeed; what it printed."""
-        done = self.call(*command, timeout=timeout)
+        done = self.call(*command, timeout=timeout, online=online)
         if done.returncode != 0:
             raise AssertionError(f"{' '.join(command)}: exit code {done.returncode}\n{done.stdout}{done.stderr}")
         return done.stdout
