@@ -33,6 +33,8 @@ def _parser(arguments):
     parser.add_argument("--dir", default="lab-data", help="the lab's logs and state; one directory, one lab")
     parser.add_argument("--owner", type=int, help="the lab ends when this process does")
     parser.add_argument("--temporary", action="store_true", help="when the owner has ended, --dir goes too")
+    parser.add_argument("--loopback", action="store_true",
+                        help="a new lab uses loopback addresses instead of namespaces, and needs no privileges")
     what = parser.add_subparsers(dest="verb", required=True, metavar="VERB")
 
     def verb(name, text):
@@ -90,8 +92,6 @@ def _parser(arguments):
 
 
 def _carry_out(options):
-    if os.geteuid() != 0:
-        raise LabError("needs root, for network namespaces")
     folder = os.path.abspath(options.dir)
     lab_id = _living_lab(folder)
     if options.verb == "down":
@@ -138,9 +138,11 @@ def _ask(lab_id, request):
 
 
 def _start_keeper(folder, options):
+    if os.geteuid() != 0 and not options.loopback:
+        raise LabError("needs root, for network namespaces; --loopback needs no privileges")
     registry.sweep()
     os.makedirs(folder, exist_ok=True)
-    lab_id = registry.new_id()
+    lab_id = registry.new_id(options.loopback)
     reading, writing = os.pipe()
     if os.fork() == 0:
         os.setsid()

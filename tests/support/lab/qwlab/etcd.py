@@ -27,7 +27,7 @@ def up(keeper, options):
     names = keeper.fresh_names("etcd", options.members)
     addresses = {name: keeper.network.add_host(name) for name in names}
     cluster = _Cluster(keeper, options)
-    initial = ",".join(f"{name}=http://{address}:{PEER_PORT}" for name, address in addresses.items())
+    initial = ",".join(f"{name}=http://{address}:{cluster.peer_port}" for name, address in addresses.items())
     for name in names:
         keeper.start(cluster.process(name, addresses[name], ["--initial-cluster", initial, "--initial-cluster-state", "new"]))
     for name in names:
@@ -44,12 +44,13 @@ class _Cluster:
     def __init__(self, keeper, options):
         self._keeper = keeper
         self._options = options
+        self.port, self.peer_port = keeper.network.port(CLIENT_PORT), keeper.network.port(PEER_PORT)
         self._scheme = "https" if options.tls or options.client_cert else "http"
         self._certificates = keeper.make_certificates() if self._scheme == "https" else None
         self._context = ask.tls_context(self._certificates) if self._certificates else None
 
     def process(self, name, address, initial):
-        client, peer = f"{self._scheme}://{address}:{CLIENT_PORT}", f"http://{address}:{PEER_PORT}"
+        client, peer = f"{self._scheme}://{address}:{self.port}", f"http://{address}:{self.peer_port}"
         options = self._options
         command = [
             options.binary, "--name", name, "--data-dir", self._keeper.data_folder(name),
@@ -66,7 +67,7 @@ class _Cluster:
         if options.client_cert:
             command += ["--client-cert-auth", "--trusted-ca-file", self._certificates["ca"]]
         process = self._keeper.process(name, "etcd", name, command)
-        process.facts = {"address": address, "port": CLIENT_PORT, "peer_port": PEER_PORT, "url": client}
+        process.facts = {"address": address, "port": self.port, "peer_port": self.peer_port, "url": client}
         return process
 
     def has_leader(self, name):
@@ -75,7 +76,7 @@ class _Cluster:
 
     def add_learner(self, name, member, initial):
         address = self._keeper.network.add_host(name)
-        peer = f"http://{address}:{PEER_PORT}"
+        peer = f"http://{address}:{self.peer_port}"
         # A member that has just got its leader refuses changes of the membership for a moment.
         self._keeper.wait(lambda: self.ask(member, "/v3/cluster/member/add", {"peerURLs": [peer], "isLearner": True}),
                           f"{name} to be admitted")
@@ -96,6 +97,6 @@ class _Cluster:
 
     def ask(self, name, path, body=None):
         address = self._keeper.network.hosts[name]["address"]
-        return ask.post(address, CLIENT_PORT, path, body, self._context)
+        return ask.post(address, self.port, path, body, self._context)
 
 

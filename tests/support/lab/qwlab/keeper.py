@@ -9,8 +9,9 @@ import socket
 import time
 import traceback
 
-from . import ask, certificates, disks, registry, verbs
+from . import ask, certificates, disks, registry, shared_memory, verbs
 from .errors import LabError
+from .loopback import Loopback, clear_server_variables
 from .network import Network
 from .process import Process
 
@@ -18,10 +19,11 @@ READY_SECONDS = 120
 
 
 class Keeper:
-    def __init__(self, lab_id, folder, owner=None, temporary=False):
+    def __init__(self, lab_id, folder, owner=None, temporary=False, loopback=False):
         self.lab_id = lab_id
         self.folder = folder
-        self.network = Network(lab_id)
+        self.loopback = loopback
+        self.network = Loopback() if loopback else Network(lab_id)
         self.processes = {}
         self.certificates = None
         self.line = None  # between the nodes of `up nodes`
@@ -116,6 +118,7 @@ class Keeper:
                 process.kill()
             except LabError:
                 traceback.print_exc()
+        shared_memory.release(self.folder)
         self.network.remove()
         if os.path.exists(self._state_file()):
             os.remove(self._state_file())
@@ -126,7 +129,8 @@ class Keeper:
         hosts = {name: {**host, "cut_from": self.network.is_cut(name)} for name, host in self.network.hosts.items()}
         return {"id": self.lab_id, "dir": self.folder, "keeper": os.getpid(), "bridge": self.network.bridge,
                 "monitor": self.network.monitor, "nodes": nodes, "hosts": hosts, "certificates": self.certificates or {},
-                "links": self.line.changed() if self.line else []}
+                "links": self.line.changed() if self.line else [],
+                "loopback": self.loopback, "ports": self.network.ports}
 
     def write_state(self):
         temporary = os.path.join(self.folder, ".state.json")
@@ -159,7 +163,8 @@ class Keeper:
 def run(lab_id, folder, options, ready):
     """The keeper's main: `ready` is a descriptor that gets one line, empty or a complaint."""
     signal.signal(signal.SIGINT, lambda *_: None)  # Servers would inherit SIG_IGN, and a JVM keeps it.
-    keeper = Keeper(lab_id, folder, options.owner, options.temporary)
+    clear_server_variables()
+    keeper = Keeper(lab_id, folder, options.owner, options.temporary, options.loopback)
 
     def end(*_):
         keeper.tear_down()

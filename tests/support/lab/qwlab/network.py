@@ -8,6 +8,7 @@ import ipaddress
 import json
 import os
 import random
+import sys
 
 from .command import run
 from .errors import LabError
@@ -15,6 +16,17 @@ from .errors import LabError
 NODES = "1-99"
 WATCHERS = "100-254"
 _LOCK = "/run/lock/quorumwatch-lab"
+# Creates a bridge (SIOCBRADDBR) without iproute2, which may not be installed yet.
+_ADD_BRIDGE = "import fcntl, socket; fcntl.ioctl(socket.socket(), 0x89A0, b'trial'.ljust(16, bytes(1)))"
+
+
+def namespaces_available() -> bool:
+    """Tries what a lab needs, in namespaces that end with the trial. Root in a container often lacks the rights."""
+    try:
+        run(["unshare", "--net", "--mount", sys.executable, "-Sc", _ADD_BRIDGE])
+    except LabError:
+        return False
+    return os.geteuid() == 0
 
 
 class Network:
@@ -22,6 +34,7 @@ class Network:
         self.bridge = f"qw{lab_id}"
         self.prefix = None
         self.hosts = {}
+        self.ports = {}  # No standard port is replaced.
         self.to_share = []  # The next nodes are other names for these hosts.
         self.vacant = set()  # hosts whose server was removed, for the next `up`
         self._next = {"node": 1, "watcher": 100}
@@ -42,6 +55,13 @@ class Network:
     @property
     def monitor(self):
         return f"{self.prefix}.254"
+
+    @property
+    def clients(self) -> str:
+        return f"{self.prefix}.0/24"
+
+    def port(self, standard: int) -> int:
+        return standard
 
     def add_host(self, name, kind="node"):
         """Makes a namespace with an address of its own; returns the address."""

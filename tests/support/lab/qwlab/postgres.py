@@ -1,18 +1,21 @@
-"""Starts a PostgreSQL primary with standbys that stream from it, each in a namespace of its own, as the user postgres."""
+"""Starts a PostgreSQL primary with standbys that stream from it, each in a namespace of its own, as the user postgres
+if the lab runs as root."""
+import glob
 import os
 import shutil
 
 from .command import run
 from .errors import LabError
-from . import ask
+from . import ask, shared_memory
 
 PORT = 5432
-_BINARIES = "/usr/lib/postgresql/15/bin"
+# The version differs between distributions.
+_BINARIES = os.path.dirname(max(glob.glob("/usr/lib/postgresql/??/bin/initdb"), default="/usr/bin/initdb"))
 # /usr/bin/psql is a Perl wrapper that costs ten times the CPU of the client itself.
 _PSQL = shutil.which("psql", path=_BINARIES) or "psql"
 # The lab's folder may be root's alone, so its servers may pass it (PostgreSQL itself refuses only to be root).
 _AS_POSTGRES = ["setpriv", "--reuid", "postgres", "--regid", "postgres", "--init-groups", "--pdeathsig", "keep",
-                "--inh-caps", "+dac_override", "--ambient-caps", "+dac_override"]
+                "--inh-caps", "+dac_override", "--ambient-caps", "+dac_override"] if os.geteuid() == 0 else []
 # monitor: what the documentation asks for. forks: what more rights add. nobody: less than is asked for.
 _ROLES = """
 create role monitor login{password} in role pg_monitor;
@@ -62,6 +65,7 @@ def follow(keeper, process, leader, rebuild):
         raise LabError(f"no server '{leader}' here")
     group = process.group
     if rebuild:
+        shared_memory.release(keeper.folder, process.name)
         shutil.rmtree(group.folder(process.name))
         group.copy(process.name, leader)
     else:
@@ -72,6 +76,7 @@ class _Group:
     def __init__(self, keeper, options):
         self._keeper = keeper
         self._options = options
+        self._port = keeper.network.port(PORT)
         self._tls = options.tls or options.client_cert
         self._certificates = keeper.make_certificates() if self._tls else None
 
@@ -81,7 +86,7 @@ class _Group:
     def initialize(self, name):
         self._run(name, "initdb", "-D", self._own(name), "-A", "trust", "-U", "postgres", "--no-sync", "--locale=C",
                   "-E", "UTF8")
-        network, how = self._keeper.network.prefix + ".0/24", "scram-sha-256" if self._options.password else "trust"
+        network, how = self._keeper.network.clients, "scram-sha-256" if self._options.password else "trust"
         kind = "hostssl" if self._tls else "host"
         certificate = " clientcert=verify-ca" if self._options.client_cert else ""
         self._write(name, "pg_hba.conf", f"host all postgres {network} trust\nhost replication postgres {network} trust\n"
@@ -93,7 +98,7 @@ class _Group:
     def copy(self, name, leader):
         self._make_slot(name, leader)
         slot = ["-S", _slot(name)] if self._options.slots else []
-        self._run(name, "pg_basebackup", "-h", self._address(leader), "-p", str(PORT), "-U", "postgres", "-D", self._own(name),
+        self._run(name, "pg_basebackup", "-h", self._address(leader), "-p", str(self._port), "-U", "postgres", "-D", self._own(name),
                   "-X", "stream", "-c", "fast", "--no-sync", *slot)
         self._configure(name)
         self.point(name, leader)
@@ -101,7 +106,7 @@ class _Group:
     def point(self, name, leader):
         self._make_slot(name, leader)
         slot = f"primary_slot_name = '{_slot(name)}'\n" if self._options.slots else ""
-        self._write(name, "lab-primary.conf", f"primary_conninfo = 'host={self._address(leader)} port={PORT} user=postgres "
+        self._write(name, "lab-primary.conf", f"primary_conninfo = 'host={self._address(leader)} port={self._port} user=postgres "
                                               f"application_name={name}'\n{slot}")
         self._write(name, "standby.signal", "")
 
@@ -110,7 +115,7 @@ class _Group:
         process = self._keeper.process(name, "postgres", name, command)
         process.family = True
         process.group = self
-        process.facts = {"address": self._address(name), "port": PORT, "data": self.folder(name)}
+        process.facts = {"address": self._address(name), "port": self._port, "data": self.folder(name)}
         self._keeper.start(process)
         self._keeper.wait(lambda: self._ask(name, "select 1") == "1", f"{name} to answer")
 
@@ -122,7 +127,7 @@ class _Group:
 
     def sql(self, name, *statements):
         arguments = [argument for statement in statements for argument in ("-c", statement)]
-        return run([_PSQL, "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", self._address(name), "-p", str(PORT), "-U", "postgres",
+        return run([_PSQL, "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", self._address(name), "-p", str(self._port), "-U", "postgres",
                     *arguments]).strip()
 
     def _make_slot(self, name, leader):
@@ -137,11 +142,15 @@ class _Group:
             raise ask.NotReady(str(problem)) from None
 
     def _configure(self, name):
-        lines = ["listen_addresses = '*'", f"port = {PORT}", "unix_socket_directories = ''", f"cluster_name = '{name}'",
+        listen = self._address(name) if self._keeper.loopback else "*"
+        lines = [f"listen_addresses = '{listen}'", f"port = {self._port}", "unix_socket_directories = ''", f"cluster_name = '{name}'",
                  "wal_level = replica", "hot_standby = on", "max_wal_senders = 10", "max_replication_slots = 10",
                  self._wal_keep(), "password_encryption = 'scram-sha-256'", "wal_log_hints = on", "fsync = off", "shared_buffers = 16MB", "max_connections = 40",
                  "wal_receiver_status_interval = 1s", "wal_retrieve_retry_interval = 200ms", "log_checkpoints = off",
                  "include_if_exists 'lab-primary.conf'"]
+        if not self._options.disk:
+            # A killed server would leave its files in /dev/shm. These are in its data directory.
+            lines.append("dynamic_shared_memory_type = mmap")
         if self._tls:
             pair = self._certificates[self._options.server_cert]
             for source, name_here in ((pair["cert"], "lab.crt"), (pair["key"], "lab.key"), (self._certificates["ca"], "ca.crt")):
@@ -159,7 +168,7 @@ class _Group:
         """The data folder, made for the user postgres."""
         path = self.folder(name)
         os.makedirs(path, mode=0o700, exist_ok=True)
-        shutil.chown(path, "postgres", "postgres")
+        _give_to_server(path)
         return path
 
     def _write(self, name, file_name, text, mode=0o600):
@@ -167,7 +176,7 @@ class _Group:
         with open(path, "w", encoding="utf-8") as file:
             file.write(text)
         os.chmod(path, mode)
-        shutil.chown(path, "postgres", "postgres")
+        _give_to_server(path)
 
     def _run(self, name, program, *arguments):
         path = os.path.join(self._options.binaries, program)
@@ -177,6 +186,11 @@ class _Group:
 
     def _address(self, name):
         return self._keeper.network.hosts[name]["address"]
+
+
+def _give_to_server(path: str) -> None:
+    if _AS_POSTGRES:
+        shutil.chown(path, "postgres", "postgres")
 
 
 def _slot(name):

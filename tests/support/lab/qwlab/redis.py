@@ -64,26 +64,27 @@ class _Group:
     def __init__(self, keeper, options):
         self._keeper = keeper
         self._options = options
+        self._port, self._sentinel_port = keeper.network.port(PORT), keeper.network.port(SENTINEL_PORT)
         self._certificates = keeper.make_certificates() if options.tls or options.client_cert else None
         self._context = ask.tls_context(self._certificates) if self._certificates else None
 
     def server(self, name, primary):
         hosts, options = self._keeper.network.hosts, self._options
-        lines = [*self._common(name, PORT, options.acl), 'save ""', "appendonly no", "repl-diskless-sync-delay 0"]
+        lines = [*self._common(name, self._port, options.acl), 'save ""', "appendonly no", "repl-diskless-sync-delay 0"]
         if name != primary:
-            lines.append(f"replicaof {hosts[primary]['address']} {PORT}")
+            lines.append(f"replicaof {hosts[primary]['address']} {self._port}")
         if options.password:
             lines += [f"requirepass {options.password}", f"masterauth {options.password}"]
         lines += [entry.replace("=", " ", 1) for entry in options.set]
         process = self._process(name, name, lines, [])
-        process.facts = self._facts(name, PORT)
+        process.facts = self._facts(name, self._port)
         return process
 
     def sentinel(self, name, home, primary):
         options = self._options
         quorum = options.quorum or options.sentinels // 2 + 1
-        lines = [*self._common(name, SENTINEL_PORT, options.sentinel_acl),
-                 f"sentinel monitor {MASTER} {self._keeper.network.hosts[primary]['address']} {PORT} {quorum}",
+        lines = [*self._common(name, self._sentinel_port, options.sentinel_acl),
+                 f"sentinel monitor {MASTER} {self._keeper.network.hosts[primary]['address']} {self._port} {quorum}",
                  f"sentinel down-after-milliseconds {MASTER} {options.down_after}",
                  f"sentinel failover-timeout {MASTER} {3000 if options.fast else 6000}",
                  f"sentinel parallel-syncs {MASTER} 1"]
@@ -92,29 +93,29 @@ class _Group:
         if options.sentinel_password:
             lines += [f"requirepass {options.sentinel_password}", f"sentinel sentinel-pass {options.sentinel_password}"]
         process = self._process(name, home, lines, ["--sentinel"])
-        process.facts = self._facts(home, SENTINEL_PORT)
+        process.facts = self._facts(home, self._sentinel_port)
         return process
 
     def replicas_online(self, primary):
-        with self._connect(primary, PORT, self._options.password) as server:
+        with self._connect(primary, self._port, self._options.password) as server:
             info = server.info("replication")
         return sum("state=online" in value for key, value in info.items() if key.startswith("slave"))
 
     def write_nothing(self, primary):
         """Moves the offset without any data, and returns it."""
-        with self._connect(primary, PORT, self._options.password) as server:
+        with self._connect(primary, self._port, self._options.password) as server:
             server.ask("PUBLISH", "lab", "ready")
             return int(server.info("replication")["master_repl_offset"])
 
     def position(self, replica):
         """A replica is online for its master before it has loaded, and gets nothing until its first acknowledgement, which
         comes once a second: who cuts it off before has a replica with nothing."""
-        with self._connect(replica, PORT, self._options.password) as server:
+        with self._connect(replica, self._port, self._options.password) as server:
             told = server.info("replication")
         return int(told["slave_repl_offset"]) if told.get("master_link_status") == "up" else -1
 
     def sentinel_answers(self, home):
-        with self._connect(home, SENTINEL_PORT, self._options.sentinel_password) as sentinel:
+        with self._connect(home, self._sentinel_port, self._options.sentinel_password) as sentinel:
             sentinel.ask("PING")
             if self._options.fast:
                 sentinel.ask("SENTINEL", "DEBUG", *_FAST, "default-down-after", self._options.down_after)
@@ -122,12 +123,12 @@ class _Group:
 
     def sentinel_knows_all(self, home):
         options = self._options
-        with self._connect(home, SENTINEL_PORT, options.sentinel_password) as sentinel:
+        with self._connect(home, self._sentinel_port, options.sentinel_password) as sentinel:
             known = sentinel.info("sentinel").get("master0", "")
         return f"slaves={options.replicas},sentinels={options.sentinels}" in known and "status=ok" in known
 
     def _common(self, name, port, acl):
-        lines = ["bind 0.0.0.0", "protected-mode no", f"dir {self._keeper.data_folder(name)}"]
+        lines = ["protected-mode no", f"dir {self._keeper.data_folder(name)}"]
         if self._certificates:
             pair = self._certificates[self._options.server_cert]
             lines += ["port 0", f"tls-port {port}", "tls-replication yes", f"tls-ca-cert-file {self._certificates['ca']}",
@@ -137,11 +138,18 @@ class _Group:
             lines.append(f"port {port}")
         return lines + [f"user {line}" for line in acl]
 
+    def _bind(self, home: str) -> list[str]:
+        if not self._keeper.loopback:
+            return ["bind 0.0.0.0"]
+        # Primaries and Sentinels identify a peer by its source address, which would otherwise be 127.0.0.1.
+        address = self._keeper.network.hosts[home]["address"]
+        return [f"bind {address}", f"bind-source-addr {address}"]
+
     def _process(self, name, home, lines, mode):
         # Both kinds of server rewrite their file, so it lives in the data folder.
         path = os.path.join(self._keeper.data_folder(name), "redis.conf")
         with open(path, "w", encoding="utf-8") as file:
-            file.write("\n".join(lines) + "\n")
+            file.write("\n".join([*self._bind(home), *lines]) + "\n")
         return self._keeper.process(name, "sentinel" if mode else "redis", home,
                                     [self._options.binary, path, *mode])
 

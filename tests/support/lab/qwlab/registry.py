@@ -1,23 +1,29 @@
-"""Which labs this machine has: one file a lab in /run, so that a lab whose keeper was killed can still be removed."""
+"""Which labs this machine has: one file a lab in /run (in /tmp for other users than root),
+so that a lab whose keeper was killed can still be removed."""
+import contextlib
 import json
 import os
 import random
 
-from . import disks, network
+from . import disks, network, shared_memory
 from .errors import LabError
 
-_FOLDER = "/run/quorumwatch-lab"
+_FOLDER = "/run/quorumwatch-lab" if os.geteuid() == 0 else f"/tmp/quorumwatch-lab-{os.geteuid()}"
+_LOOPBACK = "loopback-"
 
 
-def new_id():
+def new_id(loopback):
     """A name that no other lab has: it makes the names of interfaces, which may have 15 bytes."""
-    os.makedirs(_FOLDER, mode=0o700, exist_ok=True)
     for _ in range(100):
-        lab_id = "".join(random.choice("abcdefghijkmnpqrstuvwxyz23456789") for _ in range(4))
+        with contextlib.suppress(FileExistsError):
+            os.mkdir(_FOLDER, 0o700)
+        lab_id = _LOOPBACK if loopback else ""
+        lab_id += "".join(random.choice("abcdefghijkmnpqrstuvwxyz23456789") for _ in range(4))
         try:
+            _require_own_folder()
             os.close(os.open(_path(lab_id), os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600))
             return lab_id
-        except FileExistsError:
+        except (FileExistsError, FileNotFoundError):  # Another lab has the name, or has just removed the folder.
             continue
     raise LabError("no free lab name")
 
@@ -37,12 +43,19 @@ def forget(lab_id):
             os.remove(path)
         except FileNotFoundError:
             pass
+    with contextlib.suppress(OSError):  # Other labs still use it.
+        os.rmdir(_FOLDER)
 
 
 def labs():
     """Every lab: (id, directory, whether its keeper lives)."""
+    try:
+        _require_own_folder()
+        entries = sorted(os.listdir(_FOLDER))
+    except FileNotFoundError:
+        return []
     found = []
-    for entry in sorted(os.listdir(_FOLDER)) if os.path.isdir(_FOLDER) else []:
+    for entry in entries:
         if not entry.endswith(".json"):
             continue
         try:
@@ -60,10 +73,20 @@ def labs():
 def sweep():
     """Removes what labs left whose keepers were killed. Their servers died with them; namespaces and bridges did not."""
     for lab_id, folder, alive in labs():
-        if not alive:
+        if alive:
+            continue
+        shared_memory.release(folder)
+        if lab_id.startswith(_LOOPBACK):
+            forget(lab_id)
+        elif network.namespaces_available():
             disks.remove_all(folder)
             network.remove_by_name("qw" + lab_id)
             forget(lab_id)
+
+
+def _require_own_folder() -> None:
+    if os.lstat(_FOLDER).st_uid != os.geteuid():
+        raise LabError(f"{_FOLDER} belongs to another user")
 
 
 def _path(lab_id):

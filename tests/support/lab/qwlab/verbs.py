@@ -4,7 +4,7 @@ import os
 import shutil
 import signal
 
-from . import chrony, disks, nodes, postgres, systems
+from . import chrony, disks, loopback, nodes, postgres, shared_memory, systems
 from .errors import LabError
 from .network import NODES, WATCHERS
 
@@ -15,6 +15,8 @@ def carry_out(keeper, request):
 
 
 def _up(keeper, options):
+    if keeper.loopback and (options.system not in loopback.SYSTEMS or options.share or options.disk):
+        raise LabError(f"a lab on loopback starts only {', '.join(loopback.SYSTEMS)}, without --share and --disk")
     keeper.network.to_share = [_host_of(keeper, host) for host in options.share.split(",")] if options.share else []
     keeper.disk_megabytes = options.disk
     return {"started": systems.module(options.system).up(keeper, options)}
@@ -77,6 +79,7 @@ def _remove(keeper, options):
             process.kill(signal.SIGKILL)
     for name in options.nodes:
         del keeper.processes[name]
+        shared_memory.release(keeper.folder, name)
         for entry in os.scandir(keeper.data_folder(name)):
             shutil.rmtree(entry.path) if entry.is_dir(follow_symlinks=False) else os.remove(entry.path)
         keeper.network.vacant.add(name)
