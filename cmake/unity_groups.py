@@ -1,39 +1,62 @@
 #!/usr/bin/python3
-"""Groups the source files of a directory for a unity build, in which headers and templates are parsed once per group.
+"""Groups source files for a unity build, in which headers and templates are compiled once per group.
 
     unity_groups.py FILE...        full paths; prints "FILE;GROUP;FILE;GROUP..." for qw_unity()
 
-Two files share a group only if no private name of either occurs in the other, so grouping never changes what a name means.
+Two files share a group only if neither adds a meaning to a name that the other declares or uses at namespace scope.
 This relies on clang-format: declarations in a namespace start in the first column, and a comment marks the namespace's end.
 """
 import functools
 import os
 import re
 import sys
+from typing import NamedTuple
 
-# Of one group: more of them gain little, and hold back the cores that have nothing else left.
-MOST_FILES = 8
-MOST_BYTES = 80_000
+# Larger groups gain little, and slow down the first edit of a file. A limit in bytes would regroup after an edit.
+MAX_FILES = 36
 
 DROPPED = re.compile(r'''//[^\n]*|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\[^'\n]+|[^'\\\n])\'''', re.DOTALL)
-END = "}  // namespace\n"
-PRIVATE = re.compile(r"^namespace \{\n(.*?)^\0", re.DOTALL | re.MULTILINE)
-TEMPLATE = re.compile(r"^template <[^\n]*>\n", re.MULTILINE)
-TYPE = re.compile(r"(?:struct|class|enum(?: class)?|union)\s+(\w+)")
-ALIAS = re.compile(r"using (?:(\w+)\s*=|(?:enum )?[\w:]*::(\w+);)")
+NAMESPACE = re.compile(r"(?:inline )?namespace ?([\w:]*) \{")
+NAMESPACE_END = re.compile(r"^\}  // namespace.*", re.MULTILINE)
+# clang-format adds no comment to the end of a namespace with one line.
+SHORT_NAMESPACE = re.compile(r"^(namespace ?[\w:]* \{\n+.*\n+)\}$", re.MULTILINE)
+TEMPLATE = re.compile(r"^template <[^\n]*>\n(?: +requires .*\n)?", re.MULTILINE)
+TYPE = re.compile(r"(?:struct|class|enum(?: class)?|union|concept)\s+(?:\[\[\w+\]\] )?([\w:]+)")
+ALIAS = re.compile(r"(?:using|namespace) (\w+)\s*=")
 ANGLES = re.compile(r"<[^<>]*>|\[[^\]]*\]")
+ENUMERATOR = re.compile(r"[{,]\s*(\w+)")
+CONSTANT = re.compile(r"k[A-Z]")
+# <linux/tcp.h> conflicts with <netinet/tcp.h>, and a using-directive introduces names that it does not list.
+COMPILED_ALONE = re.compile(r"^(#include <linux/|using namespace (?!std::\w+_literals))", re.MULTILINE)
 
 
-def declared(text: str) -> list[str]:
-    """The name or names that one declaration makes."""
-    if found := TYPE.match(text) or ALIAS.match(text):
-        return [name for name in found.groups() if name]
-    head = re.split(r"[({=;]", text, maxsplit=1)[0]
+class Declaration(NamedTuple):
+    name: str
+    namespace: str
+    private: bool
+    # The same for declarations that may be repeated: an alias's target, or else the file.
+    meaning: str
+
+
+def declared(text: str) -> dict[str, str]:
+    """The names that one declaration introduces, each with its target if it is an alias."""
+    if found := ALIAS.match(text):
+        return {found[1]: text.split(";")[0]}
+    if text.startswith("using "):
+        return {name: scope + name for scope, name in re.findall(r"(\w[\w:]*::)(\w+)[,;]", text)}
+    if found := TYPE.match(text):
+        enumerators = ENUMERATOR.findall(text) if re.match(r"enum (?!class)", text) else []
+        return dict.fromkeys([found[1], *enumerators], "")
+
+    head = text
     while ANGLES.search(head):
         head = ANGLES.sub("", head)
-    names = re.findall(r"\w+", head)[-1:]
-    # `constexpr int kOne = 1, kTwo = 2;`; what is all capitals is a macro, such as TEST.
-    return [name for name in names + re.findall(r", (k[A-Z]\w*)", text) if not name.isupper()]
+    names = re.findall(r"[\w:]+", re.split(r"[({=;]", head, maxsplit=1)[0])[-1:]
+    # `constexpr int kOne = 1, kTwo = 2;`
+    if re.match(r"[^(]*[={]", head):
+        names += re.findall(r",\s+(k[A-Z]\w*)(?: =|\{)", head)
+    # A name in capitals is a macro, such as TEST.
+    return {name: "" for name in names if not name.isupper() and name != "static_assert"}
 
 
 @functools.cache
@@ -43,8 +66,15 @@ def text_of(path: str) -> str:
 
 
 @functools.cache
+def code_of(path: str) -> str:
+    """Without comments and literals, and with a NUL at the end of each namespace."""
+    marked = SHORT_NAMESPACE.sub("\\1\0", NAMESPACE_END.sub("\0", text_of(path)))
+    return TEMPLATE.sub("", DROPPED.sub("", marked))
+
+
+@functools.cache
 def words(path: str) -> set[str]:
-    return set(re.findall(r"(?<![.\w>])[A-Za-z_]\w*", DROPPED.sub("", text_of(path))))
+    return set(re.findall(r"(?<![.\w>])(?<!std::)[A-Za-z_]\w*", code_of(path)))
 
 
 @functools.cache
@@ -55,62 +85,94 @@ def headers(path: str) -> set[str]:
     return named.union(*map(headers, named))
 
 
-def words_of(paths: set[str]) -> set[str]:
-    return set().union(*map(words, paths))
+def imported_enumerators(text: str, path: str) -> dict[str, str]:
+    """As declared(), for `using enum`."""
+    if not (found := re.match(r"using enum (?:\w+::)*(\w+);", text)):
+        return {}
+    code = "".join(map(code_of, headers(path) | {path}))
+    bodies = "".join(re.findall(rf"enum class {found[1]}\b[^{{;]*(\{{[^}}]*)", code))
+    return dict.fromkeys(ENUMERATOR.findall(bodies), found[1])
 
 
 @functools.cache
-def private(path: str) -> set[str]:
-    """Names that the file keeps to itself."""
-    text = TEMPLATE.sub("", DROPPED.sub("", text_of(path).replace(END, "\0")))
-    return {name for block in PRIVATE.findall(text) for part in re.split(r"\n(?=[^\s}#])", "\n" + block) for name in declared(part.strip())}
+def declarations(path: str) -> set[Declaration]:
+    found: set[Declaration] = set()
+    scopes: list[str] = []
+    for part in re.split(r"\n(?=[^\s}])", code_of(path)):
+        if opened := NAMESPACE.match(part):
+            scopes.append(opened[1])
+        elif part.startswith("\0"):
+            del scopes[-1:]
+        elif not part.startswith("#"):
+            namespace = "".join(scope + "::" for scope in scopes if scope)
+            for name, target in (imported_enumerators(part, path) or declared(part)).items():
+                private = path.endswith(".cpp") and ("" in scopes or bool(target) or part.startswith("static "))
+                found.add(Declaration(name, namespace, private, target or path))
+    return found
 
 
-class Group:
-    """What is compiled as one, in this order."""
-
-    def __init__(self) -> None:
-        self.paths: list[str] = []
-        self.private: set[str] = set()
-        self.headers: set[str] = set()
-        self.size = 0
-
-    def takes(self, path: str) -> bool:
-        if len(self.paths) == MOST_FILES or self.size + len(text_of(path)) > MOST_BYTES:
-            return False
-        # What comes after a private name must not mean it, and a private name must not meet what it does not meet alone.
-        after = words(path) | words_of(headers(path) - self.headers)
-        return not self.private & after and not private(path) & words_of(self.headers - headers(path))
-
-    def add(self, path: str) -> None:
-        self.paths.append(path)
-        self.private |= private(path)
-        self.headers |= headers(path)
-        self.size += len(text_of(path))
+Names = dict[str, list[Declaration]]
 
 
-def system_of(path: str) -> str:
-    """Each system has its own groups, so that a new file does not regroup and recompile the other systems."""
-    found = re.search(r"/systems/(\w+)/", path)
-    return found[1] if found else ""
+@functools.cache
+def visible(path: str) -> Names:
+    """What a source and its headers declare."""
+    names: Names = {}
+    for file in headers(path) | {path}:
+        for declaration in declarations(file):
+            names.setdefault(declaration.name, []).append(declaration)
+    return names
 
 
-def main(paths: list[str]) -> None:
-    by_system: dict[str, list[Group]] = {}
-    for path in sorted(os.path.relpath(path) for path in paths):
-        # <linux/tcp.h> and <netinet/tcp.h> conflict.
-        if "#include <linux/" in text_of(path):
+def changes(own: Declaration, foreign: Declaration) -> bool:
+    """Whether `own` hides, overloads or redefines `foreign`."""
+    return own.namespace.startswith(foreign.namespace) and own.meaning != foreign.meaning
+
+
+def clashes(path: str, other: str, *, other_is_later: bool) -> set[str]:
+    """The private names of `path` that have another meaning in `other` or in its headers."""
+    found = set()
+    for own in declarations(path):
+        foreign = visible(other).get(own.name, [])
+        if not own.private or own in foreign:
             continue
-        groups = by_system.setdefault(system_of(path), [])
-        group = next((one for one in groups if one.takes(path)), None)
-        if not group:
-            group = Group()
-            groups.append(group)
-        group.add(path)
-    print(";".join(f"{os.path.abspath(path)};{system}{number}" for system, groups in by_system.items()
-                   for number, group in enumerate(groups) for path in group.paths), end="")
+        if not foreign:
+            # A local constant or type alias with the same name would fail -Wshadow.
+            can_be_shadowed = CONSTANT.match(own.name) or ALIAS.match(own.meaning)
+            if other_is_later and can_be_shadowed and own.name in words(other):
+                found.add(own.name)
+            continue
+        # A declaration that `path` already coexists with matters only to later code that uses the name.
+        if not (other_is_later and own.name in words_after(path, other)):
+            foreign = [declaration for declaration in foreign if declaration not in visible(path)[own.name]]
+        if any(changes(own, declaration) for declaration in foreign):
+            found.add(own.name)
+    return found
+
+
+def words_after(path: str, later: str) -> set[str]:
+    return words(later).union(*map(words, headers(later) - headers(path)))
+
+
+def fits(path: str, group: list[str]) -> bool:
+    return len(group) < MAX_FILES and not any(
+        clashes(member, path, other_is_later=True) or clashes(path, member, other_is_later=False) for member in group
+    )
+
+
+def grouped(paths: list[str]) -> list[list[str]]:
+    groups: list[list[str]] = []
+    for path in sorted(os.path.relpath(path) for path in paths):
+        if COMPILED_ALONE.search(text_of(path)):
+            continue
+        if group := next((group for group in groups if fits(path, group)), None):
+            group.append(path)
+        else:
+            groups.append([path])
+    return groups
 
 
 if __name__ == "__main__":
     os.chdir(os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-    main(sys.argv[1:])
+    numbered = enumerate(grouped(sys.argv[1:]))
+    print(";".join(f"{os.path.abspath(path)};{number}" for number, group in numbered for path in group), end="")
