@@ -24,7 +24,7 @@ option(QW_CCACHE "Compile through ccache, if it is installed, and share its resu
 
 find_program(CCACHE ccache)
 if(QW_CCACHE AND CCACHE)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/cmake/compile)
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/cmake/compile)
 endif()
 
 add_library(qw_flags INTERFACE)
