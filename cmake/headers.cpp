@@ -1,1 +1,2 @@
-// Two targets compile this empty file, each to own a precompiled header.
+// The source of each library that owns a precompiled header. In debug builds, its object holds the
+// functions of that header.

@@ -12,7 +12,7 @@ function(qw_test_code name)
   target_link_libraries(${name} PRIVATE qw_test_flags)
   if(TARGET qw_test_headers)
     target_link_libraries(${name} PRIVATE qw_asio spdlog::spdlog GTest::gmock GTest::gtest)
-    target_precompile_headers(${name} REUSE_FROM qw_test_headers)
+    qw_use_precompiled(${name} qw_test_headers)
   endif()
 endfunction()
 

@@ -20,6 +20,7 @@ add_subdirectory(support/promql)
 # The lab's bad network; `lab up nodes` finds it in QW_BUILD_DIR.
 file(GLOB sources CONFIGURE_DEPENDS support/lab/delayline/*.cpp)
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
+qw_unity(qw_delayline sources)
 add_library(qw_delayline STATIC ${sources})
 target_link_libraries(qw_delayline PUBLIC qw_base)
 add_executable(delayline support/lab/delayline/main.cpp)

@@ -21,6 +21,7 @@ endforeach()
 
 if(NOT QW_FUZZ)
   file(CONFIGURE OUTPUT fuzz_targets.inc CONTENT "${targets}")
+  qw_unity(fuzz_replay fuzz_sources)
   add_executable(fuzz_replay replay.cpp ${fuzz_sources})
   target_include_directories(fuzz_replay PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
   target_link_libraries(fuzz_replay PRIVATE qw_commands qw_promql_scripts)

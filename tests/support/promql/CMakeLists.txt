@@ -1,5 +1,8 @@
 # Our PromQL beside Prometheus': its own test scripts, and a differential fuzzer against the real server (README.md).
-add_library(qw_promql_scripts STATIC fix_times.cpp memory_source.cpp script.cpp script_runner.cpp script_values.cpp)
+set(sources fix_times.cpp memory_source.cpp script.cpp script_runner.cpp script_values.cpp)
+list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+qw_unity(qw_promql_scripts sources)
+add_library(qw_promql_scripts STATIC ${sources})
 target_link_libraries(qw_promql_scripts PUBLIC qw_promql)
 add_executable(promql_scripts promql_scripts.cpp)
 target_link_libraries(promql_scripts PRIVATE qw_promql_scripts)
