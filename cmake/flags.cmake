@@ -4,6 +4,8 @@ if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "Debug, Release, RelWithDebInfo, MinSizeRel or None" FORCE)
 endif()
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+# Otherwise a library with generated sources waits until all libraries below it are built.
+set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 option(QW_DIAGNOSTICS "Warnings, checks of format strings, and lines in the stack traces of a debug build" ON)
@@ -82,6 +84,10 @@ if(QW_SANITIZE)
   if(QW_SANITIZE MATCHES "undefined")
     # This one check opens a pipe to look at memory, and takes a lack of descriptors, which we test, for a wrong object.
     target_compile_options(qw_flags INTERFACE -fno-sanitize=vptr)
+    # The path is relative, so that clones share the compiler cache. Only Ninja always compiles in the top directory.
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_GENERATOR STREQUAL "Ninja")
+      target_compile_options(qw_flags INTERFACE -fsanitize-ignorelist=${QW_SOURCE_FROM_BUILD}/cmake/sanitizer_ignorelist.txt)
+    endif()
   endif()
   # Asio recycles coroutine frames, which would hide a use after free.
   target_compile_definitions(qw_flags INTERFACE
