@@ -7,8 +7,8 @@ import sys
 HERE = os.path.dirname(os.path.realpath(__file__))
 ROOT = os.path.realpath(os.path.join(HERE, "..", ".."))
 EXEMPT = "955eb6376fd8"
-# This release has no tag, but it is known to be published.
-PUBLISHED = "0.2.0"
+# The latest release that is known to be published, with or without a tag.
+PUBLISHED = "0.3.0"
 NOT_HERE = 77
 
 
