@@ -14,5 +14,6 @@ def release(lab_folder: str, server: str = "*") -> None:
         except (OSError, IndexError, ValueError):
             continue  # The server had not created its segment yet.
         # The creator must match, because the ID may belong to another program by now.
-        if any((fields[1], fields[4]) == (segment, pid) for fields in existing):
-            run(["ipcrm", "--shmem-id", segment], check=False)
+        for owner in (fields[7] for fields in existing if (fields[1], fields[4]) == (segment, pid)):
+            # Without CAP_SYS_ADMIN, even root cannot remove another user's segment.
+            run(["setpriv", "--reuid", owner, "ipcrm", "--shmem-id", segment], check=False)
