@@ -25,18 +25,19 @@ def alertmanager_config(receiver: str) -> str:
 
 def start():
     """Before the daemon and Prometheus, which are told where it is."""
-    demo.lab("run", "pages", "--", os.path.join(demo.ROOT, "deploy", "demo", "receiver"), str(PAGES_PORT))
-    pages = demo.lab("show")["nodes"]["pages"]["address"]
+    demo.lab("run", "pages", "--", os.path.join(demo.ROOT, "deploy", "demo", "receiver"),
+             demo.listen_address("pages", PAGES_PORT))
+    pages = demo.endpoint(demo.lab("show"), "pages", PAGES_PORT)
     path = os.path.join(demo.FOLDER, "alertmanager.yml")
     with open(path, "w", encoding="utf-8") as file:
-        file.write(alertmanager_config(f"http://{pages}:{PAGES_PORT}"))
+        file.write(alertmanager_config(f"http://{pages}"))
     demo.lab("run", "alertmanager", "--", "prometheus-alertmanager", f"--config.file={path}",
              f"--storage.path={demo.FOLDER}/alertmanager", "--cluster.listen-address=", "--log.level=warn",
-             f"--web.listen-address=0.0.0.0:{PORT}")
+             f"--web.listen-address={demo.listen_address('alertmanager', PORT)}")
 
 
 def address(shown):
-    return f"{shown['nodes']['alertmanager']['address']}:{PORT}"
+    return demo.endpoint(shown, "alertmanager", PORT)
 
 
 def daemon_config(shown, overrides="{}"):

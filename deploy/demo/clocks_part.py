@@ -20,7 +20,7 @@ def target(shown):
   - system: clocks
     name: time
     members: [{members}]
-"""
+""" if members else ""
 
 
 def own(shown):

@@ -6,6 +6,8 @@ import sys
 import time
 import urllib.request
 
+from qwlab.loopback import clear_server_variables
+
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
 LAB = os.path.join(ROOT, "tests", "support", "lab", "lab")
 # One directory, one demo. The end-to-end test has one of its own.
@@ -16,6 +18,7 @@ BUILD = os.environ.get("QW_BUILD_DIR") or os.path.join(
     ROOT, "build", "release" if os.path.exists(os.path.join(ROOT, "build", "release", "quorumwatch")) else "dev")
 DAEMON_PORT, PROMETHEUS_PORT = 10979, 9090
 SENTINEL_MASTER = "mymaster"
+_WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 class Trouble(Exception):
@@ -37,26 +40,39 @@ def lab(*arguments):
 
 def running_demo():
     """The lab's `show`, for `break` and `heal`."""
-    if os.geteuid() != 0:
-        raise Trouble("must be run as root, like deploy/demo/run")
     try:
         shown = lab("show")
     except Trouble:
-        raise Trouble("no demo is running: start it with deploy/demo/run in another terminal") from None
+        raise Trouble("no demo is running: start it with deploy/demo/run in another terminal, as this user") from None
     if "prometheus" not in shown["nodes"]:
         raise Trouble("the demo is still starting: wait until it prints its URLs")
     return shown
 
 
 def url(shown, part):
-    port = PROMETHEUS_PORT if part == "prometheus" else DAEMON_PORT
-    return f"http://{shown['nodes'][part]['address']}:{port}"
+    return "http://" + endpoint(shown, part, PROMETHEUS_PORT if part == "prometheus" else DAEMON_PORT)
+
+
+def port(shown: dict, standard: int) -> int:
+    """On loopback, the lab replaces each standard port with a free one."""
+    return shown["ports"].get(str(standard), standard)
+
+
+def endpoint(shown: dict, part: str, standard_port: int) -> str:
+    return f"{shown['nodes'][part]['address']}:{port(shown, standard_port)}"
+
+
+def listen_address(part: str, standard_port: int) -> str:
+    """HOST:PORT for a program that is about to start. Only a program in a namespace may listen on all addresses."""
+    shown = lab("show")
+    host = lab("host", part)["address"] if shown["loopback"] else "0.0.0.0"
+    return f"{host}:{port(shown, standard_port)}"
 
 
 def fetch(address, body=None, timeout=1.0):
     """The reply's text, or nothing when there is none in time."""
     try:
-        with urllib.request.urlopen(urllib.request.Request(address, data=body), timeout=timeout) as reply:
+        with _WITHOUT_PROXY.open(urllib.request.Request(address, data=body), timeout=timeout) as reply:
             return reply.read().decode()
     except OSError:
         return None
@@ -129,6 +145,7 @@ def until(condition, seconds, what):
 
 def main(act):
     """Runs `act` and turns Trouble into a line and an exit code."""
+    clear_server_variables()
     try:
         return act(sys.argv[1:])
     except Trouble as trouble:

@@ -52,6 +52,8 @@ placement: {{peers: [{peers}]}}
 
 def scrape_config(shown):
     """Its lines in Prometheus' configuration."""
+    if shown["loopback"]:
+        return ""
     watched = ", ".join(f'"{shown["nodes"][name]["address"]}:{demo.DAEMON_PORT}"' for name in MESH)
     return f"""\
   - job_name: mesh

@@ -11,9 +11,10 @@ postgres-writer                         writes 5 rows per second to the primary"
 
 def start():
     demo.lab("up", "postgres", "--standbys", "1", "--slots")
-    addresses = ",".join(node["address"] for node in demo.nodes_of(demo.lab("show"), "postgres").values())
+    nodes = demo.nodes_of(demo.lab("show"), "postgres")
+    addresses, port = ",".join(node["address"] for node in nodes.values()), nodes["postgres-1"]["port"]
     # With two primaries it writes to the first one that it finds, as clients do that nobody told.
-    where = f"host={addresses} user=postgres target_session_attrs=read-write connect_timeout=1"
+    where = f"host={addresses} port={port} user=postgres target_session_attrs=read-write connect_timeout=1"
     # Five rows a connection: starting psql costs far more than a row.
     rows = " -c 'select pg_sleep(0.2)' ".join(["-c 'insert into lab values (now()::text)'"] * 5)
     demo.lab("run", "postgres-writer", "--", "sh", "-c", f"while :; do psql -Xq -o /dev/null {rows} '{where}'; sleep 0.2; done")
@@ -110,7 +111,8 @@ def _running(shown):
 
 def _sql(shown, node, statement):
     """What it answers; nothing while it starts."""
-    done = subprocess.run(["psql", "-XAtqc", statement, "-h", shown["nodes"][node]["address"], "-U", "postgres"],
+    done = subprocess.run(["psql", "-XAtqc", statement, "-h", shown["nodes"][node]["address"], "-U", "postgres",
+                           "-p", str(shown["nodes"][node]["port"])],
                           capture_output=True, text=True, timeout=20, check=False,
                           env={**os.environ, "PGCONNECT_TIMEOUT": "5"})
     return done.stdout.strip()

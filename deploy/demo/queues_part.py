@@ -12,21 +12,33 @@ rabbitmq-1 nats-1 temporal-1 stream-1   with --queues: four queue systems (strea
 _CLIENT = os.path.join(demo.ROOT, "tests", "support", "lab", "queue-client")
 _SYSTEMS = {"rabbitmq": "rabbitmq", "nats": "nats", "temporal": "temporal", "stream": "redis"}
 _SETTINGS = {"rabbitmq": "username: guest, password_file: rabbitmq.password, ", "nats": "", "temporal": "task_queues: [jobs], ", "stream": "streams: [jobs], "}
+_REDIS_PORT = 6379
 _POISONED = pathlib.Path(demo.FOLDER, "rabbitmq-poison")
 
 
+def start_stream() -> None:
+    host, port = demo.listen_address("stream-1", _REDIS_PORT).split(":")
+    stream = demo.lab("run", "stream-1", "--", "redis-server", "--bind", host, "--port", port,
+                      "--protected-mode", "no", "--save", "", "--dir", demo.FOLDER)
+    demo.until(lambda: demo.redis({**stream, "port": port}, "ping") == "PONG", 30, "the Redis stream server")
+    _start_clients(demo.lab("show"), "stream")
+
+
 def start() -> None:
-    stream = demo.lab("run", "stream-1", "--", "redis-server", "--protected-mode", "no", "--save", "", "--dir", demo.FOLDER)
-    demo.until(lambda: demo.redis({**stream, "port": 6379}, "ping") == "PONG", 30, "the Redis stream server")
     for system in ("rabbitmq", "nats"):
         demo.lab("up", system, "--members", "1")
     stage.start_if_there("temporal")
     stage.write(os.path.join(demo.FOLDER, "rabbitmq.password"), "guest")
     shown = demo.lab("show")
     for kind in _running(shown):
-        stage.must(_client(shown, kind, "declare"))
-        demo.lab("run", f"{kind}-worker", "--", *_client(shown, kind, "work"))
-        demo.lab("run", f"{kind}-producer", "--", *_client(shown, kind, "feed", "0.2"))
+        _start_clients(shown, kind)
+    start_stream()
+
+
+def _start_clients(shown: stage.Shown, kind: str) -> None:
+    stage.must(_client(shown, kind, "declare"))
+    demo.lab("run", f"{kind}-worker", "--", *_client(shown, kind, "work"))
+    demo.lab("run", f"{kind}-producer", "--", *_client(shown, kind, "feed", "0.2"))
 
 
 def targets(shown: stage.Shown) -> str:
@@ -75,7 +87,8 @@ def _running(shown: stage.Shown) -> list[str]:
 
 
 def _address(shown: stage.Shown, kind: str) -> str:
-    return demo.address_of(shown, f"{kind}-1", "--queues")
+    address = demo.address_of(shown, f"{kind}-1", "--queues")
+    return f"{address}:{demo.port(shown, _REDIS_PORT)}" if kind == "stream" else address
 
 
 def _client(shown: stage.Shown, kind: str, *words: str) -> list[str]:

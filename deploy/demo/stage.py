@@ -3,7 +3,6 @@ import collections
 import contextlib
 import os
 import re
-import shutil
 import signal
 import subprocess
 import time
@@ -11,9 +10,11 @@ from collections.abc import Iterator
 from typing import Any, NoReturn
 
 import demo
+from qwlab.network import namespaces_available
 
 # What `lab show` prints.
 Shown = dict[str, Any]
+NAMESPACES = "network namespaces (root with CAP_SYS_ADMIN and CAP_NET_ADMIN)"
 
 
 class _Stop(Exception):
@@ -23,8 +24,6 @@ class _Stop(Exception):
 @contextlib.contextmanager
 def own_lab(with_build: bool, packages: str = "demo") -> Iterator[None]:
     """What is started within is removed at its end, or by Ctrl-C."""
-    if os.geteuid() != 0:
-        raise demo.Trouble("must be run as root to install packages and create network namespaces")
     claim_directory()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, _stop)
@@ -57,17 +56,25 @@ def claim_directory() -> None:
     if os.path.isdir(demo.FOLDER) and os.listdir(demo.FOLDER):
         if not os.path.exists(os.path.join(demo.FOLDER, "keeper.log")):
             raise demo.Trouble(f"{demo.FOLDER} is not empty and was not created by the demo; move it elsewhere")
-        shutil.rmtree(demo.FOLDER)
+        demo.lab("down", "--remove")
+    try:
+        os.makedirs(demo.FOLDER, exist_ok=True)
+    except OSError as error:
+        raise demo.Trouble(f"cannot create {demo.FOLDER}: {error.strerror}; set QW_DEMO_DIR to another path") from None
 
 
 def build(packages: str) -> None:
     """Servers are fetched during the build. If Kafka's jars are unavailable, kafka_part reports it."""
     step("installing packages")
     must(["tests/packages", "build", packages])
-    step("building the daemon (about 9 minutes on two cores the first time)")
+    step("building the daemon (about 4 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
-    with subprocess.Popen(["sh", "-c", 'tests/packages "$0" && { tests/support/lab/kafka-jars >/dev/null 2>&1 || true; }', packages], cwd=demo.ROOT) as servers:
-        compile_all(["ninja", "-C", demo.BUILD, "quorumwatch", "delayline"])
+    fetch, targets = 'tests/packages "$0"', ["quorumwatch"]
+    if packages != "loopback-demo":
+        fetch += " && { tests/support/lab/kafka-jars >/dev/null 2>&1 || true; }"
+        targets.append("delayline")
+    with subprocess.Popen(["sh", "-c", fetch, packages], cwd=demo.ROOT) as servers:
+        compile_all(["ninja", "-C", demo.BUILD, *targets])
     if servers.returncode != 0:
         raise demo.Trouble(f"tests/packages {packages} failed")
 
@@ -90,7 +97,7 @@ def compile_all(command: list[str]) -> None:
                 last_report = time.monotonic()
                 done, of = int(at[1]), int(at[2])
                 left = (last_report - started) / done * (of - done) / 60
-                step(f"built {done} of {of} files" + (f", about {left:.0f} min to go" if left > 1.5 else ""))
+                step(f"built {done} of {of} units" + (f", about {left:.0f} min to go" if left > 1.5 else ""))
     except _Stop:
         ninja.terminate()
         raise
@@ -98,6 +105,11 @@ def compile_all(command: list[str]) -> None:
         ninja.wait()
     if ninja.returncode != 0:
         raise demo.Trouble(f"{' '.join(command)} failed:\n{''.join(output)}")
+
+
+def require_namespaces(what: str) -> None:
+    if not namespaces_available():
+        raise demo.Trouble(f"{what} needs {NAMESPACES}. Without options, deploy/demo/run needs no privileges.")
 
 
 def start_if_there(system: str) -> None:
@@ -112,7 +124,8 @@ def start_daemon(configuration: str, *lab_options: str) -> None:
     path = os.path.join(demo.FOLDER, "quorumwatch.yml")
     write(path, configuration)
     demo.lab("run", *lab_options, "quorumwatch", "--", os.path.join(demo.BUILD, "quorumwatch"), "run", f"--config.file={path}",
-             f"--web.listen-address=0.0.0.0:{demo.DAEMON_PORT}", f"--storage.path={demo.STATE}")
+             f"--web.listen-address={demo.listen_address('quorumwatch', demo.DAEMON_PORT)}",
+             f"--storage.path={demo.STATE}")
     wait_for("quorumwatch")
 
 

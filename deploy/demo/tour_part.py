@@ -1,9 +1,13 @@
 """The tour of the demo: what to break, where to look then, and which alert pages after how long."""
+import textwrap
+
 import demo
+import stage
 
 # Break: (whose status page, which target on it, what is seen there, the alert and when it fires where one does).
 STOPS = {
     "etcd-kill": ("quorumwatch", "etcd/control-plane", "an unplanned election; one more failure loses quorum", "QuorumwatchQuorumAtRisk, 5 min"),
+    "etcd-flap": ("quorumwatch", "etcd/control-plane", "a dozen elections in a row", "QuorumwatchElectionStorm, 15 s"),
     "etcd-partition": ("quorumwatch", "etcd/control-plane", "two leaders for 1 to 2 s; harmless, as the old one is fenced", ""),
     "redis-failover": ("quorumwatch", "redis/sessions", "a planned failover, not a split brain", ""),
     "redis-split": ("quorumwatch", "redis/sessions", "a split brain, with the bytes that will be lost", "QuorumwatchSplitBrain, immediately"),
@@ -35,14 +39,30 @@ STOPS = {
     "clock-skew": ("quorumwatch", "clocks/time", "an offset of +750 ms, and which clock is the outlier", "QuorumwatchHostClockSkewed, seconds"),
     "clock-step": ("quorumwatch", "clocks/time", "which clock was stepped by 30 s", "QuorumwatchHostClockSkewed, seconds"),
 }
+_NEED_FIREWALL = ("etcd-partition", "postgres-cut")
+# The component that a fault needs, where the first word of its name is not the component.
+_PARTS = {"link": "mesh", "cpu": "mesh", "clock": "chrony"}
+
+
+def is_offered(shown: stage.Shown, name: str) -> bool:
+    word = name.partition("-")[0]
+    return f"{_PARTS.get(word, word)}-1" in shown["nodes"] and not (shown["loopback"] and name in _NEED_FIREWALL)
+
+
+def left_out(shown: stage.Shown) -> str:
+    """A paragraph that names the faults that a demo on loopback lacks. It is empty for other demos."""
+    if not shown["loopback"]:
+        return ""
+    names = ", ".join(name for name in STOPS if not is_offered(shown, name))
+    listed = textwrap.indent(textwrap.fill(names, 116, break_on_hyphens=False), "    ")
+    return f"\nThese faults are left out, because they need {stage.NAMESPACES}:\n\n{listed}\n"
 
 
 def lines(shown):
     """A line each, under the address of the page to look at."""
     page = ""
     for name, (whose, target, seen, alert) in STOPS.items():
-        part = name.partition("-")[0]
-        if part not in ("link", "cpu", "clock") and f"{part}-1" not in shown["nodes"]:
+        if not is_offered(shown, name):
             continue
         if page != (page := f"{demo.url(shown, whose)}/target/{target}"):
             yield page

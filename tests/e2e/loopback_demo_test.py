@@ -1,0 +1,142 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""Runs the demo without privileges: as an ordinary user, and as root in an ordinary container."""
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from support.daemon import Daemon
+from support.paths import DAEMON, ROOT
+from support.waiting import PATIENCE, until
+
+IS_ROOT = os.geteuid() == 0
+AS_USER = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"] if IS_ROOT else []
+AS_CONTAINER_ROOT = ["setpriv", "--bounding-set=-sys_admin,-net_admin"] if IS_ROOT else []
+STANDARD_PORTS = {2379, 2380, 5432, 6379, 26379, 9090, 9093, 10979}
+# The longest delay of an alert below: a threshold of 30 s, and `for: 1m`.
+ALERT_DELAY = 90
+
+
+class LoopbackDemo(unittest.TestCase):
+    def start(self, prefix):
+        """Runs a copy of the demo, because the checkout may be private to root."""
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-loopback-")))
+        self.root.chmod(0o755)
+        for directory in ("deploy", "dashboards/alerts", "tests/support/lab"):
+            shutil.copytree(Path(ROOT, directory), self.root / directory, symlinks=True)
+        (self.root / "build/dev").mkdir(parents=True)
+        (self.root / "build").chmod(0o1777)
+        shutil.copy(DAEMON, self.root / "build/dev")
+        # The demo must ignore the settings for the user's own servers.
+        self.prefix = [*prefix, "env", "-iC", str(self.root), "PATH=/usr/bin:/bin", "PGSERVICE=mine", "ETCD_NAME=mine"]
+        self.log = self.root / "output"
+        with self.log.open("w") as log:
+            self.demo = subprocess.Popen([*self.prefix, "deploy/demo/run", "--no-build"], stdout=log, stderr=log)
+        self.addCleanup(self.demo.wait, PATIENCE)
+        self.addCleanup(self.demo.terminate)
+        self.prints("Ctrl-C removes all of it")
+        self.shown = json.loads(self.shell("tests/support/lab/lab --dir build/demo show"))
+        self.daemon = Daemon(*re.search(r"http://(\S+):(\d+)/ +status page", self.log.read_text()).groups())
+        self.is_healthy()
+
+    def shell(self, command, code=0):
+        done = subprocess.run([*self.prefix, "sh", "-ec", command], capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, code, f"{command}: {done.stdout}{done.stderr}")
+        return done.stdout + done.stderr
+
+    def prints(self, pattern):
+        def printed():
+            self.assertIsNone(self.demo.poll(), self.log.read_text())
+            return re.search(pattern, self.log.read_text())
+
+        until(printed, ALERT_DELAY + PATIENCE, lambda: f"{pattern} is not in:\n{self.log.read_text()}", pause=0.5)
+
+    def is_healthy(self):
+        self.daemon.shows("q_leaders", 1, 1, 1, 1)
+        self.daemon.shows('q_replication_link_up{system=~"redis|postgres"}', 1, 1, 1)
+        self.daemon.shows('q_consumer_status{status="ok"}', 1)
+
+    def notifies_and_recovers(self, faults):
+        for fault, alert in faults.items():
+            self.assertNotIn(alert, self.log.read_text())
+            self.shell(f"deploy/demo/break {fault}")
+        for alert in faults.values():
+            self.prints(f"page: .* FIRING .* {alert}")
+        self.shell("deploy/demo/heal")
+        for alert in faults.values():
+            self.prints(f"page: .* RESOLVED .* {alert}")
+        self.is_healthy()
+        self.assertEqual(self.shell("deploy/demo/heal"), "nothing was broken\n")
+
+    def processes(self):
+        """Every process of the demo has its working directory in the copy."""
+        found = self.shell(f"cd /; find /proc/[0-9]*/cwd -lname '{self.root}*' 2>/dev/null || true")
+        return set(re.findall(r"\d+", found))
+
+    @contextlib.contextmanager
+    def leaving_nothing(self):
+        def segments():
+            return [line for line in Path("/proc/sysvipc/shm").read_text().splitlines() if line.split()[4] in pids]
+
+        pids = self.processes() | {str(node["pid"]) for node in self.shown["nodes"].values()}
+        self.assertIn(str(self.shown["keeper"]), pids)
+        self.assertTrue(segments())
+        yield
+        until(lambda: not self.processes(), PATIENCE, lambda: f"still running: {self.processes()}")
+        self.assertEqual(os.listdir(self.root / "build"), ["dev"])
+        self.assertEqual(segments(), [])
+        self.assertNotIn(self.shown["id"], self.shell("tests/support/lab/lab list"))
+
+    def check_listeners(self):
+        pids = self.processes()
+        listeners = [line.split()[4].rsplit(":", 1) for line in self.shell("ss -Hlntup").splitlines()
+                     if pids.intersection(re.findall(r"pid=(\d+)", line))]
+        self.assertEqual(len(listeners), 19, listeners)
+        for host, port in listeners:
+            self.assertRegex(host, r"^127\.[1-9]")
+            self.assertNotIn(int(port), STANDARD_PORTS)
+
+    def check_commands(self):
+        names = {line.split()[0] for line in self.shell("deploy/demo/break --list").splitlines()}
+        for text in (self.shell("deploy/demo/tour"), self.log.read_text()):
+            offered = re.findall(r"deploy/demo/break (\S+)", text)
+            left_out = re.findall(r"[\w-]+", text.partition("are left out")[2].split("\n\n")[1])
+            self.assertCountEqual(offered + left_out, names)
+            self.assertIn("redis-split", offered)
+            self.assertIn("etcd-partition", left_out)
+        for command in ("break etcd-partition", "break link-loss", "run --no-build --consul", "incident --no-build"):
+            self.assertIn("needs network namespaces", self.shell(f"deploy/demo/{command}", code=1))
+        self.shell("""unset PGSERVICE; eval "$(deploy/demo/env)"
+            quorumwatch check "$QUORUMWATCH_CONFIG"
+            curl -fsS "$QUORUMWATCH_URL/-/ready" "$ALERTMANAGER_URL/-/ready" "$ETCD_MEMBER/version" --fail-early
+            psql -X "$PG_PRIMARY" -c 'select count(*) from lab'
+            redis-cli -e -u "redis://$REDIS_MEMBER" ping""")
+
+    def test_an_ordinary_user_is_notified_and_a_killed_demo_leaves_nothing(self):
+        self.start(AS_USER)
+        self.check_listeners()
+        self.check_commands()
+        self.notifies_and_recovers({"postgres-lag": "QuorumwatchReplicationLag: postgres",
+                                    "stream-dead-worker": "QuorumwatchConsumerStopped: redis",
+                                    "redis-split": "QuorumwatchSplitBrain: redis",
+                                    "etcd-flap": "QuorumwatchElectionStorm: etcd"})
+        with self.leaving_nothing():
+            self.demo.kill()
+
+    def test_root_in_a_container_is_notified_and_ctrl_c_leaves_nothing(self):
+        self.start(AS_CONTAINER_ROOT)
+        self.prints("runs on loopback")
+        self.notifies_and_recovers({"postgres-split": "QuorumwatchSplitBrain: postgres"})
+        with self.leaving_nothing():
+            self.demo.send_signal(signal.SIGINT)
+            self.assertEqual(self.demo.wait(PATIENCE), 0)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
