@@ -91,6 +91,8 @@ file(GLOB columns CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/replay/
 foreach(column IN LISTS columns)
   qw_script_test(replay/conformance/${column} replay/conformance_test.py ${column})
 endforeach()
+# One cell of each column, for the default tier.
+qw_script_test(smoke/recordings replay/conformance_test.py .outage)
 qw_script_test(integration/conformance integration/conformance/run etcd.hung mariadb.failover postgres.rolling_restart redis.partition
   consul.disk_frozen_checked)
 qw_script_test(integration/prometheus/differential integration/prometheus/differential --queries=2000 --show=3 NEEDS promql_answers)

@@ -17,7 +17,8 @@ endfunction()
 
 # Only `tests/run deep` needs this data. The tokens' own tests compare the signer with AWS's libraries.
 schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
-# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. Only the whole default tier and `deep` run them.
+# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. The full tier runs them optimised,
+# if tests/run lists their directory.
 schedule("^unit\\..*\\.(PassesTheShippedFiles|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
 # Under ASan, one of its logins needs seconds of CPU time and has a limit of 10 s, so it must not share a core.
 schedule("^unit\\.systems\\.postgres\\..*\\.EndlessAnswersFillNoMemory" PROCESSORS 3)
