@@ -35,7 +35,7 @@ schedule("^integration\\..*(Kafka|Zookeeper)|^e2e\\.(accounts|runbooks_hardened|
 schedule("^integration\\.consul\\.ConsulServers\\.CountEachElectionOnce" TIMEOUT 1500)
 # A control plane and two nodes.
 schedule("^packaging\\.nodes$" PROCESSORS 2)
-# It first bootstraps a Debian tree.
-schedule("^packaging\\.booted$" TIMEOUT 1800)
+# They first bootstrap a Debian tree.
+schedule("^packaging\\.(booted|dependencies)$" TIMEOUT 1800)
 # A demo keeps more than a core busy.
 schedule("^e2e\\.(dashboards|demo|incident|runbooks)$" PROCESSORS 5 COST 300 RESOURCE_LOCK demo)
