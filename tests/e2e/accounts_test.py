@@ -14,6 +14,7 @@ import unittest
 from support.lab.qwlab import chrony
 from support.pasting import ALL_BLOCKS, BLOCKS, SYSTEM_PAGES, WITHIN, Pasting, commands
 from support.paths import ROOT
+from support.waiting import eventually
 
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
@@ -238,8 +239,8 @@ class Accounts(Pasting):
                           "the controllers to refuse, and no partition to be seen")
         self.assertEqual(less.values("leaders"), [])
         self.until_page(self.start(), r"(?m)^quorumwatch_kafka_partitions\{.*\} 0$", "no partition to be seen")
-        with open(self.path("quorumwatch.log"), encoding="utf-8") as file:
-            self.assertIn("kafka lists no topics", file.read())
+        log = pathlib.Path(self.path("quorumwatch.log"))
+        eventually(lambda: self.assertIn("kafka lists no topics", log.read_text(encoding="utf-8")))
         self.shell(groups)
         self.until(lambda one: one.values("kafka_partitions") == [0], "no partition to be seen")
         self.shell(cluster)

@@ -20,7 +20,7 @@ import urllib.request
 
 from support.paths import DAEMON
 from support.ports import free_port
-from support.waiting import until
+from support.waiting import eventually, until
 
 # Ways in which a daemon starts anew or takes a configuration; QW_RESTARTS=20 for more of them.
 RESTARTS = int(os.environ.get("QW_RESTARTS", "6"))
@@ -237,7 +237,7 @@ class AlertState(unittest.TestCase):
             config = file.read()
         with open(self.path("quorumwatch.yml"), "w") as out:
             out.write(config.replace("targets: []", "targets: [{system: redis, name: one, "
-                                     f"members: ['127.0.0.1:{port}'], interval: 200ms, timeout: 150ms}}]"))
+                                     f"members: ['127.0.0.1:{port}'], interval: 1s, timeout: 900ms}}]"))
         self.rules({"alert": "Leads", "expr": "quorumwatch_leader_claim == 1"},
                    {"alert": "Silent", "expr": "absent(quorumwatch_leader_claim)"},
                    {"alert": "Pending", "expr": "quorumwatch_leader_claim == 1", "for": "1h"})
@@ -251,7 +251,7 @@ class AlertState(unittest.TestCase):
         self.until(lambda: self.alert("Leads").get("unknown"))
         self.assertEqual(self.alert("Leads")["state"], "firing")
         self.assertEqual(self.alert("Pending")["activeAt"], since)
-        self.assertIn('quorumwatch_alert_unknown{alertname="Leads"', self.get("/metrics"))
+        eventually(lambda: self.assertIn('quorumwatch_alert_unknown{alertname="Leads"', self.get("/metrics")))
         self.until(lambda: self.firing("Silent"))
         redis()
         self.until(lambda: not self.alert("Leads").get("unknown"))

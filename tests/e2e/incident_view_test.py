@@ -15,7 +15,7 @@ from typing import Any
 
 from support.paths import DAEMON
 from support.ports import free_port
-from support.waiting import until
+from support.waiting import eventually, until
 
 # A shorter gap continues the episode.
 SHORTEST_GAP = 10
@@ -69,8 +69,8 @@ class IncidentView(unittest.TestCase):
 
         primary.send_signal(signal.SIGSTOP)
         until(self.incidents, 60, "an incident")
-        incident = self.causes()[0]["incident"]
-        self.assertIn(f'href="incident/{incident}"', self.get("/"))
+        incident = until(lambda: self.causes()[0]["incident"], 60, "the cause's incident", ignoring=LookupError)
+        eventually(lambda: self.assertIn(f'href="incident/{incident}"', self.get("/")))
         until(lambda: "Follow the runbook for QuorumwatchNoLeader" in self.get(f"/incident/{incident}"), 120, "an alert")
 
         daemon.terminate()

@@ -18,7 +18,7 @@ import urllib.request
 
 from support import labs
 from support.paths import DAEMON
-from support.waiting import until
+from support.waiting import eventually, until
 
 # A file is looked at every 5 s; the rest is one round, and what a busy machine adds.
 SEEN_WITHIN = 10
@@ -104,7 +104,7 @@ class Members(unittest.TestCase):
         self.mount(self.file_of([one, two]))
         self.start()
         self.until(lambda: self.asked() == [one, two], 10, "the first two are not asked")
-        self.assertEqual(self.values("members_found"), {"": 2})
+        eventually(lambda: self.assertEqual(self.values("members_found"), {"": 2}))
 
         # An election that is counted, so that there is something to lose.
         self.until(lambda: self.values("leader_epoch"), 10, "nobody leads")
@@ -121,14 +121,15 @@ class Members(unittest.TestCase):
         self.until(lambda: self.asked() == sorted(self.members), SEEN_WITHIN, "the third member is not asked")
         print(f"a new member was asked after {time.monotonic() - began:.1f} s")
         self.assertGreaterEqual(self.elections(), time_of_counting, "the count began anew")
-        self.assertIn("is new", self.log())
+        eventually(lambda: self.assertIn("is new", self.log()))
 
         # Broken: what was known stays, and it shows.
         self.mount("- targets: [nonsense nonsense]\n")
         self.until(lambda: self.values("members_discovery_failed") == {"": 1}, SEEN_WITHIN, "the failure does not show")
         self.assertEqual(self.values("members_found"), {"": 3})
         self.assertEqual(self.asked(), sorted(self.members))
-        self.assertRegex(self.log(), r"service discovery failed.*etcd\.yml:1:13: \[0\]\.targets\[0\]: ")
+        eventually(lambda: self.assertRegex(
+            self.log(), r"service discovery failed.*etcd\.yml:1:13: \[0\]\.targets\[0\]: "))
         checked = subprocess.run([DAEMON, "check", self.config], capture_output=True, text=True, check=False)
         self.assertEqual(checked.returncode, 2, checked.stdout)
         self.assertIn("etcd.yml:1:13: [0].targets[0]: 'nonsense nonsense': ", checked.stderr)
@@ -141,14 +142,12 @@ class Members(unittest.TestCase):
         # Right again, and a member less: nothing speaks of it any more.
         self.mount(self.file_of([one, three]))
         self.until(lambda: self.asked() == sorted([one, three]), SEEN_WITHIN, "the list is not read again")
-        self.assertEqual(self.values("members_discovery_failed"), {"": 0})
+        eventually(lambda: self.assertEqual(self.values("members_discovery_failed"), {"": 0}))
         # Whoever is no member is known by what the others say of it, under no name of ours.
         self.until(lambda: f'member="{two}"' not in self.get("/metrics"), 5, "a member that is none still has series")
         self.assertGreaterEqual(self.elections(), time_of_counting)
-        journal = self.get("/api/v1/journal")
-        self.assertIn("members_changed", journal)
-        self.assertIn("members_not_found", journal)
-        self.assertIn(f"{two} is gone", journal)
+        for event in ("members_changed", "members_not_found", f"{two} is gone"):
+            eventually(lambda event=event: self.assertIn(event, self.get("/api/v1/journal")))
         self.assertNotIn("configuration reloaded", self.log())
 
     def lab_leader(self):

@@ -19,7 +19,7 @@ import urllib.request
 
 from support import labs
 from support.paths import BUILD, DAEMON
-from support.waiting import until
+from support.waiting import eventually, until
 
 NODES = [f"node-{number}" for number in range(1, 6)]
 TARGETS = [f"shop-{number}" for number in range(1, 9)]
@@ -293,8 +293,10 @@ alerting: {{watchdog: false, resend_interval: 2s}}
             self.assertIn(self.hosts[owner]["line"], said["silent"])
             self.assertEqual(self.said(owner)[target]["status"], "here", f"{owner} comes first, and need not know")
             self.assertEqual(self.askers(kept)[target], [owner])
-            self.assertIn("unreachable and may also be probing", self.get(second, "/"))
-            self.assertIn(f'quorumwatch_placement_silent_peers{{system="redis",target="{target}"}}', self.get(second, "/metrics"))
+            eventually(lambda second=second: self.assertIn(
+                "unreachable and may also be probing", self.get(second, "/")))
+            eventually(lambda second=second, target=target: self.assertIn(
+                f'quorumwatch_placement_silent_peers{{system="redis",target="{target}"}}', self.get(second, "/metrics")))
         time.sleep(8)
         self.lab("heal")
         self.until(lambda: self.owners() == owners, 15 * INTERVAL, lambda: f"healed: {self.askers()}, before {owners}")

@@ -15,7 +15,7 @@ import urllib.request
 
 from support import labs
 from support.paths import DAEMON
-from support.waiting import until
+from support.waiting import eventually, until
 
 NOBODY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", "--bounding-set", "-all", "--inh-caps", "-all",
           "--no-new-privs"]
@@ -116,12 +116,13 @@ class Unprivileged(unittest.TestCase):
         for target in ("by-stamp", "by-icmp", "by-icmp6", "by-tcp"):
             self.until(lambda target=target: self.values("rtt_seconds", target=target), f"a round trip of {target}")
             self.assertEqual(self.values("probe_success", target=target), [1.0], target)
-        self.assertTrue(self.values("clock_bound_seconds", target="by-stamp"))
+        eventually(lambda: self.assertTrue(self.values("clock_bound_seconds", target="by-stamp")))
         uid, capabilities = self.capabilities()
         self.assertEqual(uid, "65534")
         self.assertEqual(set(capabilities.values()), {0}, capabilities)
         for source in ("kernel_clock", "tcp"):
-            self.assertEqual(self.values("host_source_up", source=source), [1.0], source)
+            eventually(lambda source=source: self.assertEqual(
+                self.values("host_source_up", source=source), [1.0], source))
         # Our own probes by TCP are connections of this host, most of them closed by now.
         self.until(lambda: sum(self.values("tcp_segments_sent_total", peer="127.0.0.1")) > 0, "segments to be counted")
         self.assertEqual(self.values("tcp_close_reports_lost_total"), [0.0])

@@ -1,6 +1,7 @@
 """Tests wait for a state, not for a duration."""
 import os
 import time
+from collections.abc import Callable
 
 # Tests run side by side on a busy machine, so this only ends a test that has failed.
 PATIENCE = int(os.environ.get("QW_PATIENCE") or 120)
@@ -20,3 +21,19 @@ def until(condition, seconds, what, *, pause=0.1, ignoring=()):
         if time.monotonic() >= deadline:
             raise AssertionError(f"timed out after {seconds} s: {what() if callable(what) else what}{ignored}")
         time.sleep(pause)
+
+
+def eventually(assertion: Callable[[], object], seconds: float = PATIENCE) -> None:
+    """Calls `assertion` until it raises no AssertionError, and raises its last failure after `seconds`.
+
+    Metrics, alerts, pages, the journal and the log show a change at different times, so a wait for one of them does
+    not cover another. Do not use this for something that must never happen."""
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            assertion()
+            return
+        except AssertionError:
+            if time.monotonic() >= deadline:
+                raise
+        time.sleep(0.1)

@@ -11,7 +11,7 @@ import urllib.request
 from support.lab.qwlab import ask
 from support.paths import ROOT
 from support.ports import free_port
-from support.waiting import PATIENCE, until
+from support.waiting import PATIENCE, eventually, until
 from support.watching import Watching, main
 
 MINUTE, HOUR = 60, 3600
@@ -149,7 +149,7 @@ class Teams(Watching):
         self.both_fire_for("billing", "nightly-archive")
         until(lambda: len(pages) >= 2, PATIENCE, lambda: f"pages: {pages}")
         self.assertNotIn("nightly-export", [one["consumer_group"] for one in self.alerts("daemon", "pending")])
-        self.assertIn("lag exceeds the threshold of 2 min", self.get("daemon", "/"))
+        eventually(lambda: self.assertIn("lag exceeds the threshold of 2 min", self.get("daemon", "/")))
         self.assertEqual([line for line in self.get("daemon", "/metrics").splitlines() if 'target="jobs"' in line and 'team="' not in line], [])
         until(lambda: 'prometheus_notifications_sent_total{' in (text := self.get("prometheus", "/metrics"))
               and f'prometheus_notifications_sent_total{{alertmanager="http://{self.at["alertmanager"]}/api/v2/alerts"}} 0\n' not in text,

@@ -6,6 +6,7 @@ import signal
 import urllib.request
 
 from support.pasting import BLOCKS, printed
+from support.waiting import eventually
 from support.watching import Watching, main
 
 # The check logs in and asks, in PostgreSQL's protocol.
@@ -140,7 +141,7 @@ class FailoverPath(Watching):
         for words in (rf"{stale}:53 orders.db.example: DNS record is out of date: the server returns {old}, but the leader is {new}:5432; stale for at least \d+",
                       "haproxy front pg .{0,30}pg2"):
             daemon.says(words)
-        self.assertEqual(daemon.fired(), {"DnsBehind"})
+        eventually(lambda: self.assertEqual(daemon.fired(), {"DnsBehind"}))
         self.assertIn("DNS record is out of date", self.shell("./quorumwatch once --config.file=quorumwatch.yml || true"))
         daemon.raises("DnsTtlTooLong")
 

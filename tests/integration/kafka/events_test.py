@@ -8,6 +8,7 @@ import confluent_kafka
 import confluent_kafka.admin
 
 from support.pasting import printed
+from support.waiting import eventually
 from support.watching import Watching, main
 
 FAULTS = {"out_of_order": 1234, "missing": 23, "duplicated": 847, "id_collisions": 12}
@@ -71,7 +72,7 @@ class Events(Watching):
         daemon.says(r"1234 out of order so far, first at offset \d+ of partition \d")
         for alert in ("EventsMissing", "EventsOutOfOrder", "EventIdCollisions"):
             daemon.raises(alert)
-        self.assertIn("first at entry", daemon.get("/api/v1/journal"))
+        eventually(lambda: self.assertIn("first at entry", daemon.get("/api/v1/journal")))
         self.assertNotIn("secret-", "".join(map(daemon.get, ("/", "/api/v1/journal", "/api/v1/targets"))))
         self.assert_metrics_are_sound(daemon)
 

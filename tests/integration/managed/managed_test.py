@@ -24,7 +24,7 @@ from support.daemon import Daemon
 from support.lab.qwlab import certificates, kafka
 from support.pasting import Round
 from support.paths import DAEMON, ROOT
-from support.waiting import PATIENCE, until
+from support.waiting import PATIENCE, eventually, until
 
 RENEWALS = 10 if os.environ.get("QW_DEEP") else 3
 TLS = "tls: {ca_file: certs/ca.crt}"
@@ -253,7 +253,7 @@ class Databases(Managed):
         daemon.rounds(10)
         # The pauses are 1, 2, 4... seconds, for each of the three targets.
         self.assertLessEqual(len(self.identity.requests["sts"]), 3 * int(time.monotonic() - started + 1).bit_length())
-        self.assertIn("AccessDenied", self.log())
+        eventually(lambda: self.assertIn("AccessDenied", self.log()))
 
         for gateway in self.gateways.values():
             gateway.denies = True
@@ -344,7 +344,7 @@ num.io.threads=2
         self.oauth.rejected_client = "quorumwatch-canary"
         daemon = self.watch(self.target("oauth", "token_file: " + self.write("kafka.token", self.identity.confidential[-1]), canary=True))
         until(lambda: "kafka canary cannot produce and consume" in self.log(), PATIENCE, self.log)
-        self.assertIn("invalid_token", self.log())
+        eventually(lambda: self.assertIn("invalid_token", self.log()))
         # librdkafka alone would retry at least every 2 seconds.
         until(lambda: time.monotonic() - self.oauth.last_rejection > 4, PATIENCE, "a pause between the canary's logins")
         self.oauth.rejected_client = None
@@ -381,7 +381,7 @@ num.io.threads=2
         self.identity.mode = "rejecting"
         daemon.shows("q_probe_success", 0, 0)
         daemon.raises("TargetDown", "cannot obtain an OAuth token or AWS credentials")
-        self.assertIn("invalid_client", daemon.get("/target/kafka/oauth"))
+        eventually(lambda: self.assertIn("invalid_client", daemon.get("/target/kafka/oauth")))
         self.identity.mode = "up"
         daemon.shows("q_probe_success", 1, 1)
         assert_canaries_work()

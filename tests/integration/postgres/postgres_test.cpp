@@ -485,6 +485,7 @@ TEST(Postgres, AStandbyOfAStandbyAndADelayedOneAreWell) {
     return sql(last, "select sender_host from pg_stat_wal_receiver where status = 'streaming'") ==
            between.address;
   });
+  watched.until([&](const Round& round) { return link_up(round, last) == 1; });
   for (int i = 0; i < 3; ++i) {
     write_rows(primary, 10);
     const Round round = watched.round();

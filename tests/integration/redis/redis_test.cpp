@@ -213,12 +213,12 @@ TEST(Redis, KnowsAReplicaByAnAddressThatOnlyItsPrimaryKnows) {
   const std::string replica = lab.node("redis-2").endpoint();
   Watched watched(fmt::format("members: {}", list(lab.endpoints("redis"))));
   const Round round = watched.until([&](const Round& one) {
-    return std::ranges::any_of(one.facts->positions, [&](const ReplicaPosition& position) {
-      return position.member == replica && position.reported_by != replica;
-    });
+    return value(one, "quorumwatch_replication_link_up") == 1 &&
+           std::ranges::any_of(one.facts->positions, [&](const ReplicaPosition& position) {
+             return position.member == replica && position.reported_by != replica;
+           });
   });
   for (const auto& position : round.facts->positions) EXPECT_FALSE(position.member.contains("example"));
-  EXPECT_EQ(value(round, "quorumwatch_replication_link_up"), 1);
   expect_quiet(watched);
 }
 
@@ -232,9 +232,10 @@ TEST(Redis, CountsNoVoteOfSentinelsThatDoNotReachEachOther) {
   watched.until(is_healthy);
   expect_quiet(watched);
   for (const auto& sentinel : lab.nodes("sentinel")) cli(sentinel, "sentinel config set announce-port 1");
-  const Round alone = watched.until(
-      [](const Round& round) { return value(round, "quorumwatch_quorum_failures_tolerated") == -1; });
-  EXPECT_TRUE(cli(lab.node("sentinel-1"), "sentinel ckquorum mymaster").starts_with("NOQUORUM 1 usable"));
+  const Round alone = watched.until([&](const Round& round) {
+    return value(round, "quorumwatch_quorum_failures_tolerated") == -1 &&
+           cli(lab.node("sentinel-1"), "sentinel ckquorum mymaster").starts_with("NOQUORUM 1 usable");
+  });
   EXPECT_EQ(value(alone, "quorumwatch_leaders"), 1);
   expect_alert(watched, "QuorumwatchQuorumLost");
 }
@@ -493,11 +494,12 @@ TEST(Redis, NeedsNoMoreRightsThanItDocumentsAndNeverShowsItsPassword) {
                               "sentinel_password_file: {}",
                               good, sentinels));
   // Two positions of their own, and one that the master sees once the replica has acknowledged something.
-  const Round round =
-      watched.until([](const Round& r) { return is_healthy(r) && r.facts->positions.size() == 3; });
+  const Round round = watched.until([](const Round& r) {
+    return is_healthy(r) && r.facts->positions.size() == 3 &&
+           value(r, "quorumwatch_sentinel_quorum_reachable") == 3;
+  });
   EXPECT_EQ(reasons_in(round), "");
   EXPECT_EQ(round.facts->clocks.size(), 5u);
-  EXPECT_EQ(value(round, "quorumwatch_sentinel_quorum_reachable"), 3);
   expect_quiet(watched);
 
   Watched wrong(

@@ -72,6 +72,7 @@ class Service(Watching):
 
         self.lab("kill", "postgres-2")
         daemon.raises("WritesFailing", "Commits are waiting for replicas")
+        until(lambda: daemon.values("q_postgres_commits_hanging > 0"), PATIENCE, "a hanging commit")
         until(lambda: not daemon.alerts("CommitsHang"), PATIENCE, "the slower page to be hidden")
         self.assertEqual(daemon.values("q_postgres_commits_hanging > 0"), [1], "only one write is outstanding")
         self.lab("start", "postgres-2")

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from support.daemon import LocalDaemon
 from support.pager import Pager
-from support.waiting import PATIENCE, until
+from support.waiting import PATIENCE, eventually, until
 from support.watching import Watching, main
 
 INTERVAL = 2
@@ -114,8 +114,10 @@ class StorageFaults(Watching):
             self.redis(0, "set", "lock", "holder", "ex", "3600")
             # The queries have taken their workers, and the write of the bookmarks has not returned.
             until(lambda: "storage directory does not respond" in frozen.get("/api/v1/targets"), PATIENCE, "a warning about the bookmarks")
-            self.assertGreater(frozen.metric(r'quorumwatch_worker_oldest_job_seconds{kind="disk"}'), 5)
-            self.assertGreater(frozen.metric(r'quorumwatch_worker_oldest_job_seconds{kind="http"}'), 0)
+            eventually(lambda: self.assertGreater(
+                frozen.metric(r'quorumwatch_worker_oldest_job_seconds{kind="disk"}'), 5))
+            eventually(lambda: self.assertGreater(
+                frozen.metric(r'quorumwatch_worker_oldest_job_seconds{kind="http"}'), 0))
 
             paged = self.seconds_until_paged(daemons)
             print("seconds until the page:", {name: round(seconds, 1) for name, seconds in paged.items()})
