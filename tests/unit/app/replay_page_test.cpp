@@ -42,6 +42,7 @@ TEST(ReplayPage, ShowsHowOftenAndHowLongAndWhatWasRaised) {
   EXPECT_THAT(page, HasSubstr("a&lt;b"));
   EXPECT_THAT(page, Not(HasSubstr("Unlike")));
   // The last one first.
+  ASSERT_THAT(page, HasSubstr("member=x"));
   EXPECT_LT(page.find("member=y"), page.find("member=x"));
 }
 
