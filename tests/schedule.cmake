@@ -20,8 +20,6 @@ schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
 # Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. The full tier runs them optimised,
 # if tests/run lists their directory.
 schedule("^unit\\..*\\.(PassesTheShippedFiles|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
-# Under ASan, one of its logins needs seconds of CPU time and has a limit of 10 s, so it must not share a core.
-schedule("^unit\\.systems\\.postgres\\..*\\.EndlessAnswersFillNoMemory" PROCESSORS 3)
 
 # These measure time, and run when no compiler does.
 schedule("^integration\\.[a-z]+\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)

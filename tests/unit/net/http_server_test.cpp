@@ -25,6 +25,7 @@
 #include "daemon/base/http_date.hpp"
 #include "tests/support/cpp/patience.hpp"
 #include "tests/support/cpp/sanitized.hpp"
+#include "tests/support/cpp/virtual_time.hpp"
 
 namespace qw::net {
 namespace {
@@ -636,6 +637,7 @@ class Exhausted {
 };
 
 TEST(HttpServer, AnswersFromItsReserveWhenDescriptorsRunOutAndDoesNotSpin) {
+  const qw::test::RealTime real_time;  // virtual time needs descriptors
   Running running;
   // A socket of ours is made before the descriptors are gone; it connects afterwards.
   std::array<int, 8> sockets;

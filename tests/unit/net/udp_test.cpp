@@ -4,6 +4,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <map>
 
+#include "tests/support/cpp/virtual_time.hpp"
 #include "tests/unit/net/loopback.hpp"
 
 namespace qw::net {
@@ -72,6 +73,8 @@ Task<void> echo(DatagramSocket& socket) {
 }
 
 class UdpTest : public test::LoopbackTest {
+  qw::test::RealTime real_time_;  // packets have the kernel's timestamps
+
  protected:
   /// The kernel begins to stamp what comes some time after the first socket has asked for it.
   void SetUp() override {

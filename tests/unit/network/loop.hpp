@@ -8,6 +8,7 @@
 #include <string>
 
 #include "daemon/async/task.hpp"
+#include "tests/support/cpp/virtual_time.hpp"
 
 namespace qw::probes::test {
 
@@ -19,6 +20,8 @@ inline SteadyTime in(milliseconds delay) {
 
 /// The event loop of one test. Escaped exceptions of its tasks fail the test.
 class Loop {
+  qw::test::RealTime real_time_;  // packets have the kernel's timestamps
+
  public:
   Loop()
       : tasks_(io_.get_executor(), [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }) {

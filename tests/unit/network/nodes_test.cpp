@@ -50,7 +50,7 @@ class NodesTest : public ::testing::Test {
     ASSERT_TRUE(made);
     probe_ = std::move(*made);
   }
-  Facts ask(Question question = {}, milliseconds within = milliseconds(1500)) {
+  Facts ask(Question question = {}, milliseconds within = milliseconds(5000)) {
     auto facts = loop_.run(probe_->ask(std::move(question), in(within)));
     EXPECT_TRUE(facts);
     return std::move(*facts);

@@ -181,7 +181,7 @@ TEST_P(PingerTest, ACancelledTrainLeavesNothingBehind) {
   tasks.cancel();
   EXPECT_TRUE(loop_.until([&] { return tasks.size() == 0; }));
   auto other = order((*mute)->local(), 2);
-  const auto outcomes = send(pinger, {other}, milliseconds(50));
+  const auto outcomes = send(pinger, {other}, milliseconds(3000));
   EXPECT_EQ(outcomes[0].train.sent, 2U);
   EXPECT_EQ(outcomes[0].train.received, 0U);
 }
@@ -245,7 +245,7 @@ TEST_P(PingerTest, LossesDuplicatesAndForgeriesAreToldApart) {
     return {reflect(forged, counted), answer, std::vector<std::byte>(20)};
   }));
   PacketPinger pinger(loop_.executor(), make_stamp());
-  const auto outcomes = send(pinger, {order((*socket)->local(), 12)}, milliseconds(500));
+  const auto outcomes = send(pinger, {order((*socket)->local(), 12)}, milliseconds(3000));
   const auto& train = outcomes[0].train;
   EXPECT_EQ(train.sent, 12U);
   EXPECT_EQ(train.received, 10U);

@@ -12,6 +12,7 @@
 
 #include "probes/systems/kafka/kafka_canary_client.hpp"
 #include "tests/support/cpp/patience.hpp"
+#include "tests/support/cpp/virtual_time.hpp"
 #include "tests/unit/systems/kafka/kafka_fixture.hpp"
 
 namespace qw::probes {
@@ -84,6 +85,8 @@ std::optional<double> reading(const KafkaCanary& canary, std::string_view name) 
 constexpr bool kUnderThreadSanitizer = __has_feature(thread_sanitizer);
 
 class KafkaCanaryAlone : public ::testing::Test {
+  qw::test::RealTime real_time_;  // librdkafka has its own timers
+
  protected:
   void SetUp() override {
     if (kUnderThreadSanitizer) GTEST_SKIP() << "librdkafka cannot run under the thread sanitizer";
@@ -209,6 +212,8 @@ TEST_F(KafkaCanaryAlone, NeverTellsThePassword) {
 }
 
 class KafkaCanaryOfATarget : public KafkaFixture {
+  qw::test::RealTime real_time_;  // librdkafka has its own timers
+
  protected:
   void SetUp() override {
     if (kUnderThreadSanitizer) GTEST_SKIP() << "librdkafka cannot run under the thread sanitizer";

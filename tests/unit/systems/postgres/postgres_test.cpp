@@ -304,25 +304,26 @@ TEST_F(PostgresServerTest, EndlessAnswersFillNoMemoryAndEndBeforeTheDeadline) {
 }
 
 TEST_F(PostgresServerTest, NobodyWaitsForAServerThatMakesUsHashWithoutEnd) {
-  // The first SCRAM login initialises OpenSSL, which under an emulator takes longer than the rounds below.
-  ScriptedPostgres first(io_, tasks_, {.hash_rounds = 1});
-  ask(*watch(first.address(), {{"password_file", {"secret"}}}), qw::test::kLongTimeout);
   // About 2 s of CPU time. The abandoned thread has a low priority, so busy cores stretch that tenfold.
   constexpr std::uint32_t kIterations = __has_feature(address_sanitizer) ? 500'000 : 2'000'000;
-  ScriptedPostgres hostile(io_, tasks_, {.hash_rounds = kIterations});
+  ScriptedPostgres hostile(io_, tasks_, {.hash_rounds = 1});
   ScriptedPostgres sound(io_, tasks_, {.replies = primary_rows().bytes()});
   auto probe = watch(hostile.address(),
                      {{"members", {hostile.address(), sound.address()}}, {"password_file", {"secret"}}});
+  // This round initialises OpenSSL and connects the healthy member, so neither competes with the hashing.
+  ask(*probe, qw::test::kLongTimeout);
+  hostile.script().hash_rounds = kIterations;
   const auto refusal_of = [&](const Facts& facts) {
     EXPECT_NE(claim_of(facts, sound.address()), nullptr) << "the other member is asked as ever";
     EXPECT_EQ(facts.unanswered.size(), 1u);
     return facts.unanswered.empty() ? "" : facts.unanswered.front().error.message();
   };
-  EXPECT_EQ(refusal_of(ask(*probe, 300ms)), "deadline exceeded while connecting");
+  // In virtual time, each round lasts for 300 ms of hashing.
+  EXPECT_EQ(refusal_of(ask(*probe, 30ms)), "deadline exceeded while connecting");
   EXPECT_EQ(
-      refusal_of(ask(*probe, 300ms)),
+      refusal_of(ask(*probe, 30ms)),
       "the previous login is still hashing the password: the server requires too many SCRAM iterations");
-  EXPECT_EQ(hostile.connections(), 1u) << "one thread is enough for it";
+  EXPECT_EQ(hostile.connections(), 2u) << "one thread is enough for it";
   probe.reset();  // as a reload does
   EXPECT_FALSE(kPostgres.threads_ended(Nanoseconds{}))
       << "neither the rounds nor the reload waited for the hashing";
