@@ -55,10 +55,18 @@ Loop::~Loop() {
 
 bool Loop::until(const std::function<bool()>& condition) {
   const auto give_up = steady_clock::now() + std::chrono::seconds(10);
+  static std::size_t calls = 0;
+  const auto this_call = ++calls;
   while (!condition()) {
     if (steady_clock::now() > give_up) return false;
     if (io_.stopped()) io_.restart();
-    io_.run_one_for(milliseconds(20));
+    // A condition that runs the loop itself leaves a handler ready. Without a pause, this would be a busy
+    // loop, in which virtual time passes slowly.
+    if (calls == this_call) {
+      io_.run_one_for(milliseconds(20));
+    } else {
+      io_.run_for(milliseconds(5));
+    }
   }
   return true;
 }
