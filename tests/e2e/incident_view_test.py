@@ -84,7 +84,7 @@ class IncidentView(unittest.TestCase):
         ended = time.monotonic()
         until(lambda: time.monotonic() - ended > SHORTEST_GAP, 60, "the gap between the episodes")
         primary.send_signal(signal.SIGSTOP)
-        until(lambda: self.incidents()[0]["episodes"] == 2, 60, "the second episode")
+        until(lambda: self.incidents()[0]["episodes"] == 2, 60, lambda: f"the second episode: {self.incidents()}")
         primary.send_signal(signal.SIGCONT)
         until(lambda: self.incidents()[0]["ended"], 60, "the end of the incident")
 
