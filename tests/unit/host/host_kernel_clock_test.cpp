@@ -1,6 +1,7 @@
 #include "probes/host/host_kernel_clock.hpp"
 
 #include <gtest/gtest.h>
+#include "tests/support/cpp/virtual_time.hpp"
 
 namespace qw::probes {
 namespace {
@@ -75,6 +76,7 @@ TEST(KernelClock, ReadsThisMachine) {
 }
 
 TEST(LocalClocks, AreReadTogether) {
+  const qw::test::RealTime real_time;
   const SystemClock clock;
   const auto before = clock.steady();
   const auto read = read_local_clocks();

@@ -13,6 +13,7 @@
 #include "probes/network/clocks/clocks_member.hpp"
 #include "probes/wire/big_endian.hpp"
 #include "probes/wire/ntp_time.hpp"
+#include "tests/support/cpp/virtual_time.hpp"
 #include "tests/unit/ahead_clock.hpp"
 
 namespace qw::probes {
@@ -148,6 +149,7 @@ TEST_F(NtpMemberTest, WhoRefusesIsLeftAlone) {
 }
 
 TEST_F(NtpMemberTest, WhoAnsweredIsNotAskedEachRound) {
+  const qw::test::RealTime real_time;  // the kept reading has the kernel's timestamp
   serve([](std::size_t, auto request) { return std::vector<Packet>{reply_to(request, 3s)}; });
   const auto first = ask(2s);
   const auto second = ask(2s);
