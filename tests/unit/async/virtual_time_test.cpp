@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 #include <poll.h>
-#include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -23,15 +22,16 @@ std::chrono::nanoseconds duration_of(Action action) {
   return std::chrono::steady_clock::now() - start;
 }
 
-/// The clock does not observe usleep(), so this has the effect of losing the core.
+/// The clock does not observe ppoll(), so this has the effect of losing the core.
 void stall() {
-  ::usleep(100'000);
+  const timespec duration{.tv_sec = 0, .tv_nsec = 20'000'000};
+  ::ppoll(nullptr, 0, &duration, nullptr);
 }
 
 TEST(VirtualTime, AStallCountsOnlyInRealTime) {
-  EXPECT_LT(duration_of(stall), 50ms);
+  EXPECT_LT(duration_of(stall), 10ms);
   const RealTime real_time;
-  EXPECT_GE(duration_of(stall), 100ms);
+  EXPECT_GE(duration_of(stall), 20ms);
 }
 
 TEST(VirtualTime, TimedWaitsLastTheirFullDurationAfterAStall) {
