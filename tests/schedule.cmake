@@ -25,6 +25,11 @@ schedule("^unit\\..*\\.(PassesTheShippedFiles|TenMillionStreams|WhereverTheFileW
 schedule("^integration\\.[a-z]+\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)
 schedule("^bench\\." LABELS timed RUN_SERIAL ON)
 
+# These would double the time that CI spends on real servers. The full tier keeps a test of each system, of both demos, of the
+# runbooks and of the package. `tests/run deep extended` and `tests/run full NAME` run them.
+schedule("^e2e\\.(dashboards|demo|incident|replaced_pods|runbooks_hardened|runbooks_secured|usual_mistakes)$" LABELS extended)
+schedule("^packaging\\.(apiserver|booted|nodes|tarball)$|^integration\\..*\\.(events|managed)$" LABELS extended)
+
 # PROCESSORS is a test's share of the three slots per core; COST starts the long tests first.
 schedule("^integration\\.[a-z_.]+$|^packaging\\.|^e2e\\.|^replay\\.|^smoke$" COST 50)
 schedule("^integration\\..*(Kafka|Zookeeper)|^e2e\\.(accounts|runbooks_hardened|runbooks_secured)$|^integration\\..*\\.(cassandra|events|managed|queues)$"

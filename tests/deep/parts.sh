@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The parts of `tests/run deep`. tests/run sources this file, and builds the release preset before the first part.
 
-parts=(suite tidy optimised promql versions recipes conformance long packages kubernetes platforms tsan asan fuzz)
+parts=(suite extended tidy optimised promql versions recipes conformance long packages kubernetes platforms tsan asan fuzz)
 
 select_parts() {
   local part
@@ -24,6 +24,8 @@ deep_suite() {
   default_tier
   full_tier
 }
+
+deep_extended() { QW_DEEP=1 extended; }
 
 deep_tidy() { might "lint: clang-tidy on all new files" tidy --all; }
 
