@@ -18,6 +18,9 @@ using rules::ActiveAlert;
 using rules::AlertState;
 
 constexpr std::string_view kPending = "pending", kFiring = "firing", kUnknown = "unknown";
+// A first step that contains a measurement changes at every evaluation.
+constexpr unsigned kPromptStepChanges = 20;
+constexpr Nanoseconds kStepChangeInterval = std::chrono::minutes(1);
 
 Severity severity_of(const Labels& labels) {
   const auto word = labels.get("severity");
@@ -141,20 +144,27 @@ class Tell {
     events_.push_back(event_of(alert, what, change, severity, std::move(text)));
   }
 
-  /// The report quotes the description of a firing alert, which usually contains its value.
+  /// The report quotes a firing alert's first step, and its description, which usually contains its value.
   void follow_value(const ActiveAlert& alert) {
-    const AlertWatch::Journaled now{.value = alert.value, .at = at_};
+    AlertWatch::Journaled now{
+        .value = alert.value,
+        .at = at_,
+        .first_step = std::hash<std::string_view>()(alert.annotations.get("first_step"))};
     auto& last = journaled_.try_emplace(hash_of(alert.labels), now).first->second;
-    if (!needs_update(last.value, now.value, Nanoseconds::max())) return;
+    const bool has_new_step = last.first_step != now.first_step;
+    if (!has_new_step && !needs_update(last.value, now.value, Nanoseconds::max())) return;
+    now.step_changes = last.step_changes + (has_new_step ? 1U : 0U);
+    const bool is_step_due =
+        has_new_step && (last.step_changes < kPromptStepChanges || now.at - last.at >= kStepChangeInterval);
     if (updates_.size() >= AlertWatch::kMostEvents ||
-        !needs_update(last.value, now.value, now.at - last.at)) {
+        !(is_step_due || needs_update(last.value, now.value, now.at - last.at))) {
       has_deferred_update_ = true;
       return;
     }
     last = now;
     updates_.push_back(as_update(
         event_of(alert, kFiring, Change::happened, severity_of(alert.labels), "firing" + summary_of(alert)),
-        "grown"));
+        has_new_step ? "advice" : "grown"));
   }
 
   Event event_of(const ActiveAlert& alert, std::string_view what, Change change, Severity severity,

@@ -32,6 +32,8 @@ class AlertWatch {
   struct Journaled {
     double value = 0;
     WallTime at;
+    std::size_t first_step = 0;  ///< its hash
+    unsigned step_changes = 0;
   };
   /// By a hash of the labels.
   using JournaledAlerts = std::unordered_map<std::uint64_t, Journaled>;

@@ -12,7 +12,7 @@ namespace qw::journal {
 /// seconds. The number of updates is therefore logarithmic in the figure.
 bool needs_update(double journaled, double now, Nanoseconds elapsed);
 
-/// Marks `event` as an update. `reason` is "grown" or "final".
+/// Marks `event` as an update. `reason` is "grown", "advice" or "final".
 Event as_update(Event event, std::string_view reason);
 
 /// Whether `later`, an event about the same condition, describes it at its worst instead of `worst`.

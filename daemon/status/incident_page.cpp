@@ -110,7 +110,7 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
   std::set<std::string_view> seen;
   for (const auto& one : problems) {
     const auto alert = evidence_named(*one.worst, "alertname");
-    // While the incident lasts, the step for a resolved alert may be the wrong thing to do.
+    // The step for a resolved alert may now do harm. After the incident, only its runbook is listed.
     const bool is_outdated = one.ended != nullptr && !record.ended();
     if (alert.empty() || is_outdated || !seen.insert(alert).second) continue;
     // The reader may reach the daemon at another address than the one in the alert.
@@ -120,7 +120,7 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
     const bool is_own =
         alert.starts_with("Quorumwatch") && url.substr(0, url.size() - query.size()).ends_with(path);
     out.push_back({.alert = alert,
-                   .text = evidence_named(*one.worst, "first_step"),
+                   .text = one.ended != nullptr ? "" : evidence_named(*one.worst, "first_step"),
                    .runbook = is_own ? path + std::string(query) : std::string(url)});
   }
   const auto alert = record.has_cause() ? runbook_of_cause(record.headline.what) : "";

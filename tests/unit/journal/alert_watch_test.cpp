@@ -132,6 +132,19 @@ TEST_F(AlertWatchTest, ARuleThatIsGoneEndsItsAlerts) {
   EXPECT_THAT(words(watch.on_cycle(engine, wall(12))), ElementsAre("ended firing Slow member=b"));
 }
 
+TEST_F(AlertWatchTest, JournalsAChangedFirstStepAtALimitedRate) {
+  constexpr auto kRule =
+      "groups: [{name: g, rules: [{alert: A, expr: lag, annotations: {first_step: '{{ $value }}'}}]}]";
+  engine.replace(rules::read_rule_file(kRule, "r.yml").groups, settings(), kStart);
+  look(0, {{"a", 100}});
+  std::size_t updates = 0;
+  for (int second = 1; second <= 30; ++second) updates += look(second, {{"a", 100 - second}}).size();
+  EXPECT_EQ(updates, 20U);
+  const auto deferred = look(80, {{"a", 70}});
+  ASSERT_EQ(deferred.size(), 1U);
+  EXPECT_EQ(evidence_named(deferred[0], "first_step"), "70");
+}
+
 TEST_F(AlertWatchTest, ChangesOfOneLookAreBounded) {
   std::map<std::string, double> many;
   for (int i = 0; i < 1000; ++i) many["m" + std::to_string(i)] = 9;

@@ -74,6 +74,14 @@ TEST(IncidentPage, AnOngoingIncidentOmitsTheStepOfAResolvedAlert) {
   EXPECT_THAT(page.text, testing::Not(testing::HasSubstr("Stop a:6379.")));
 }
 
+TEST(IncidentPage, AnEndedIncidentKeepsOnlyTheRunbookOfAResolvedAlert) {
+  auto events = partition_events("", "http://old:1/runbooks/QuorumwatchSplitBrain");
+  events.push_back(journal::end_of(events[2], kIncidentBegan + std::chrono::seconds(40), ""));
+  const auto page = incident_markup(events, "1-a");
+  EXPECT_THAT(page.text, testing::HasSubstr("Follow the runbook for QuorumwatchSplitBrain."));
+  EXPECT_THAT(page.text, testing::Not(testing::HasSubstr("Stop a:6379.")));
+}
+
 TEST(IncidentPage, TextStaysText) {
   const std::string text = "\"><img src=x>";
   for (const auto& id : {std::string("1-a"), std::string(), text}) {
