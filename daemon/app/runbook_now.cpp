@@ -112,11 +112,14 @@ void write_runbook_alert(status::Html& html, const status::AlertView& alert, Wal
 
 void write_runbook_leaders(status::Html& html, const probes::RunbookSubject& subject) {
   const RunbookVariables known("", subject);
-  const auto old_leader = RunbookVariables::join(known.old_leader());
-  if (!old_leader.empty()) {
-    html.leaf("p", fmt::format(
-                       "In the latest overlap of two leaders, the old leader is {} and the new leader is {}.",
-                       old_leader, RunbookVariables::join(known.new_leader())));
+  const auto sides = known.sides();
+  if (!sides.empty() && std::ranges::count(sides, SplitAdvice::rejoined, &AdvisedSide::advice) == 0) {
+    const auto line = html.in("p");
+    for (const auto& side : sides) html.text(fmt::format("{} {}. ", side.member, side.evidence));
+    const auto keep = std::ranges::find(sides, SplitAdvice::keep, &AdvisedSide::advice);
+    html.leaf("strong", keep != sides.end()
+                            ? fmt::format("Keep {}.", keep->member)
+                            : "The evidence does not show which side to keep, so you must choose.");
   } else if (const auto leader = RunbookVariables::join(known.leader()); !leader.empty()) {
     html.leaf("p", fmt::format("The leader in the last probe round was {}.", leader));
   }

@@ -194,6 +194,10 @@ struct Fork {
   std::uint64_t position = 0;
 };
 
+/// Whether clients have changed data, in ascending order of evidence. Replication, heartbeats and checkpoints
+/// do not count.
+enum class ClientWrites : std::uint8_t { unreported, none, possible, some };
+
 /// How far a member has got in a history.
 struct ReplicaPosition {
   std::string member;
@@ -220,6 +224,8 @@ struct ReplicaPosition {
   std::uint64_t file_span = 0;
   /// Of a leader: the position up to which enough replicas have acknowledged its writes.
   std::optional<std::uint64_t> committed = std::nullopt;
+  /// Of a leader: since the previous position for which this was reported, or since its promotion.
+  ClientWrites writes = ClientWrites::unreported;
 };
 
 /// A look at a member's clock. The offset lies within [remote_sent - local_received, remote + resolution -

@@ -152,6 +152,7 @@ inline constexpr std::string_view kSplitBrainDivergedBytes = "quorumwatch_split_
 inline constexpr std::string_view kSplitBrainDivergedTransactions =
     "quorumwatch_split_brain_diverged_transactions";
 inline constexpr std::string_view kSplitBrainLeaderOrder = "quorumwatch_split_brain_leader_order";
+inline constexpr std::string_view kSplitBrainSideInfo = "quorumwatch_split_brain_side_info";
 inline constexpr std::string_view kSplitBrainOverlapSeconds = "quorumwatch_split_brain_overlap_seconds";
 inline constexpr std::string_view kSplitBrainUnchecked = "quorumwatch_split_brain_unchecked";
 inline constexpr std::string_view kThresholdConsumerLagCriticalSeconds =

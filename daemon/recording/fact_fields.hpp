@@ -54,7 +54,11 @@ inline constexpr std::array<std::string_view, 7> kHealth{"unknown", "up",       
 inline constexpr std::array<std::string_view, 4> kExpectation{"automatic", "all_up", "one_up", "ignore"};
 inline constexpr std::array<std::string_view, 4> kBalancing{"unknown", "selections", "sessions", "nothing"};
 inline constexpr std::array<std::string_view, 4> kOutcome{"skipped", "succeeded", "refused", "unavailable"};
+inline constexpr std::array<std::string_view, 4> kClientWrites{"unreported", "none", "possible", "some"};
 }  // namespace words
+constexpr Words words_of(ClientWrites) {
+  return words::kClientWrites;
+}
 constexpr Words words_of(Operation) {
   return kOperationNames;
 }
@@ -311,6 +315,7 @@ void fields(auto& io, Is<ReplicaPosition> auto& x) {
   io("told_lag", x.told_lag);
   io("file_span", x.file_span);
   io("committed", x.committed);
+  io("writes", x.writes);
 }
 
 void fields(auto& io, Is<Commit> auto& x) {

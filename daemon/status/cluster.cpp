@@ -96,6 +96,13 @@ Cluster cluster_of(const Round& round) {
   MembersByName members;
   read_roles(*round.facts, out.words, members);
   read_member_samples(round, members);
+  for (const auto& side : advised_sides(round.samples, "")) {
+    const auto found = members.find(side.member);
+    if (found == members.end() || side.advice == SplitAdvice::rejoined || side.advice == SplitAdvice::kept)
+      continue;
+    found->second.advice = side.advice;
+    found->second.evidence = side.evidence;
+  }
   for (auto& replica : replicas_of(round.samples)) {
     const auto found = members.find(replica.member);
     // The list has the worst first, which stands for all scopes of the member.

@@ -9,6 +9,7 @@
 #include "daemon/model/replicas.hpp"
 #include "daemon/model/role_words.hpp"
 #include "daemon/model/round.hpp"
+#include "daemon/model/split_advice.hpp"
 #include "daemon/status/probe_failure.hpp"
 
 namespace qw::status {
@@ -30,6 +31,8 @@ struct ClusterMember {
   bool refuses_clients = false;
   bool holds_data = true;  ///< false for a member that only votes or observes
   Side side = Side::unknown;
+  SplitAdvice advice = SplitAdvice::undecided;
+  std::string_view evidence = {};  ///< as in AdvisedSide
   std::optional<std::uint64_t> epoch = std::nullopt;
   std::optional<ReplicaRow> replica = std::nullopt;
   std::optional<double> rtt_seconds = std::nullopt;

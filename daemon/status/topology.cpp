@@ -80,38 +80,51 @@ class Forest {
   void write_tree(const ClusterMember& root) {
     if (drawn_.size() >= kMostDrawnMembers) return;
     const bool is_side = heads_side(root);
-    const auto tree = html_->in("div", {{"class", !is_side                        ? "tree"
-                                                  : root.side == Side::new_leader ? "tree new"
-                                                  : root.side == Side::old_leader ? "tree old"
-                                                                                  : "tree rival"}});
-    if (is_side) write_side(root);
+    const auto caption = is_side ? caption_of(root) : Caption();
+    const auto tree = html_->in("div", {{"class", caption.style}});
+    if (is_side) {
+      html_->leaf("h3", caption.title);
+      html_->leaf("p", describe_evidence(root) + std::string(caption.advice));
+    }
     const auto list = html_->in("ul");
     write_branch(root);
   }
 
-  void write_side(const ClusterMember& root) {
+  struct Caption {
+    std::string_view style = "tree";
+    std::string title = {};
+    std::string_view advice = {};
+  };
+
+  Caption caption_of(const ClusterMember& root) const {
     const auto& row = cluster_->whole.value_or(LeadershipRow());
     const auto leader = cluster_->words.leader;
-    if (root.side == Side::unknown) {
-      html_->leaf("h3", fmt::format("? Old or new {}", leader));
-      return html_->leaf("p",
-                         "The evidence does not show which side took over. Check which side the clients use "
-                         "before you stop either.");
+    // Only fencing makes the newer leader the right one.
+    if (row.fenced == 1.0 && row.unfenced != 1.0 && root.side != Side::unknown) {
+      if (root.side == Side::new_leader)
+        return {
+            .style = "tree new", .title = fmt::format("New {}", leader), .advice = "This side took over."};
+      return {.style = "tree old",
+              .title = fmt::format("\xE2\x9C\x95 Old {}", leader),
+              .advice = "This side cannot commit writes. Move its clients away."};
     }
-    if (root.side == Side::new_leader) {
-      html_->leaf("h3", fmt::format("New {}", leader));
-      return html_->leaf("p", "This side took over. Keep it.");
+    if (root.advice == SplitAdvice::keep)
+      return {.style = "tree new", .title = fmt::format("Keep this {}", leader)};
+    if (root.advice == SplitAdvice::stop) {
+      return {.style = "tree old",
+              .title = fmt::format("\xE2\x9C\x95 Give up this {}", leader),
+              .advice = "Stop the writes to this side, then copy its data."};
     }
-    html_->leaf("h3", fmt::format("\xE2\x9C\x95 Old {}", leader));
-    if (row.unfenced != 1.0) {
-      return html_->leaf("p", row.fenced == 1.0
-                                  ? "This side cannot commit writes. Move its clients away."
-                                  : "This side has not stepped down yet. Move its clients away.");
-    }
-    html_->leaf("p", fmt::format("Stop the writes to this side. {}",
-                                 row.diverged_bytes > 0.0 ? print_bytes(row.diverged_bytes.value_or(0)) +
-                                                                " of data exists only here."
-                                                          : "Writes since the split exist only here."));
+    return {.style = "tree rival",
+            .title = fmt::format("? Competing {}", leader),
+            .advice = "The evidence does not show which side to keep, so you must choose."};
+  }
+
+  std::string describe_evidence(const ClusterMember& root) const {
+    auto out = root.evidence.empty() ? "" : fmt::format("This side {}. ", root.evidence);
+    const auto bytes = cluster_->whole.value_or(LeadershipRow()).diverged_bytes.value_or(0);
+    if (root.side == Side::old_leader && bytes > 0) out += print_bytes(bytes) + " of data exists only here. ";
+    return out;
   }
 
   void write_branch(const ClusterMember& member) {

@@ -16,8 +16,8 @@ groups:
             {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='clock_skewed',host=%q})" $labels.host
             | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
           first_step: >-
-            Check the time service on {{ $labels.host }}, for example with `chronyc tracking`. Stop a database that depends on correct time before you
-            step its clock.
+            Check the time service on {{ $labels.host }}, for example with `chronyc tracking`.
+            Do not step the clock under a running database.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
       # Belongs to the folding rules of daemon.rules.yml. In that group it would be one evaluation late, and the next two alerts would fire.
       - record: quorumwatch:folded:critical
@@ -41,7 +41,7 @@ groups:
             {{ . | first | value | printf "%+.3f" }} s.{{ end }}
           first_step: >-
             Check the time service on the host of {{ $labels.member }} and on the quorumwatch host, for example with `chronyc tracking`.
-            Stop a database that depends on correct time before you step its clock.
+            Do not step the clock under a running database.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
       - alert: QuorumwatchClocksApart
         expr: >-
@@ -58,7 +58,8 @@ groups:
             {{- range printf "bottomk(1, %s < scalar(max(%[1]s)))" $offsets | query }}
             By the measured offsets, {{ $ahead.Labels.member }} is furthest ahead and {{ .Labels.member }} is furthest behind.{{ end }}{{ end }}
           first_step: >-
-            Compare the time sources of the members, for example with `chronyc sources`. Stop a database that depends on correct time before you step its clock.
+            Compare the time sources of the members, for example with `chronyc sources`.
+            Do not step the clock under a running database.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
       - alert: QuorumwatchClockOutlier
         expr: >-

@@ -66,8 +66,8 @@ groups:
             {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='host_partitioned',host=%q})" $labels.host
             | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
           first_step: >-
-            Take {{ $labels.host }} out of its load balancers, and check its firewall and routes.
-            If there is a split brain, save the old leader's data before you repair the network.
+            Check the firewall and the routes of {{ $labels.host }}. Leave it in service, because it may run the only primary of a cluster.
+            If there is a split brain, follow that runbook before you repair the network.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
       # Each of the next three alerts is a page or a warning, by the level that the daemon gives its cause.
       # A path pages at the loss at which QuorumwatchHeavyPacketLoss does, and must fire before that alert.
@@ -89,7 +89,7 @@ groups:
             $labels.host $labels.peer | query }}Check the network interfaces for errors, drops and saturation
             {{- else }}Check the latest changes to the firewall, the routes and the MTU{{ end }}
             on {{ or $labels.host "the quorumwatch host" }}{{ with $labels.peer }} and {{ . }}{{ end }}.
-            If there is a split brain, save the old leader's data before you repair the network.
+            If there is a split brain, follow that runbook before you repair the network.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchLinkFault
         expr: max without (instance, node, pod) (quorumwatch_cause_level{cause="link_fault"}) == 1
@@ -109,7 +109,7 @@ groups:
             $labels.host $labels.peer | query }}Check the network interfaces for errors, drops and saturation
             {{- else }}Check the latest changes to the firewall, the routes and the MTU{{ end }}
             on {{ or $labels.host "the quorumwatch host" }}{{ with $labels.peer }} and {{ . }}{{ end }}.
-            If there is a split brain, save the old leader's data before you repair the network.
+            If there is a split brain, follow that runbook before you repair the network.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       # A disk pages if its host runs a leader, whose writes may fail without a check that shows it.
       - alert: QuorumwatchDiskFault
@@ -237,6 +237,7 @@ groups:
             {{ $reason := "" }}{{ range printf "topk(1, sum by (reason) (increase(quorumwatch_member_probe_failures_total{system=%q,target=%q}[2m])) > 0)"
             $labels.system $labels.target | query }}{{ $reason = .Labels.reason }}{{ end -}}
             {{ if eq $reason "refused" }}Check whether the servers are running. If they are not, read their logs and start them with their existing data.
+            Do not start a primary that was replaced or has lost its data.
             {{- else if eq $reason "rejected" "protocol" "credentials" }}Connect with the system's own client from the quorumwatch host. If that
             works, compare its address, credentials and TLS settings with those of quorumwatch.
             {{- else }}Connect with the system's own client from another host. If that works, check the network of the quorumwatch host, and

@@ -18,8 +18,8 @@ groups:
             {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
             $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
           first_step: >-
-            Repair the network between the nodes, and choose the partition to keep. Drain the classic queues of the other partition before
-            you restart its nodes.
+            Check which partition has the clients, and choose the one to keep. Drain the classic queues of the other partition
+            before you repair the network or restart its nodes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
       # One alert per network partition, although both sides see it.
@@ -127,7 +127,8 @@ groups:
             "member" }}
             Nodes in each member's partition: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }} ({{ .Value }}){{ end }}.{{ end }}
           first_step: >-
-            Choose the partition to keep, and remove the other from the load balancer. Dump its data before its nodes rejoin.
+            Check which partition has the clients, and choose the one to keep. Move all clients there, and dump the data of the
+            other partition before its nodes rejoin.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
       # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end

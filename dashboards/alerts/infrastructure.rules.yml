@@ -17,7 +17,8 @@ groups:
             $labels.system $labels.target $labels.member $labels.scope | query | sortByLabel "reason" }} The lost node is {{ . | first | label
             "reason" }}.{{ end }}
           first_step: >-
-            Power off the lost node, unless you are certain that it is already off. Compare the data on both nodes before it rejoins.
+            Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use.
+            Compare their data before it rejoins.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
 
       # The default fencing timeout is 1 minute. A partition without quorum does not fence.
@@ -33,7 +34,8 @@ groups:
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_unclean_nodes'}"
             $labels.system $labels.target | query | sortByLabel "reason" }} Unclean: {{ . | first | label "reason" }}.{{ end }}
           first_step: >-
-            Power off the unclean node manually. Run `stonith_admin --confirm` only when you are certain that it is off.
+            Check whether the unclean node still serves clients. Power it off only if the other nodes can take over.
+            Run `stonith_admin --confirm` only when you are certain that it is off.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
       # As long as a resource gets to fail over: the default fencing timeout, and 1 minute to start.
@@ -315,7 +317,7 @@ groups:
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
             Check the time service on the host of {{ $labels.member }}, for example with `chronyc tracking`.
-            Stop a database that depends on correct time before you step its clock.
+            Do not step the clock under a running database.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
 
       # Allows time to reload the members one at a time.

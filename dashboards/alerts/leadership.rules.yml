@@ -26,24 +26,32 @@ groups:
             {{ range $i, $one := $leaders }}{{ if $i }}, {{ end }}{{ .Labels.member }}
             {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $one.Labels.member (stripPort $one.Labels.member)
             | query }} on {{ . | first | label "host" }}{{ end }}{{ end }}.{{ end }}
+            {{- range printf "quorumwatch_split_brain_side_info{%s,state!~'kept|rejoined'}" $cluster | query | sortByLabel "member" }}
+            {{ .Labels.member }} {{ .Labels.reason }}.{{ end }}
             {{- if lt (len $leaders) 2 }}
             {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
             $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
             {{- with printf "max by (member) (quorumwatch_mysql_group_size{system=%q,target=%q})" $labels.system $labels.target | query | sortByLabel
             "member" }}
             Nodes in each member's partition: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }} ({{ .Value }}){{ end }}.{{ end }}{{ end }}
-            Clients see different data on each leader, and the writes accepted by one of them will be lost.
+            Clients see different data on each side, and the writes accepted by one of them will be lost.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ $ordered := printf `sort(max by (member) (quorumwatch_split_brain_leader_order{%[1]s}) > 0
-            unless on (member) quorumwatch_leader_claim{%[1]s} == 0)`
-            (printf "system=%q,target=%q,scope=%q,instance=%q" $labels.system $labels.target $labels.scope $labels.instance) | query -}}
-            {{ if and (eq (len $ordered) 2) (eq $labels.system "redis" "postgres") -}}
-            Check that clients use the new leader {{ index $ordered 1 | label "member" }}, then stop writes to {{ $ordered | first | label "member" }}
-            {{- else }}Find out which leader the clients should use, then stop writes to the other one{{ end }} and save its data.
-            Do not repair the network between the leaders before that.
+            {{ $sides := printf "quorumwatch_split_brain_side_info{system=%q,target=%q,scope=%q,instance=%q"
+            $labels.system $labels.target $labels.scope $labels.instance -}}
+            {{ $keep := printf "count by (member, reason) (%s,state='keep'})" $sides | query -}}
+            {{ $other := printf "count by (member, state) (%s,state=~'stop|save'})" $sides | query -}}
+            {{ $unreachable := printf "%s,state='unreachable'}" $sides | query | sortByLabel "member" -}}
+            {{ if and (eq (len $keep) 1) (eq (len $other) 1) }}Keep {{ $keep | first | label "member" }}
+            {{- if eq ($other | first | label "state") "stop" }}, which {{ $keep | first | label "reason" }}.
+            Stop writes to {{ $other | first | label "member" }} and copy its data before you repair the network.
+            {{- else }}. Copy the data of {{ $other | first | label "member" }} before it becomes a replica.{{ end }}
+            {{- else if $unreachable }}Find out whether {{ $unreachable | first | label "member" }} is running and serving clients.
+            Until then, leave the other side in service and do not repair the network.
+            {{- else }}The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop
+            either side or repair the network.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
       # This alert needs several daemons: their series in Prometheus, or the observations that they share. Each of the leaders must be hidden
@@ -77,7 +85,8 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            Decide which leader to keep, stop the clients of the other one and save its data. Do not repair the network before that.
+            No daemon sees both sides, so you must choose the one to keep. Compare their clients and replicas before you stop
+            either side or repair the network.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
 
       # A daemon on the minority side of a partition cannot see whether the leader was replaced. 5 s is one more probe round. A leader whose
@@ -103,8 +112,8 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            Check from another host whether the other members have a leader. If they do, stop the clients of {{ $labels.member }} and save
-            its data before you repair the network.
+            Check from another host whether the other members have a leader. If they do, choose the side to keep before you
+            stop {{ $labels.member }} or repair the network.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
       # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
@@ -246,9 +255,8 @@ groups:
             {{ if eq $labels.system "postgres" "mysql" }}Check whether the last primary is running and writable, and read its log. Before you promote
             a replica, make sure
             that the old primary is down and stays down.
-            {{- else if eq $labels.system "redis" }}Check whether the last leader is running, and read its log. Before you promote a replica, make
-            sure that the old
-            primary is down.
+            {{- else if eq $labels.system "redis" }}Check whether the last leader is running, and read its log. Before you promote a replica, make sure that the old primary is down.
+            Do not start a primary that has replicas and no persistence.
             {{- else }}Check the {{ if $labels.scope }}processes that can lead {{ $labels.scope }}{{ else }}members{{ end }} and the network between
             them. Start those that are down, and restart any that hang.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
@@ -272,7 +280,8 @@ groups:
             {{- with printf "bottomk(1, quorumwatch_election_timeout_margin_ratio{system=%q,target=%q} < 1)" $labels.system $labels.target | query -}}
             The round-trip time to {{ . | first | label "member" }} is too long for the election timeout.{{ end }}
           first_step: >-
-            Find the member with a slow disk or network, or that keeps restarting. Stop it only if a majority remains without it.
+            Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and
+            a majority remains without it.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
       # The count at an unplanned election that followed the previous one within a minute. Such a series is over after 100 s of calm.
@@ -513,7 +522,8 @@ groups:
           first_step: >-
             {{ if printf "quorumwatch_lock_risk{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query -}}
             Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance.
-            {{- else }}Restart {{ $labels.member }}. Do not delete the lock, and leave its holder running.{{ end }}
+            {{- else }}Check whether another instance holds the lock and is working. Only then restart {{ $labels.member }}.
+            Do not delete the lock.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
       # Locks usually have a TTL of 15 to 30 s, so after 1 minute every holder has lost its lock.

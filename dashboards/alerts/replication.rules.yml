@@ -78,29 +78,44 @@ groups:
         expr: max without (instance, node, pod) (quorumwatch_split_brain_diverged_bytes) > 0
         labels: {severity: critical}
         annotations:
-          summary: A former leader has writes that the new leader does not have.
+          summary: Writes reached only one side of a split brain.
           description: >-
             {{ $target := printf "system=%q,target=%q" $labels.system $labels.target -}}
             {{ $cluster := printf "%s,scope=%q" $target $labels.scope -}}
             {{ $order := printf "max by (member) (quorumwatch_split_brain_leader_order{%s})" $cluster -}}
+            {{ $side := printf "count by (member) (quorumwatch_split_brain_side_info{%s" $cluster -}}
+            {{ $former := printf "%s,state=~'save|rejoined'})" $side | query -}}
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written
-            only to the older of two leaders, so clients of the new leader do not see them.
+            {{ if eq (len $former) 1 }}only to {{ $former | first | label "member" }}, which is no longer a leader.
+            {{- range printf "%s,state=~'keep|kept'})" $side | query }} {{ .Labels.member }} does not have them.{{ end }}
+            {{- else }}only to the older of two leaders, so clients of the new leader do not see them.
             {{- range $one := printf "sort(%s > 0)" $order | query }} The {{ if eq .Value 1.0 }}old{{ else }}new{{ end }} leader is {{ .Labels.member }}
             {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $one.Labels.member (stripPort $one.Labels.member)
             | query }} on {{ . | first | label "host" }}{{ end }}.
             {{- else }}{{ with query $order | sortByLabel "member" }} The leaders were
-            {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ end }}.{{ end }}{{ end }}
+            {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ end }}.{{ end }}{{ end }}{{ end }}
             {{- with printf "floor((time() - min(ALERTS_FOR_STATE{alertname='QuorumwatchDivergedWrites',system=%q,target=%q,scope=%q})) / 60) > 0"
             $labels.system $labels.target $labels.scope | query }} This was detected {{ . | first | value }} min ago.{{ end }}
-            These writes are lost when the old leader starts to follow the new one.
+            A member discards such writes when it becomes a replica.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ with printf "quorumwatch_split_brain_leader_order{system=%q,target=%q,scope=%q} == 1" $labels.system $labels.target $labels.scope
-            | query | sortByLabel "member" }}Unless {{ . | first | label "member" }} is already a replica, stop writes to it and save its data.
-            {{- else }}Find out which leader the clients should use, then stop writes to the other one and save its data.{{ end }}
-            Do not restart that member or repair the network before that.
+            {{ $sides := printf "quorumwatch_split_brain_side_info{system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope -}}
+            {{ $keep := printf "count by (member, reason) (%s,state='keep'})" $sides | query -}}
+            {{ $other := printf "count by (member, state) (%s,state=~'stop|save'})" $sides | query -}}
+            {{ $rejoined := printf "%s,state='rejoined'}" $sides | query | sortByLabel "member" -}}
+            {{ $unreachable := printf "%s,state='unreachable'}" $sides | query | sortByLabel "member" -}}
+            {{ if and (eq (len $keep) 1) (eq (len $other) 1) }}Keep {{ $keep | first | label "member" }}
+            {{- if eq ($other | first | label "state") "stop" }}, which {{ $keep | first | label "reason" }}.
+            Stop writes to {{ $other | first | label "member" }} and copy its data before you repair the network.
+            {{- else }}. Copy the data of {{ $other | first | label "member" }} before it becomes a replica.{{ end }}
+            {{- else if $rejoined }}{{ $rejoined | first | label "member" }} has rejoined the cluster, so no server needs a repair.
+            Give any copy of its data to the data's owner.
+            {{- else if $unreachable }}Find out whether {{ $unreachable | first | label "member" }} is running and serving clients.
+            Until then, leave the other side in service and do not repair the network.
+            {{- else }}The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop
+            either side or repair the network.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
       # PostgreSQL commits with synchronous_commit=local never wait, however few standbys there are.

@@ -39,8 +39,8 @@ groups:
             $labels.instance .Labels.host | query | sortByLabel "target" -}}
             {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
           first_step: >-
-            Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. If a
-            leader is behind that path, transfer its leadership.
+            Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. Do not fail over
+            unless clients or other members are affected too.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
       # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
       # election.

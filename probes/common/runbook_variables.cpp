@@ -184,19 +184,31 @@ RunbookVariables::Addresses RunbookVariables::member(std::uint16_t default_port)
 
 RunbookVariables::Addresses RunbookVariables::leader() const {
   auto leaders = members_with(metric::kLeaderClaim, 1, true);
-  if (leaders.size() > 1) return new_leader();
+  if (leaders.size() > 1) return side_to_keep();
   // In a sharded cluster, any leader redirects a request that is not about one shard.
   if (leaders.empty() && label("scope").empty())
     return first_address(members_with(metric::kLeaderClaim, 1, false));
   return leaders;
 }
 
-RunbookVariables::Addresses RunbookVariables::old_leader() const {
-  return first_address(members_with(metric::kSplitBrainLeaderOrder, 1, true));
+std::vector<AdvisedSide> RunbookVariables::sides() const {
+  if (!subject_.round) return {};
+  return advised_sides(subject_.round->samples, label("scope"));
 }
 
-RunbookVariables::Addresses RunbookVariables::new_leader() const {
-  return first_address(members_with(metric::kSplitBrainLeaderOrder, 2, true));
+RunbookVariables::Addresses RunbookVariables::side_to_discard() const {
+  for (const auto& side : sides()) {
+    if (side.advice == SplitAdvice::stop || side.advice == SplitAdvice::save)
+      return address_of(side.member, 0);
+  }
+  return {};
+}
+
+RunbookVariables::Addresses RunbookVariables::side_to_keep() const {
+  for (const auto& side : sides()) {
+    if (side.advice == SplitAdvice::keep) return address_of(side.member, 0);
+  }
+  return {};
 }
 
 RunbookVariables::Addresses RunbookVariables::addresses(std::string_view key,

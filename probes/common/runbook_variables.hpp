@@ -11,6 +11,7 @@
 #include "daemon/model/labels.hpp"
 #include "daemon/model/pod.hpp"
 #include "daemon/model/round.hpp"
+#include "daemon/model/split_advice.hpp"
 #include "daemon/net/address.hpp"
 
 namespace qw::probes {
@@ -73,6 +74,9 @@ class RunbookVariables {
   /// Null before the first probe round.
   const Round* round() const { return subject_.round.get(); }
 
+  /// The two leaders of a current or recent split brain in the alert's scope.
+  std::vector<AdvisedSide> sides() const;
+
   bool has_key(std::string_view key) const;
   const std::vector<std::string>& values(std::string_view key) const;
   std::string_view value(std::string_view key, std::string_view otherwise = {}) const;
@@ -86,8 +90,8 @@ class RunbookVariables {
   /// Each of these has one address, or none if it is unknown.
   Addresses member(std::uint16_t default_port) const;
   Addresses leader() const;
-  Addresses old_leader() const;
-  Addresses new_leader() const;
+  Addresses side_to_discard() const;
+  Addresses side_to_keep() const;
   /// The address in a member's name or URL. None unless the host consists of the characters of a host name
   /// or an IP address, because commands split lists of addresses into words.
   Addresses address_of(std::string_view member, std::uint16_t default_port) const;

@@ -22,6 +22,7 @@ deep() {
 deep_suite() {
   local -x QW_DEEP=1
   default_tier
+  check "Patroni, for the repair drills" tests/packages recipes
   full_tier
 }
 

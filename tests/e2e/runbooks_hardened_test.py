@@ -21,13 +21,13 @@ from support.waiting import until
 PAGES = runbook_pages.pages()
 PASSWORD = "hardened-password"
 PATIENCE = 60
-NOT_HERE = re.compile(r"\$(KAFKA|ZOOKEEPER|CLOCK_|ON_|PEER|ALERTMANAGER)")
+NOT_HERE = re.compile(r"\$(KAFKA|ZOOKEEPER|MYSQL_OLD|CLOCK_|ON_|PEER|ALERTMANAGER)")
 # A line, with the body of its loop.
 COMMAND = re.compile(r"^\S.*(?:\n(?: |done|fi$|else).*)*", re.M)
 # curl, redis-cli and loops end with 0 when they are turned away.
 REFUSED = re.compile(r"unauthorized|NOAUTH|WRONGPASS|^(curl|psql|error):|could not connect", re.I | re.M)
 # Their pages say that they change a cluster that is well.
-ON_PURPOSE = {"QuorumwatchElectionMarginLow", "QuorumwatchElectionStorm", "QuorumwatchUnplannedElections"}
+ON_PURPOSE = {"QuorumwatchElectionMarginLow", "QuorumwatchElectionStorm"}
 ETCD_LEADER = "etcdctl endpoint status | grep ', true, false,' | cut -d, -f1"
 STATE = """
 etcdctl get key --rev "$REVISION"
@@ -67,6 +67,7 @@ class Hardened(unittest.TestCase):
             "PGUSER": "postgres", "PGDATABASE": "postgres", "PGSSLMODE": "verify-full", "PGSSLROOTCERT": ca,
             # Left over from the last alert: those who were to go then lead now.
             "REDIS_MEMBER": at["redis-1"], "REDIS_OLD": at["redis-1"], "PG_OLD": primary, "PG_NEW": standby,
+            "REDIS_NEW": at["redis-2"], "REDIS_LEADER": at["redis-2"],
         }
         cls.start_daemon(at)
 
@@ -175,9 +176,10 @@ targets:
                 self.assertEqual(self.said(STATE, REVISION=str(revision)).splitlines(), before, f"{block.where()}\n{printed}")
 
     def test_a_primary_that_cannot_be_asked_is_neither_deposed_nor_followed(self):
-        self.write("half-cli", f'#!/bin/sh\n[ "$1" != -h ] && exec {self.given["REDIS_CLI"]} "$@"\n', 0o700)
+        primary, replica = self.given["REDIS_NODES"].split()
+        self.write("half-cli", f'#!/bin/sh\n[ "$2" != redis://{primary} ] && exec {self.given["REDIS_CLI"]} "$@"\n', 0o700)
         for alert in ("NoLeader", "SplitBrain", "ReplicationLinkDown"):
-            self.assertIn("nothing was done", self.repair(alert, REDIS_CLI="./half-cli"), alert)
+            self.assertIn("nothing was done", self.repair(alert, REDIS_CLI="./half-cli", REDIS_LEADER=primary, REDIS_MEMBER=replica), alert)
 
     def test_the_time_out_of_sentinels_grows(self):
         self.assertIn("was 30000", self.repair("ElectionMarginLow"))

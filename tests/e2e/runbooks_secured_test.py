@@ -245,8 +245,7 @@ class Secured(unittest.TestCase):
         self.watch("redis", sessions={"members": [old, new], "sentinels": self.ipv4(nodes[2:]), "password_file": self.secret("of-the-nodes"), "tls": self.tls(False)})
         self.lab("cut", "redis-1")
         path = self.page_of_alert("SplitBrain", "sessions")
-        page = self.page(path)
-        self.assertIn(f"the old leader is {old} and the new leader is {new}", page.html)
+        page = until(lambda: f"<strong>Keep {new}." in (served := self.page(path)).html and served, PATIENCE, "the advice")
         self.assertEqual(page.sections, {"Redis"})
         self.assertNotIn("PostgreSQL:", page.html)
         self.assertIn(f'href="{html.escape(path[1:])}"', self.daemon.get("/"))
@@ -257,7 +256,7 @@ class Secured(unittest.TestCase):
         until(lambda: f'href="{html.escape(path[1:])}"' in incident_pages(), PATIENCE, "the incident's link")
         self.assertEqual(self.page("/runbooks/QuorumwatchSplitBrain").setup, page.setup)
         self.check_copy_buttons(path, page)
-        self.paste(page.setup + next(block for block in page.blocks if "replicaof" in block))
+        self.paste(page.setup + "".join(block for block in page.blocks if "REDIS_OLD" in block and "refuse" in block))
         self.assertEqual(self.paste(page.setup + '$REDIS_CLI -u "redis://$REDIS_OLD" role | head -n 1').stdout, "slave\n")
         self.assertTrue((self.home / "bin/redis-old.rdb").exists())
 
@@ -296,7 +295,9 @@ class Secured(unittest.TestCase):
         setup = self.page("/runbooks/QuorumwatchSplitBrain?system=postgres&target=v4").setup + as_administrator
         self.paste(setup + f"psql -h {nodes[1]['address']} -Xc 'select pg_promote()'")
         page = self.page(self.page_of_alert("SplitBrain", "v6"))
-        self.paste(page.setup + as_administrator + next(block for block in page.blocks if "alter system" in block))
+        sides = "PG_OLD=::1/{} PG_NEW=::1/{}\n".format(*(one.rpartition(":")[2] for one in addresses["v6"]))
+        steps = [block for block in page.blocks if "alter system" in block or "pg_dumpall -h" in block]
+        self.assertIn("dump complete", self.paste(page.setup + as_administrator + sides + "".join(steps)).stdout)
         read_only = "; ".join(f"psql -h {node['address']} -XAtc 'show default_transaction_read_only'" for node in nodes)
         until(lambda: self.paste(setup + read_only).stdout.split() == ["on", "off"], PATIENCE, "only the old primary to be read-only")
 

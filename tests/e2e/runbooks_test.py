@@ -92,6 +92,8 @@ def unique_blocks(with_kafka, kafka_tools=KAFKA_TOOLS):
     found = {}
     for page in runbook_pages.pages().values():
         for block in page.blocks:
+            if block.drill:
+                continue
             if not kafka_tools and re.search(r"kafka-[a-z-]+\.sh", block.text):
                 continue
             if block.kind in ("look", "fix") and (with_kafka or not re.search(r"\$(KAFKA|ZOOKEEPER)_", block.text)):

@@ -33,6 +33,11 @@ class Block:
     def broken_by(self):
         return next((word[len("while="):] for word in self.info.split() if word.startswith("while=")), "")
 
+    @property
+    def drill(self):
+        """The name under which a repair drill runs this block."""
+        return next((word.removeprefix("drill=") for word in self.info.split() if word.startswith("drill=")), "")
+
     def where(self):
         return f"dashboards/runbooks/{self.page}.md:{self.line}"
 

@@ -19,7 +19,7 @@ tests:
           - exp_labels: {severity: warning, cause: link_fault, host: g, peer: h}
             exp_annotations:
               description: "The network path between g and h loses packets. Affected targets: etcd a, redis b."
-              first_step: "Check the network interfaces for errors, drops and saturation on g and h. If there is a split brain, save the old leader's data before you repair the network."
+              first_step: "Check the network interfaces for errors, drops and saturation on g and h. If there is a split brain, follow that runbook before you repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLinkFault"
               summary: "A network path is cut, unstable or degraded."
       - {alertname: QuorumwatchLinkFault, eval_time: 165s, exp_alerts: []}
@@ -40,7 +40,7 @@ tests:
           - exp_labels: {severity: critical, cause: link_fault, host: g, peer: h}
             exp_annotations:
               description: "The network path between g and h loses packets. Affected targets: etcd a, redis b."
-              first_step: "Check the network interfaces for errors, drops and saturation on g and h. If there is a split brain, save the old leader's data before you repair the network."
+              first_step: "Check the network interfaces for errors, drops and saturation on g and h. If there is a split brain, follow that runbook before you repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLinkFault"
               summary: "A network path loses more than 20% of its packets."
       - {alertname: QuorumwatchLinkFault, eval_time: 165s, exp_alerts: []}

@@ -65,7 +65,7 @@ tests:
           - exp_labels: {severity: critical, cause: host_partitioned, host: h}
             exp_annotations:
               description: "Host h is cut off. Its members may serve stale data. Affected targets: etcd a."
-              first_step: "Take h out of its load balancers, and check its firewall and routes. If there is a split brain, save the old leader's data before you repair the network."
+              first_step: "Check the firewall and the routes of h. Leave it in service, because it may run the only primary of a cluster. If there is a split brain, follow that runbook before you repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned"
               summary: "A host is cut off from its peers (network partition)."
   - name: an isolated monitor folds its own conclusions only
@@ -124,7 +124,7 @@ tests:
           - exp_labels: {severity: critical, cause: clock_skewed, host: h}
             exp_annotations:
               description: "The clock of host h is 5 min ahead. Leases, timestamps and TLS on that host are unreliable. Affected targets: etcd a."
-              first_step: "Check the time service on h, for example with `chronyc tracking`. Stop a database that depends on correct time before you step its clock."
+              first_step: "Check the time service on h, for example with `chronyc tracking`. Do not step the clock under a running database."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed"
               summary: "A host's clock disagrees with the majority of hosts."
   - name: critical symptoms page while the alert of their cause is not firing
@@ -215,7 +215,7 @@ tests:
             exp_annotations:
               cause: "The network path to h is slow. The round-trip time to h:1 is too long for the election timeout."
               description: "etcd a: 12 leader elections in the last minute. Writes can fail or wait during each election. Check the members' network and disk latency first."
-              first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if a majority remains without it."
+              first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
               summary: "Cluster has more than 10 leader elections per minute."
   - name: lock timeouts name a slow path
@@ -247,7 +247,7 @@ tests:
             exp_annotations:
               cause: "The clock of host h is 5 min ahead. "
               description: "etcd a: a certificate that is valid by the quorumwatch host's clock is expired by the clock of h:1. The member's next TLS handshake will fail."
-              first_step: "Check the time service on the host of h:1, for example with `chronyc tracking`. Stop a database that depends on correct time before you step its clock."
+              first_step: "Check the time service on the host of h:1, for example with `chronyc tracking`. Do not step the clock under a running database."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
               summary: "Clock skew makes a member reject a valid TLS certificate."
   - name: consumer lag names missing leaders and the rebalances of its own group

@@ -15,7 +15,7 @@ tests:
           - exp_labels: {member: "db2:5432", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 is confirmed to differ from the quorumwatch host's clock by more than the clock profile allows."
-              first_step: "Check the time service on the host of db2:5432 and on the quorumwatch host, for example with `chronyc tracking`. Stop a database that depends on correct time before you step its clock."
+              first_step: "Check the time service on the host of db2:5432 and on the quorumwatch host, for example with `chronyc tracking`. Do not step the clock under a running database."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed"
               summary: "Clock offset exceeds the system's tolerance."
   - name: QuorumwatchClocksApart
@@ -31,7 +31,7 @@ tests:
           - exp_labels: {severity: "critical", state: "proved_skewed", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: the clocks of two members are confirmed to differ by more than the clock profile allows."
-              first_step: "Compare the time sources of the members, for example with `chronyc sources`. Stop a database that depends on correct time before you step its clock."
+              first_step: "Compare the time sources of the members, for example with `chronyc sources`. Do not step the clock under a running database."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClocksApart"
               summary: "Clock skew between two members exceeds the system's tolerance."
   - name: QuorumwatchClockOutlier

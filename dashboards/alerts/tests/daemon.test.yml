@@ -51,7 +51,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "kafka stopped: every probe has failed for more than 1 minute. Connections are refused, so clients that use these addresses probably fail too. Other alerts for this target cannot be evaluated until a member responds."
-              first_step: "Check whether the servers are running. If they are not, read their logs and start them with their existing data."
+              first_step: "Check whether the servers are running. If they are not, read their logs and start them with their existing data. Do not start a primary that was replaced or has lost its data."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
               summary: "All members of the target are unreachable."
   - name: QuorumwatchMemberUnanswered

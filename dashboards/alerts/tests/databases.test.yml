@@ -14,7 +14,7 @@ tests:
           - exp_labels: {severity: "critical", target: "broken", system: "rabbitmq"}
             exp_annotations:
               description: "rabbitmq broken: the nodes are running as separate partitions, each with its own classic queues and bindings."
-              first_step: "Repair the network between the nodes, and choose the partition to keep. Drain the classic queues of the other partition before you restart its nodes."
+              first_step: "Check which partition has the clients, and choose the one to keep. Drain the classic queues of the other partition before you repair the network or restart its nodes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit"
               summary: "RabbitMQ cluster is partitioned (split brain)."
   - name: QuorumwatchViewsDiffer
@@ -86,7 +86,7 @@ tests:
           - exp_labels: {severity: "critical", target: "broken", system: "mysql"}
             exp_annotations:
               description: "mysql broken: 2 partitions of the cluster each claim a majority. Writes accepted by one of them will be lost."
-              first_step: "Choose the partition to keep, and remove the other from the load balancer. Dump its data before its nodes rejoin."
+              first_step: "Check which partition has the clients, and choose the one to keep. Move all clients there, and dump the data of the other partition before its nodes rejoin."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit"
               summary: "MySQL cluster has several primary components (split brain)."
   - name: QuorumwatchFlowControl

@@ -2,7 +2,7 @@
 rule_files: [../daemon.rules.yml, ../clock.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../databases.rules.yml]
 evaluation_interval: 15s
 tests:
-  - name: a split brain names the old and the new leader, also after the old leader is demoted
+  - name: a split brain names both sides, and its advice follows the repair
     interval: 15s
     input_series:
       - {series: 'quorumwatch_leader_claim{system="redis",target="t",member="a:1"}', values: "1x8 0x8"}
@@ -15,15 +15,31 @@ tests:
       - {series: 'quorumwatch_split_brain_diverged_bytes{system="redis",target="t"}', values: "0x3 4096x13"}
       - {series: 'quorumwatch_split_brain_leader_order{system="redis",target="t",member="a:1"}', values: "_x4 1x13"}
       - {series: 'quorumwatch_split_brain_leader_order{system="redis",target="t",member="b:1"}', values: "_x4 2x13"}
+      - {series: 'quorumwatch_split_brain_side_info{system="redis",target="t",member="a:1",state="stop",reason="is idle"}', values: "_x4 1x1 stale"}
+      - {series: 'quorumwatch_split_brain_side_info{system="redis",target="t",member="b:1",state="keep",reason="is busy"}', values: "_x4 1x1 stale"}
+      - {series: 'quorumwatch_split_brain_side_info{system="redis",target="t",member="a:1",state="unreachable",reason="is silent"}', values: "_x6 1x2 stale"}
+      - {series: 'quorumwatch_split_brain_side_info{system="redis",target="t",member="b:1",state="undecided",reason="is busy"}', values: "_x6 1x2 stale"}
+      - {series: 'quorumwatch_split_brain_side_info{system="redis",target="t",member="a:1",state="rejoined",reason="has rejoined"}', values: "_x9 1x8"}
+      - {series: 'quorumwatch_split_brain_side_info{system="redis",target="t",member="b:1",state="kept",reason="was kept"}', values: "_x9 1x8"}
     alert_rule_test:
+      - alertname: QuorumwatchSplitBrain
+        eval_time: 90s
+        exp_alerts:
+          - exp_labels: {severity: critical, system: redis, target: t, kind: unfenced}
+            exp_annotations:
+              cause: ""
+              description: "redis t: two members are confirmed to accept writes independently of each other, and neither is fenced. The old leader is a:1 on db-1. The new leader is b:1. a:1 is silent. b:1 is busy. Clients see different data on each side, and the writes accepted by one of them will be lost."
+              first_step: "Find out whether a:1 is running and serving clients. Until then, leave the other side in service and do not repair the network."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
+              summary: "Two leaders are accepting writes at the same time (split brain)."
       - alertname: QuorumwatchSplitBrain
         eval_time: 1m
         exp_alerts:
           - exp_labels: {severity: critical, system: redis, target: t, kind: unfenced}
             exp_annotations:
               cause: ""
-              description: "redis t: two members are confirmed to accept writes independently of each other, and neither is fenced. The old leader is a:1 on db-1. The new leader is b:1. Clients see different data on each leader, and the writes accepted by one of them will be lost."
-              first_step: "Check that clients use the new leader b:1, then stop writes to a:1 and save its data. Do not repair the network between the leaders before that."
+              description: "redis t: two members are confirmed to accept writes independently of each other, and neither is fenced. The old leader is a:1 on db-1. The new leader is b:1. a:1 is idle. b:1 is busy. Clients see different data on each side, and the writes accepted by one of them will be lost."
+              first_step: "Keep b:1, which is busy. Stop writes to a:1 and copy its data before you repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
               summary: "Two leaders are accepting writes at the same time (split brain)."
       - alertname: QuorumwatchDivergedWrites
@@ -32,20 +48,20 @@ tests:
           - exp_labels: {severity: critical, system: redis, target: t}
             exp_annotations:
               cause: ""
-              description: "redis t: 4kiB were written only to the older of two leaders, so clients of the new leader do not see them. The old leader is a:1 on db-1. The new leader is b:1. These writes are lost when the old leader starts to follow the new one."
-              first_step: "Unless a:1 is already a replica, stop writes to it and save its data. Do not restart that member or repair the network before that."
+              description: "redis t: 4kiB were written only to the older of two leaders, so clients of the new leader do not see them. The old leader is a:1 on db-1. The new leader is b:1. A member discards such writes when it becomes a replica."
+              first_step: "Keep b:1, which is busy. Stop writes to a:1 and copy its data before you repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
-              summary: "A former leader has writes that the new leader does not have."
+              summary: "Writes reached only one side of a split brain."
       - alertname: QuorumwatchDivergedWrites
         eval_time: 4m
         exp_alerts:
           - exp_labels: {severity: critical, system: redis, target: t}
             exp_annotations:
               cause: ""
-              description: "redis t: 4kiB were written only to the older of two leaders, so clients of the new leader do not see them. The old leader is a:1 on db-1. The new leader is b:1. This was detected 3 min ago. These writes are lost when the old leader starts to follow the new one."
-              first_step: "Unless a:1 is already a replica, stop writes to it and save its data. Do not restart that member or repair the network before that."
+              description: "redis t: 4kiB were written only to a:1, which is no longer a leader. b:1 does not have them. This was detected 3 min ago. A member discards such writes when it becomes a replica."
+              first_step: "a:1 has rejoined the cluster, so no server needs a repair. Give any copy of its data to the data's owner."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
-              summary: "A former leader has writes that the new leader does not have."
+              summary: "Writes reached only one side of a split brain."
   - name: daemons that share observations raise one alert for their rival leaders
     interval: 15s
     input_series:
@@ -64,7 +80,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis t: 2 members are leaders at the same time, and none is fenced. a:1 is the leader as seen from db-1. b:1 is the leader as seen from b. b:1 was promoted within the last 1 min. Clients on each side see different data. Only one leader's writes will survive the end of the partition."
-              first_step: "Decide which leader to keep, stop the clients of the other one and save its data. Do not repair the network before that."
+              first_step: "No daemon sees both sides, so you must choose the one to keep. Compare their clients and replicas before you stop either side or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons"
               summary: "Daemons on different sides of a partition see different leaders (split brain)."
   - name: an isolated leader has a host
@@ -80,7 +96,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis t: as seen from n, a:1 on db-1 accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a new leader, these writes will be lost. Check them from another host."
-              first_step: "Check from another host whether the other members have a leader. If they do, stop the clients of a:1 and save its data before you repair the network."
+              first_step: "Check from another host whether the other members have a leader. If they do, choose the side to keep before you stop a:1 or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader"
               summary: "A leader accepts writes while it is cut off from the majority."
   - name: an outage names the last leader, and each failing member with its most frequent reason
@@ -105,7 +121,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis t: there has been no known leader for 1m 0s, so writes fail. No response from a:1 on db-1, b:1. Fewer than a majority of the voters are available. The last known leader was a:1 on db-1, whose probes fail (refused)."
-              first_step: "Check whether the last leader is running, and read its log. Before you promote a replica, make sure that the old primary is down."
+              first_step: "Check whether the last leader is running, and read its log. Before you promote a replica, make sure that the old primary is down. Do not start a primary that has replicas and no persistence."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
               summary: "Cluster has no leader."
       - alertname: QuorumwatchQuorumLost
@@ -220,7 +236,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis t: 12 leader elections in the last minute. Writes can fail or wait during each election. Recent leaders: a:1, b:1, c:1. Check the members' network and disk latency first."
-              first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if a majority remains without it."
+              first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
               summary: "Cluster has more than 10 leader elections per minute."
   - name: clocks that are apart name the two extremes
@@ -237,7 +253,7 @@ tests:
           - exp_labels: {severity: critical, system: redis, target: t, state: proved_skewed}
             exp_annotations:
               description: "redis t: the clocks of two members are confirmed to differ by more than the clock profile allows. By the measured offsets, b:1 is furthest ahead and c:1 is furthest behind."
-              first_step: "Compare the time sources of the members, for example with `chronyc sources`. Stop a database that depends on correct time before you step its clock."
+              first_step: "Compare the time sources of the members, for example with `chronyc sources`. Do not step the clock under a running database."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClocksApart"
               summary: "Clock skew between two members exceeds the system's tolerance."
   - name: two leaders of unknown order are both named, and the first step chooses neither
@@ -256,8 +272,8 @@ tests:
           - exp_labels: {severity: critical, system: redis, target: t, kind: unfenced}
             exp_annotations:
               cause: ""
-              description: "redis t: two members are confirmed to accept writes independently of each other, and neither is fenced. The leaders are a:1, b:1. Clients see different data on each leader, and the writes accepted by one of them will be lost."
-              first_step: "Find out which leader the clients should use, then stop writes to the other one and save its data. Do not repair the network between the leaders before that."
+              description: "redis t: two members are confirmed to accept writes independently of each other, and neither is fenced. The leaders are a:1, b:1. Clients see different data on each side, and the writes accepted by one of them will be lost."
+              first_step: "The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop either side or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
               summary: "Two leaders are accepting writes at the same time (split brain)."
       - alertname: QuorumwatchDivergedWrites
@@ -266,10 +282,10 @@ tests:
           - exp_labels: {severity: critical, system: redis, target: t}
             exp_annotations:
               cause: ""
-              description: "redis t: 4kiB were written only to the older of two leaders, so clients of the new leader do not see them. The leaders were a:1, b:1. These writes are lost when the old leader starts to follow the new one."
-              first_step: "Find out which leader the clients should use, then stop writes to the other one and save its data. Do not restart that member or repair the network before that."
+              description: "redis t: 4kiB were written only to the older of two leaders, so clients of the new leader do not see them. The leaders were a:1, b:1. A member discards such writes when it becomes a replica."
+              first_step: "The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop either side or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
-              summary: "A former leader has writes that the new leader does not have."
+              summary: "Writes reached only one side of a split brain."
   - name: a rejected login is quoted, and has its own first step
     interval: 15s
     input_series:
@@ -301,7 +317,7 @@ tests:
           - exp_labels: {severity: critical, system: mysql, target: t}
             exp_annotations:
               description: "mysql t: 2 partitions of the cluster each claim a majority. Writes accepted by one of them will be lost. a:1 cannot reach b:1, c:1. b:1 cannot reach a:1."
-              first_step: "Choose the partition to keep, and remove the other from the load balancer. Dump its data before its nodes rejoin."
+              first_step: "Check which partition has the clients, and choose the one to keep. Move all clients there, and dump the data of the other partition before its nodes rejoin."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit"
               summary: "MySQL cluster has several primary components (split brain)."
   - name: a lost majority names the nodes that refuse clients and those that do not respond

@@ -14,7 +14,7 @@ tests:
           - exp_labels: {severity: "critical", target: "broken", system: "pacemaker", member: "n1", scope: "vip"}
             exp_annotations:
               description: "pacemaker broken: n1 has started vip, which may still be running on a lost node because fencing is disabled."
-              first_step: "Power off the lost node, unless you are certain that it is already off. Compare the data on both nodes before it rejoins."
+              first_step: "Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use. Compare their data before it rejoins."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover"
               summary: "Pacemaker resource may be running on two nodes (takeover without fencing)."
   - name: QuorumwatchNodeUnclean
@@ -31,7 +31,7 @@ tests:
           - exp_labels: {severity: "critical", target: "broken", system: "pacemaker"}
             exp_annotations:
               description: "pacemaker broken: 1 node(s) are lost and have not been fenced. Their resources will not be started elsewhere."
-              first_step: "Power off the unclean node manually. Run `stonith_admin --confirm` only when you are certain that it is off."
+              first_step: "Check whether the unclean node still serves clients. Power it off only if the other nodes can take over. Run `stonith_admin --confirm` only when you are certain that it is off."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean"
               summary: "Pacemaker node is unclean (lost and not fenced)."
   - name: QuorumwatchCloneStopped
@@ -343,7 +343,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "etcd broken: a certificate that is valid by the quorumwatch host's clock is expired by the clock of n1. The member's next TLS handshake will fail."
-              first_step: "Check the time service on the host of n1, for example with `chronyc tracking`. Stop a database that depends on correct time before you step its clock."
+              first_step: "Check the time service on the host of n1, for example with `chronyc tracking`. Do not step the clock under a running database."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
               summary: "Clock skew makes a member reject a valid TLS certificate."
   - name: QuorumwatchCertificateNotLoaded

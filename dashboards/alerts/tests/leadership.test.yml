@@ -15,8 +15,8 @@ tests:
           - exp_labels: {kind: "unfenced", severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
               cause: ""
-              description: "etcd broken: two members are confirmed to accept writes independently of each other, and neither is fenced. Clients see different data on each leader, and the writes accepted by one of them will be lost."
-              first_step: "Find out which leader the clients should use, then stop writes to the other one and save its data. Do not repair the network between the leaders before that."
+              description: "etcd broken: two members are confirmed to accept writes independently of each other, and neither is fenced. Clients see different data on each side, and the writes accepted by one of them will be lost."
+              first_step: "The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop either side or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
               summary: "Two leaders are accepting writes at the same time (split brain)."
   - name: QuorumwatchClusterIdentitySplit
@@ -81,7 +81,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "etcd broken: 12 leader elections in the last minute. Writes can fail or wait during each election. Check the members' network and disk latency first."
-              first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if a majority remains without it."
+              first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
               summary: "Cluster has more than 10 leader elections per minute."
   - name: QuorumwatchUnplannedElections
@@ -359,7 +359,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "application broken: a reports that it is the leader but does not hold the lock jobs. Stop this instance, because its work may be done twice."
-              first_step: "Restart a. Do not delete the lock, and leave its holder running."
+              first_step: "Check whether another instance holds the lock and is working. Only then restart a. Do not delete the lock."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
               summary: "An instance is acting as leader without holding its lock."
   - name: QuorumwatchShardWithoutReplica

@@ -20,21 +20,21 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis scraped: as seen from m1, m1:6379 accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a new leader, these writes will be lost. Check them from another host."
-              first_step: "Check from another host whether the other members have a leader. If they do, stop the clients of m1:6379 and save its data before you repair the network."
+              first_step: "Check from another host whether the other members have a leader. If they do, choose the side to keep before you stop m1:6379 or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader"
               summary: "A leader accepts writes while it is cut off from the majority."
           - exp_labels: {severity: critical, system: redis, target: pod, member: "m1:6379", instance: "10.4.0.7:10979", node: worker-1}
             exp_annotations:
               cause: ""
               description: "redis pod: as seen from worker-1, m1:6379 accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a new leader, these writes will be lost. Check them from another host."
-              first_step: "Check from another host whether the other members have a leader. If they do, stop the clients of m1:6379 and save its data before you repair the network."
+              first_step: "Check from another host whether the other members have a leader. If they do, choose the side to keep before you stop m1:6379 or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader"
               summary: "A leader accepts writes while it is cut off from the majority."
           - exp_labels: {severity: critical, system: redis, target: standalone, member: "m1:6379"}
             exp_annotations:
               cause: ""
               description: "redis standalone: as seen from db-1, m1:6379 accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a new leader, these writes will be lost. Check them from another host."
-              first_step: "Check from another host whether the other members have a leader. If they do, stop the clients of m1:6379 and save its data before you repair the network."
+              first_step: "Check from another host whether the other members have a leader. If they do, choose the side to keep before you stop m1:6379 or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader"
               summary: "A leader accepts writes while it is cut off from the majority."
   - name: QuorumwatchSplitBrainAcrossDaemons
@@ -66,7 +66,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis split: 2 members are leaders at the same time, and none is fenced. m1:6379 is the leader as seen from m1. m2:6379 is the leader as seen from m2. Clients on each side see different data. Only one leader's writes will survive the end of the partition."
-              first_step: "Decide which leader to keep, stop the clients of the other one and save its data. Do not repair the network before that."
+              first_step: "No daemon sees both sides, so you must choose the one to keep. Compare their clients and replicas before you stop either side or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons"
               summary: "Daemons on different sides of a partition see different leaders (split brain)."
   - name: a partial view names its observer

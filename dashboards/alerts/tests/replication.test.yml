@@ -64,10 +64,10 @@ tests:
           - exp_labels: {severity: "critical", system: "redis", target: "broken"}
             exp_annotations:
               cause: ""
-              description: "redis broken: 4kiB were written only to the older of two leaders, so clients of the new leader do not see them. This was detected 1 min ago. These writes are lost when the old leader starts to follow the new one."
-              first_step: "Find out which leader the clients should use, then stop writes to the other one and save its data. Do not restart that member or repair the network before that."
+              description: "redis broken: 4kiB were written only to the older of two leaders, so clients of the new leader do not see them. This was detected 1 min ago. A member discards such writes when it becomes a replica."
+              first_step: "The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop either side or repair the network."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
-              summary: "A former leader has writes that the new leader does not have."
+              summary: "Writes reached only one side of a split brain."
   - name: QuorumwatchCommitsHang
     interval: 1m
     input_series:

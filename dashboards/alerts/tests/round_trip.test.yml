@@ -37,7 +37,7 @@ tests:
             exp_annotations:
               description: "nodes broken: 50% of the packets to n2 were lost (stamp, at least 100 packets in the last minute)."
               effects: ""
-              first_step: "Check the network interfaces and links between the quorumwatch host and n2 for errors and saturation. If a leader is behind that path, transfer its leadership."
+              first_step: "Check the network interfaces and links between the quorumwatch host and n2 for errors and saturation. Do not fail over unless clients or other members are affected too."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
               summary: "Packet loss to a member exceeded 20% in the last minute."
   - name: QuorumwatchElectionMarginLow

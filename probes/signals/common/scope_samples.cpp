@@ -4,6 +4,11 @@
 
 namespace qw::signals {
 
+void ScopeSamples::add_info(const MetricFamily& family, std::vector<Samples::Label> labels) {
+  if (!scope_.empty()) labels.push_back({.name = "scope", .value = scope_});
+  infos_.emplace_back(&family, std::move(labels));
+}
+
 void ScopeSamples::merge(const ScopeSamples& other) {
   for (const auto& more : other.held_) {
     const auto same = std::ranges::find_if(held_, [&more](const Held& held) {
@@ -31,6 +36,7 @@ void ScopeSamples::write(Samples& out) const {
     if (!scope_.empty()) labels[count++] = {"scope", scope_};
     out.add(*family, value, std::span<const Samples::Label>(labels.data(), count));
   }
+  for (const auto& [family, labels] : infos_) out.add(*family, 1, labels);
 }
 
 }  // namespace qw::signals

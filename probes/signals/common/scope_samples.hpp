@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "daemon/model/metric.hpp"
@@ -21,6 +22,8 @@ class ScopeSamples {
   void add(const MetricFamily& family, double value, Samples::Label label = {}) {
     held_.push_back({&family, value, label});
   }
+  /// Adds a series with the value 1 and several labels. merge() ignores it.
+  void add_info(const MetricFamily& family, std::vector<Samples::Label> labels);
   /// Adds the samples of `other`. A series that both have gets the higher value.
   void merge(const ScopeSamples& other);
   /// Removes the samples of `family` whose value is 0. Returns whether the family had any samples.
@@ -41,6 +44,7 @@ class ScopeSamples {
 
   std::string_view scope_;
   std::vector<Held> held_;
+  std::vector<std::pair<const MetricFamily*, std::vector<Samples::Label>>> infos_;
   Urgency urgency_ = Urgency::none;
 };
 

@@ -24,6 +24,16 @@ void note_claim(std::optional<SteadyTime>& claimed, const Member* leader, const 
   claimed = at_once ? std::optional(asked.sent) : std::nullopt;
 }
 
+// The leader that `holder` follows after its promotion to `epoch` was undone; null if it was not.
+const Member* find_reinstated(const Member* holder, std::uint64_t epoch, const Roster& roster) {
+  if (!holder || !holder->denies() || holder->votes() || !holder->said.follows) return nullptr;
+  const auto& followed = holder->said.tenure.epoch;
+  const auto* leader = roster.find(*holder->said.follows);
+  const bool is_undone =
+      followed && *followed < epoch && leader && leader->claims() && leader->said.tenure.epoch == followed;
+  return is_undone ? leader : nullptr;
+}
+
 }  // namespace
 
 void Elections::begin() {
@@ -151,6 +161,11 @@ unsigned Elections::count_epochs(Line& line, const Roster& roster, const Traits&
     line.epoch = newest->epoch;
     line.holder = newest->holder;
     line.claimed.reset();
+  } else if (const auto* leader = find_reinstated(roster.find(line.holder), line.epoch, roster);
+             leader && !traits.shared_epochs) {
+    // The next promotion uses the abandoned epoch again.
+    line.epoch = *leader->said.tenure.epoch;
+    line.holder = leader->name;
   }
   note_claim(line.claimed, roster.find(line.holder), traits);
   return elected;

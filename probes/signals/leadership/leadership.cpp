@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "daemon/model/metric_names.hpp"
 #include "probes/signals/leadership/elections.hpp"
@@ -81,7 +82,8 @@ constexpr MetricFamily kOverlaps{"quorumwatch_split_brain_overlaps_total", count
                                  "kind scope"};
 constexpr MetricFamily kDiverged{
     metric::kSplitBrainDivergedBytes, gauge,
-    "Bytes written on the older leader that the newer leader lacks, in the current or last overlap.",
+    "Bytes written on the older leader that the newer leader lacks, in the current or last overlap. If the "
+    "newer leader was given up instead, its own bytes; 0 if it had no client writes.",
     "scope"};
 constexpr MetricFamily kLeaderOrder{
     metric::kSplitBrainLeaderOrder, gauge,
@@ -89,6 +91,12 @@ constexpr MetricFamily kLeaderOrder{
     "for "
     "both if the order is unknown. Absent from 15 minutes after the overlap ends.",
     "member scope"};
+constexpr MetricFamily kSideInfo{
+    metric::kSplitBrainSideInfo, gauge,
+    "1 for each of two unfenced leaders, until 15 minutes after their overlap. state is keep or stop if the "
+    "evidence agrees, and otherwise undecided or unreachable. It is save for a side that no longer accepts "
+    "writes, and rejoined or kept after the repair. reason is the evidence.",
+    "member scope state reason"};
 constexpr MetricFamily kMemberLeftBehind{
     "quorumwatch_member_of_another_cluster", gauge,
     "1 for each member that quorumwatch_members_of_another_cluster counts. Absent otherwise.",
@@ -98,11 +106,19 @@ constexpr MetricFamily kMemberRegressions{
     "Number of times this member's epoch decreased. Absent until the first time.", "member scope"};
 
 constexpr const MetricFamily* kFamilies[] = {
-    &kLeaders,          &kClaim,      &kEpoch,      &kElections,   &kRecent,        &kAbsent,
-    &kAbsentLimit,      &kStalled,    &kViews,      &kRegressions, &kQuorumMembers, &kNeeded,
-    &kTolerated,        &kTwoMembers, &kSplitBrain, &kLeftBehind,  &kOverlap,       &kOverlaps,
-    &kDiverged,         &kUnchecked,  &kIsolated,   &kUnfenced,    &kLeaderOrder,   &kMemberLeftBehind,
-    &kMemberRegressions};
+    &kLeaders,           &kClaim,      &kEpoch,      &kElections,   &kRecent,        &kAbsent,
+    &kAbsentLimit,       &kStalled,    &kViews,      &kRegressions, &kQuorumMembers, &kNeeded,
+    &kTolerated,         &kTwoMembers, &kSplitBrain, &kLeftBehind,  &kOverlap,       &kOverlaps,
+    &kDiverged,          &kUnchecked,  &kIsolated,   &kUnfenced,    &kLeaderOrder,   &kMemberLeftBehind,
+    &kMemberRegressions, &kSideInfo};
+
+// A replica that is rebuilt takes its leader's epoch, which may be lower. Only that leader can regress.
+bool copies_its_epoch(const LeadershipClaim& claim, const Roster& roster, const Traits& traits) {
+  if (traits.fencing == Fencing::fenced || claim.votes || claim.claim != Claim::not_leader || !claim.follows)
+    return false;
+  const auto* leader = roster.find(*claim.follows);
+  return leader != nullptr && leader->reign.has_value();
+}
 
 }  // namespace
 
@@ -153,6 +169,7 @@ void Leadership::observe(const Facts& facts) {
     auto* member = s.roster.hear(claim, s.traits.failure_detection);
     if (!member) continue;
     if (none_serves) member->said.claim = Claim::not_leader;
+    if (copies_its_epoch(claim, s.roster, s.traits)) member->epoch.reset();
     s.elections.hear(*member);
   }
   for (const auto& membership : facts.memberships) s.roster.hear(membership);
@@ -269,7 +286,14 @@ void Leadership::State::report_split_brain(const Standing& standing, ScopeSample
   if (!overlap) return;
   out.add(kOverlap, seconds(overlap->at_least), {"bound", "lower"});
   if (overlap->at_most) out.add(kOverlap, seconds(*overlap->at_most), {"bound", "upper"});
-  if (overlap->diverged) out.add(kDiverged, static_cast<double>(*overlap->diverged));
+  if (overlap->diverged)
+    out.add(kDiverged, static_cast<double>(overlap->history.lost_by_promoted().value_or(*overlap->diverged)));
+  for (const auto& side : split_brain.current()->history.sides()) {
+    if (side.description.empty()) continue;
+    out.add_info(kSideInfo, {{"member", side.member},
+                             {"state", kSplitAdviceNames.at(std::to_underlying(side.advice))},
+                             {"reason", side.description}});
+  }
   for (const auto* member : {&overlap->older, &overlap->newer}) {
     const int order = *member == overlap->replaced ? 1 : 2;
     out.add(kLeaderOrder, overlap->replaced.empty() ? 0 : order, {"member", *member});

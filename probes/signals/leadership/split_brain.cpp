@@ -76,7 +76,7 @@ bool has_evidence_of_succession(const Member& from, const Member& to, const Rost
           to.not_leading > from.reign->first.received || is_named_by_witnesses(to, roster));
 }
 
-// Operators stop the replaced leader, so conflicting evidence names neither.
+// Conflicting evidence names neither.
 void find_replaced(Overlap& overlap, const Roster& roster, const Traits& traits,
                    const Replication& replication) {
   const auto& older = *roster.find(overlap.older);
@@ -117,6 +117,15 @@ void SplitBrain::judge(const Roster& roster, const Traits& traits, const Replica
     fenced_ |= !overlap.harmful && traits.fencing == Fencing::fenced;
   }
   std::erase_if(overlaps_, [now](const Overlap& overlap) { return overlap.proven_at + kRemembered <= now; });
+  for (auto& overlap : overlaps_) {
+    if (overlap.harmful || traits.fencing == Fencing::unfenced)
+      overlap.history.update(roster, traits, replication, overlap.replaced);
+  }
+}
+
+const Overlap* SplitBrain::current() const {
+  const auto open = std::ranges::find(overlaps_.rbegin(), overlaps_.rend(), false, &Overlap::over);
+  return open != overlaps_.rend() ? &*open : latest();
 }
 
 // A second cluster must show in two rounds before it is believed.
@@ -177,7 +186,8 @@ void SplitBrain::note_overlap(const Member& a, const Member& b, SteadyTime prove
                        .newer_reign = newer.reign->number,
                        .proven_at = proven_at,
                        .at_most = {},
-                       .diverged = {}});
+                       .diverged = {},
+                       .history = SideHistory(older.name, newer.name)});
 }
 
 // A fenced system's second leader does harm when it could commit: it has a majority of the members that it

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "probes/signals/leadership/roster.hpp"
+#include "probes/signals/leadership/side_history.hpp"
 #include "probes/signals/replication/replication.hpp"
 
 namespace qw::signals {
@@ -24,6 +25,7 @@ struct Overlap {
   /// Which of the two was replaced by the other; empty if unknown. `older` can be either, because a restart
   /// begins a new reign, and the daemon may have started after both.
   std::string replaced = {};
+  SideHistory history;
 };
 
 /// Which reigns overlapped, for how long, and whether the second leader can do harm (truth rule
@@ -47,6 +49,8 @@ class SplitBrain {
   std::uint64_t unfenced_total() const { return unfenced_total_; }
   /// The overlap that was found last; null: none is remembered.
   const Overlap* latest() const { return overlaps_.empty() ? nullptr : &overlaps_.back(); }
+  /// The last overlap that is not over, or else latest().
+  const Overlap* current() const;
 
  private:
   static constexpr unsigned kRoundsToBelieve = 2;

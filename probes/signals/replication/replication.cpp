@@ -82,6 +82,19 @@ struct Standpoint {
   };
   std::optional<Commits> commits = std::nullopt;
   bool reported_commits = false;  ///< in any round so far
+  ClientWrites writes_in_round = ClientWrites::unreported, writes_as_leader = ClientWrites::possible;
+  /// Clients have written nothing beyond this position.
+  std::optional<std::uint64_t> idle_from = std::nullopt;
+
+  /// Call it before `next` replaces `own`.
+  void track_writes(const ReplicaPosition& next) {
+    if (!own || own->lineage != next.lineage || next.role != Role::leader || next.writes > ClientWrites::none)
+      idle_from.reset();
+    if (next.writes == ClientWrites::none && !idle_from) idle_from = next.position;
+    writes_in_round = std::max(writes_in_round, next.writes);
+    writes_as_leader =
+        next.role == Role::replica ? ClientWrites::unreported : std::max(writes_as_leader, next.writes);
+  }
 
   /// Its own word, unless that leaves out where it stands and its leader's does not.
   const ReplicaPosition* position() const {
@@ -210,6 +223,7 @@ void Replication::begin() {
   for (auto& member : members) {
     if (!member.own_now && !member.reported_now) member.down_since.reset();
     member.own_now = member.reported_now = false;
+    member.writes_in_round = ClientWrites::unreported;
   }
   for (auto& history : state_->histories) {
     history.interrupted |= !history.now;
@@ -225,6 +239,7 @@ void Replication::observe(const Facts& facts) {
     const bool own = position.reported_by == position.member;
     auto& known = own ? member.own : member.reported;
     if (known && position.asked.sent < known->asked.sent) continue;  // overtaken
+    if (own) member.track_writes(position);
     known = position;
     (own ? member.own_now : member.reported_now) = true;
   }
@@ -282,6 +297,8 @@ std::optional<std::uint64_t> Replication::diverged(std::string_view member, std:
   if (!lost || !kept || !kept->forked_from || kept->forked_from->lineage != lost->lineage)
     return std::nullopt;
   const auto common = kept->forked_from->position;
+  const auto& idle_from = std::ranges::find(state_->members, member, &Standpoint::member)->idle_from;
+  if (idle_from && *idle_from <= common) return 0;
   const auto end = std::min(lost->position, lost->data_until.value_or(lost->position));
   return end > common ? end - common : 0;
 }
@@ -289,6 +306,26 @@ std::optional<std::uint64_t> Replication::diverged(std::string_view member, std:
 bool Replication::has_diverged(std::string_view member) const {
   const auto found = std::ranges::find(state_->members, member, &Standpoint::member);
   return found != state_->members.end() && found->own && found->own->diverged;
+}
+
+Replication::Activity Replication::activity_of(std::string_view member) const {
+  const auto& members = state_->members;
+  const auto found = std::ranges::find(members, member, &Standpoint::member);
+  if (found == members.end()) return {};
+  if (!found->leads()) return {.is_link_down = !found->linked()};
+  const auto or_possible = [](ClientWrites writes) {
+    return writes == ClientWrites::unreported ? ClientWrites::possible : writes;
+  };
+  const auto is_its_replica = [member](const Standpoint& one) {
+    return !one.own_now && one.reported_now && one.reported->reported_by == member && one.linked();
+  };
+  const auto& own = *found->own;
+  return {
+      .is_source = true,
+      .in_round = or_possible(found->writes_in_round),
+      .as_leader = or_possible(found->writes_as_leader),
+      .after_fork = own.forked_from ? own.position - std::min(own.position, own.forked_from->position) : 0,
+      .has_unprobed_replicas = std::ranges::any_of(members, is_its_replica)};
 }
 
 Standpoint& Replication::State::look_up(std::string_view member) {

@@ -34,6 +34,17 @@ class Replication {
   /// Whether its probe knows of such writes, where a history has no fork to count from.
   bool has_diverged(std::string_view member) const;
 
+  /// What this probe round shows about one member.
+  struct Activity {
+    bool is_source = false;  ///< it writes its own log, even if it is read-only
+    ClientWrites in_round = ClientWrites::possible;
+    ClientWrites as_leader = ClientWrites::possible;  ///< since it was last a replica
+    std::uint64_t after_fork = 0;                     ///< the length of its log since its promotion
+    bool is_link_down = false;
+    bool has_unprobed_replicas = false;  ///< it reports a connected replica that did not respond itself
+  };
+  Activity activity_of(std::string_view member) const;
+
   static std::span<const MetricFamily* const> families();
 
  private:

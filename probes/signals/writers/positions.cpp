@@ -172,6 +172,7 @@ void Positions::add_gtid_position(const Topology& topology, const Writer& writer
   auto& position = into.positions.back();
   position.lineage = "gtid";
   position.position = has.count();
+  if (writer.leads) position.writes = writer.just_wrote ? ClientWrites::some : ClientWrites::none;
   if (!writer.leads) {
     const auto& theirs = other->transactions;
     position.position =

@@ -80,7 +80,7 @@ void Writers::derive(Facts& facts) {
     if (state.writable && state.may_lead && topology_.is_detached(writer))
       hints_.push_back(
           hint(fmt::format("this server is writable and has no source, but {} appears to be the "
-                           "primary: if this is a replica, set read_only and restart replication",
+                           "primary: if no client writes here, set read_only and restart replication",
                            topology_.other_leader(writer)->state.member),
                state.member));
   }

@@ -403,6 +403,8 @@ void add_mysql_variables(RunbookVariables& variables) {
   add_s_client(variables, "mysql");
   if (!variables.uses("MYSQL")) return;
   variables.add("MYSQL_NODES", RunbookVariables::join_unbracketed(variables.addresses("members", 3306)));
+  variables.add("MYSQL_OLD", RunbookVariables::join_unbracketed(variables.side_to_discard()));
+  variables.add("MYSQL_NEW", RunbookVariables::join_unbracketed(variables.side_to_keep()));
   variables.add_user("MYSQL_USER", "username");
   variables.add_secret("MYSQL_PWD", "password_file");
   // The two clients have different options for verification, and neither can check another name than the
@@ -427,6 +429,13 @@ void add_mysql_variables(RunbookVariables& variables) {
                   "\n"
                   R"(  if command -v mariadb >/dev/null; then mariadb{} "$@"; else mysql{} "$@"; fi)",
                   files, mariadb, mysql));
+  variables.add_command(
+      "MYSQLDUMP", "",
+      fmt::format(
+          R"(  set -- --protocol=tcp ${{MYSQL_USER:+-u "$MYSQL_USER"}}{} "$@")"
+          "\n"
+          R"(  if command -v mariadb >/dev/null; then mariadb-dump{} "$@"; else mysqldump{} "$@"; fi)",
+          files, mariadb, mysql));
 }
 
 }  // namespace

@@ -31,6 +31,7 @@
 #include "probes/systems/postgres/postgres_statements.hpp"
 #include "probes/systems/postgres/postgres_unsupported.hpp"
 #include "probes/systems/postgres/postgres_write_check.hpp"
+#include "probes/systems/postgres/postgres_writes.hpp"
 
 namespace qw::probes {
 namespace {
@@ -109,6 +110,7 @@ class PostgresProbe final : public Probe {
     std::optional<std::uint64_t> oldest_wal = std::nullopt;
     SteadyTime next_wal_listing = {};
     PostgresUnsupported unsupported = {};
+    PostgresWrites writes = {};
   };
 
   Member& member_named(const std::string& name) { return *std::ranges::find(members_, name, &Member::name); }
@@ -177,6 +179,7 @@ class PostgresProbe final : public Probe {
     auto exchange = co_await member.connection.exchange(statements, deadline);
     if (exchange) member.unsupported.update(*exchange);
     auto said = exchange ? read_postgres(member.name, *exchange) : std::unexpected(exchange.error());
+    if (said) said->writes = member.writes.observe(*said, member.writer != nullptr);
     if (said && said->activity.wal_waiters > 0) member.connection.postpone_renewal();
     co_return PostgresOutcome{.member = member.name,
                               .peer = member.connection.peer(),
@@ -325,7 +328,7 @@ void add_postgres_port_functions(RunbookVariables& variables) {
   case "${1-} ${2-}" in "-h "[!/]*/*) a=$2; shift 2; set -- -h "${a%/*}" -p "${a#*/}" "$@" ;; esac
   command "$tool" "$@"
 ))");
-  for (const std::string_view tool : {"psql", "pg_dump", "pg_isready"}) {
+  for (const std::string_view tool : {"psql", "pg_dumpall", "pg_basebackup", "pg_isready"}) {
     if (variables.mentions(fmt::format("{} ", tool)))
       variables.add_code(fmt::format(R"({0}() {{ qw_pg {0} "$@"; }})", tool));
   }
@@ -372,8 +375,8 @@ void add_postgres_variables(RunbookVariables& variables) {
   variables.add("PG_PRIMARY", fmt::format("host={}{} target_session_attrs=read-write",
                                           RunbookVariables::join_hosts(servers, ","), one_port ? "" : ports));
   variables.add("PG_STANDBY", hosts(variables.member(kPort)));
-  variables.add("PG_OLD", hosts(variables.old_leader()));
-  variables.add("PG_NEW", hosts(variables.new_leader()));
+  variables.add("PG_OLD", hosts(variables.side_to_discard()));
+  variables.add("PG_NEW", hosts(variables.side_to_keep()));
   variables.add_for_tool("PGPORT", std::to_string(servers.front().port));
   if (!one_port) add_postgres_port_functions(variables);
   add_libpq_variables(variables);

@@ -129,6 +129,8 @@ void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {
     const PostgresSaid& said = *outcome.said;
     same_.observe(said.member, identity_of(said));
     if (said.in_recovery) {
+      // If its timeline was abandoned, the next promotion uses the same number for another history.
+      if (kept.leading) histories_->by_timeline.erase(kept.leading->timeline);
       kept.leading.reset();
       if (!kept.standby) kept.standby = Standby();
     } else {
@@ -233,6 +235,7 @@ void PostgresCluster::add_position(const PostgresSaid& said, Facts& into) const 
     position.link = known.link;
   } else {
     position.forked_from = fork_of(said);
+    position.writes = said.writes;
   }
   const auto reached = said.in_recovery ? said.replayed : said.written;
   if (!reached || !timeline) return;

@@ -181,7 +181,9 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .data_waiters = row.number(Column::data_waiters).value_or(0),
                    .oldest_data_waits = sanitize(row.text(Column::oldest_data_waits).value_or("")),
                    .xids_exhausted = row.flag(Column::xids_exhausted),
-                   .multixacts_exhausted = row.flag(Column::multixacts_exhausted)};
+                   .multixacts_exhausted = row.flag(Column::multixacts_exhausted),
+                   .write_transactions = row.number(Column::write_transactions),
+                   .changed_rows = row.number(Column::changed_rows)};
 }
 
 struct PartReader {

@@ -56,6 +56,9 @@ struct PostgresActivity {
   std::uint64_t wal_waiters = 0, data_waiters = 0;
   std::string oldest_data_waits;  ///< identifies the two oldest waits for a data file
   bool xids_exhausted = false, multixacts_exhausted = false;
+  std::optional<std::uint64_t> write_transactions =
+      std::nullopt;                                          ///< that have ended, including replayed ones
+  std::optional<std::uint64_t> changed_rows = std::nullopt;  ///< by the server's own sessions
 };
 
 /// What a server said of itself. Parts that its role may not see are in `hidden`.
@@ -96,11 +99,12 @@ struct PostgresSaid {
   std::vector<PostgresSender> senders;
   std::vector<PostgresSlot> slots;
   PostgresActivity activity;
-  std::vector<PostgresCommit> commits;        ///< those that wait longest
-  std::vector<std::string_view> cut;          ///< "senders", "slots": there are more
-  std::vector<std::string_view> hidden;       ///< "identity", "receiver", "senders", "slots"
-  std::vector<std::string_view> unsupported;  ///< like `hidden`, but no grant would reveal them
-  bool told_all = false;                      ///< senders, slots and commits were asked too
+  ClientWrites writes = ClientWrites::unreported;  ///< from PostgresWrites
+  std::vector<PostgresCommit> commits;             ///< those that wait longest
+  std::vector<std::string_view> cut;               ///< "senders", "slots": there are more
+  std::vector<std::string_view> hidden;            ///< "identity", "receiver", "senders", "slots"
+  std::vector<std::string_view> unsupported;       ///< like `hidden`, but no grant would reveal them
+  bool told_all = false;                           ///< senders, slots and commits were asked too
 
   bool hides(std::string_view part) const;
 };

@@ -9,6 +9,7 @@ namespace {
 
 constexpr int kVersion13 = 130000;
 constexpr int kVersion14 = 140000;
+constexpr int kVersion15 = 150000;
 constexpr int kVersion17 = 170000;
 
 // Every compatible server accepts this statement. The subquery reads the clock before the other columns are
@@ -92,8 +93,14 @@ constexpr std::string_view kActivity =
     " (SELECT (max(age(datfrozenxid)) >= 2147483647 - {xids})::int FROM pg_database WHERE datconnlimit <> "
     "-2),"
     " (SELECT (max(mxid_age(datminmxid)) >= 2147483647 - {multixacts})::int FROM pg_database"
-    "  WHERE datconnlimit <> -2)"
+    "  WHERE datconnlimit <> -2),"
+    " (SELECT txid_snapshot_xmax(s) - (SELECT count(*) FROM txid_snapshot_xip(s))"
+    "  FROM txid_current_snapshot() AS s), {changed_rows}"
     " FROM pg_stat_get_activity(NULL)";
+// Before version 15, this would make the server write its statistics to disk and wait for them.
+constexpr std::string_view kChangedRows =
+    "(SELECT sum(pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid)"
+    " + pg_stat_get_db_tuples_deleted(oid)) FROM pg_database WHERE current_setting('track_counts')::bool)";
 constexpr std::string_view kDataWait =
     "backend_type = 'client backend' AND wait_event IN ('DataFileWrite', 'DataFileExtend', 'extend')";
 
@@ -111,6 +118,7 @@ std::vector<std::string> statements(int server_version, bool is_confirmation) {
   out.push_back(fmt::format(kCommits, kMostRows));
   const bool is_old = server_version < kVersion14;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait),
+                            fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),
                             fmt::arg("xids", is_old ? 1'000'000 : 3'000'000),
                             fmt::arg("multixacts", is_old ? 100 : 3'000'000)));
   return out;

@@ -56,7 +56,9 @@ struct ActivityColumn {
     data_waiters,
     oldest_data_waits,
     xids_exhausted,
-    multixacts_exhausted
+    multixacts_exhausted,
+    write_transactions,
+    changed_rows
   };
 };
 

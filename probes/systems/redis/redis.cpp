@@ -512,7 +512,8 @@ void add_redis_variables(RunbookVariables& variables) {
   variables.add("REDIS_NODES", RunbookVariables::join(nodes));
   variables.add("REDIS_MEMBER", RunbookVariables::join(variables.member(6379)));
   variables.add("REDIS_LEADER", RunbookVariables::join(variables.leader()));
-  variables.add("REDIS_OLD", RunbookVariables::join(variables.old_leader()));
+  variables.add("REDIS_OLD", RunbookVariables::join(variables.side_to_discard()));
+  variables.add("REDIS_NEW", RunbookVariables::join(variables.side_to_keep()));
   variables.add("SENTINELS", RunbookVariables::join(sentinels));
   variables.add("SENTINEL_MASTER", find_runbook_master_name(variables));
   add_redis_queue(variables);

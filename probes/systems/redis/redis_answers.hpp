@@ -35,6 +35,7 @@ struct RedisNodeState {
   // Set by RedisHistory from earlier polls.
   std::string tenure;                       ///< the replid at the start of its tenure
   std::optional<std::uint64_t> data_until;  ///< beyond this there is only traffic of the system itself
+  ClientWrites writes = ClientWrites::unreported;
 
   bool leads() const { return role == wire::RedisRole::master && !loading; }
   bool follows() const { return role == wire::RedisRole::replica && !loading; }

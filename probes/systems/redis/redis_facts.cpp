@@ -131,6 +131,7 @@ void FactWriter::add_own_position(const RedisNodeState& node) {
   own.lineage = info.replid;
   own.position = *position;
   if (node.leads()) own.data_until = node.data_until;
+  if (node.leads()) own.writes = node.writes;
   // second_repl_offset is the first byte of the new history, so the old one is shared up to the byte before.
   if (!info.replid2.empty() && info.second_offset && *info.second_offset > 0) {
     own.forked_from = Fork{info.replid2, *info.second_offset - 1};

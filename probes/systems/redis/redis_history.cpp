@@ -12,6 +12,7 @@ void RedisHistory::amend(std::span<RedisResponse> said) {
     if (!node || node->loading || node->role != wire::RedisRole::master) continue;
     const Node& known = nodes_.at(node->member);
     node->tenure = known.tenure;
+    node->writes = known.writes;
     const auto fork = fork_from(known.replid);
     if (!fork || !known.changes || known.unchanged_from > *fork) continue;
     if (node->info.repl_offset && *node->info.repl_offset > *fork) node->data_until = *fork;
@@ -27,6 +28,8 @@ void RedisHistory::learn(const RedisNodeState& said) {
   const bool same_office = leads && node.leads && (same_history || (same_process && info.replid2.empty()));
   if (!same_office) node.tenure = info.replid;
   if (node.changes) *node.changes += said.own_writes;
+  node.writes = same_process ? find_writes(node, info) : ClientWrites::possible;
+  node.offset = info.repl_offset;
   // A save sets the count back to 0.
   if (!same_history || node.changes != info.changes || node.last_save != info.last_save)
     node.unchanged_from = info.repl_offset.value_or(UINT64_MAX);
@@ -37,6 +40,17 @@ void RedisHistory::learn(const RedisNodeState& said) {
   node.leads = leads;
   node.changes = info.changes;
   node.last_save = info.last_save;
+}
+
+ClientWrites RedisHistory::find_writes(const Node& before, const wire::RedisInfo& now) {
+  using enum ClientWrites;
+  if (!before.changes || !now.changes || !now.repl_offset) return possible;
+  const bool saved = before.last_save != now.last_save || now.changes < before.changes;
+  if (!saved && before.changes == now.changes) return none;
+  // The changes of a node that was just promoted include those that it replicated.
+  if (!before.leads) return now.second_offset == *now.repl_offset + 1 ? none : possible;
+  if (!saved) return some;
+  return now.changes == 0U && before.offset == now.repl_offset ? none : possible;
 }
 
 /// Where somebody left this history: the last position that both have.

@@ -22,7 +22,7 @@ namespace qw::probes {
 /// a promotion that leaves no second replid.
 class RedisHistory {
  public:
-  /// Sets `tenure` and `data_until` of every leader in `said`.
+  /// Sets `tenure`, `writes` and `data_until` of every leader in `said`.
   void amend(std::span<RedisResponse> said);
 
  private:
@@ -32,7 +32,10 @@ class RedisHistory {
     bool leads = false;
     std::optional<std::uint64_t> changes, last_save;
     std::uint64_t unchanged_from = 0;  ///< the offset at the first look since which `changes` has stood still
+    std::optional<std::uint64_t> offset;
+    ClientWrites writes = ClientWrites::unreported;
   };
+  static ClientWrites find_writes(const Node& before, const wire::RedisInfo& now);
   void learn(const RedisNodeState& node);
   std::optional<std::uint64_t> fork_from(const std::string& replid) const;
 

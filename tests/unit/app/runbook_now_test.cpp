@@ -20,11 +20,14 @@ using testing::Not;
 
 constexpr MetricFamily kRunbookUp{"quorumwatch_member_up", MetricType::gauge, "", "member"};
 constexpr MetricFamily kRunbookOrder{"quorumwatch_split_brain_leader_order", MetricType::gauge, "", "member"};
+constexpr MetricFamily kRunbookSide{"quorumwatch_split_brain_side_info", MetricType::gauge, "",
+                                    "member state"};
 
 struct MemberSample {
   const MetricFamily* family;
   std::string member;
   double value;
+  std::string state = {};
 };
 
 class RunbookNowTest : public testing::Test {
@@ -39,7 +42,11 @@ class RunbookNowTest : public testing::Test {
 
   void observe(const std::vector<MemberSample>& all, Facts facts = {}) {
     Samples samples(id_.system, id_.name);
-    for (const auto& one : all) samples.add(*one.family, one.value, {{"member", one.member}});
+    for (const auto& one : all) {
+      std::vector<Samples::Label> labels{{.name = "member", .value = one.member}};
+      if (!one.state.empty()) labels.push_back({.name = "state", .value = one.state});
+      samples.add(*one.family, one.value, labels);
+    }
     auto round = std::make_shared<Round>();
     round->target = id_;
     round->samples = samples.take();
@@ -110,6 +117,10 @@ TEST_F(RunbookNowTest, UnsetsWhatAnEarlierAlertMayHaveSet) {
   observe({{&kRunbookOrder, "a:5432", 0}, {&kRunbookOrder, "b:5432", 0}});
   EXPECT_THAT(setup("psql $PG_OLD").connection, HasSubstr("unset PG_OLD\n")) << "the order is unknown";
   observe({{&kRunbookOrder, "a:5432", 2}, {&kRunbookOrder, "b:5432", 1}});
+  EXPECT_THAT(setup("psql $PG_OLD").connection, HasSubstr("unset PG_OLD\n")) << "the order is no advice";
+  observe({{&kRunbookSide, "a:5432", 1, "kept"}, {&kRunbookSide, "b:5432", 1, "rejoined"}});
+  EXPECT_THAT(setup("psql $PG_OLD").connection, HasSubstr("unset PG_OLD\n")) << "it is repaired";
+  observe({{&kRunbookSide, "a:5432", 1, "keep"}, {&kRunbookSide, "b:5432", 1, "stop"}});
   EXPECT_EQ(shell(setup("psql $PG_OLD $PG_NEW"), "echo $PG_OLD $PG_NEW"), "b a\n");
 }
 
@@ -204,7 +215,8 @@ TEST_F(RunbookNowTest, ShowsOnlyTheSystemOfTheAlertAndItsFirstStep) {
               AllOf(HasSubstr("<h3>Redis</h3>"), Not(HasSubstr("<h3>etcd</h3>")), Not(HasSubstr("psql"))));
   EXPECT_THAT(html, HasSubstr("</h1>\n<p><strong>First step:</strong> Stop &lt;a&gt;.</p>"));
   EXPECT_THAT(html, HasSubstr("<a href=\"../target/redis/r\">open the status page</a>"));
-  EXPECT_THAT(html, HasSubstr("uses them: <code>REDIS_OLD</code>, <code>SENTINELS</code>"));
+  EXPECT_THAT(html,
+              HasSubstr("uses them: <code>REDIS_NEW</code>, <code>REDIS_OLD</code>, <code>SENTINELS</code>"));
   EXPECT_LT(html.find("export REDIS_NODES"), html.find("<h2 id=\"first-commands\">"));
   EXPECT_THAT(page("QuorumwatchSplitBrain", "system=all"),
               AllOf(HasSubstr("<h3>etcd</h3>"), Not(HasSubstr("REDIS_NODES="))));

@@ -116,9 +116,9 @@ TEST(Runbooks, BlocksAreLabelledAndTheFirstStepIsHighlighted) {
   const auto reply = runbook_reply("/runbooks/QuorumwatchSplitBrain");
   EXPECT_THAT(*reply.body, HasSubstr("</h1>\n<p class=\"first-step\"><strong>First step:"));
   EXPECT_THAT(*reply.body, HasSubstr("<div class=\"commands\"><p></p><pre><code>curl "));
-  EXPECT_THAT(*reply.body, HasSubstr("make changes.</p><pre><code>timeline()"));
+  EXPECT_THAT(*reply.body, HasSubstr("make changes.</p><pre><code>(\n  refuse()"));
   EXPECT_THAT(*reply.body,
-              HasSubstr("<p>Untested. Check these commands before you run them.</p><pre><code>psql "));
+              HasSubstr("<p>Untested. Check these commands before you run them.</p><pre><code>nats "));
   for (const auto& source : runbook_sources()) {
     const auto served = runbook_reply("/runbooks/" + std::string(source.name));
     EXPECT_THAT(*served.body, Not(HasSubstr("language-sh"))) << source.name;

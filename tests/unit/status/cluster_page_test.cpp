@@ -15,6 +15,8 @@ using testing::HasSubstr;
 using testing::Not;
 
 constexpr MetricFamily kSplit{"quorumwatch_split_brain", MetricType::gauge, "x", "kind"};
+constexpr MetricFamily kSideAdvice{"quorumwatch_split_brain_side_info", MetricType::gauge, "x",
+                                   "member state reason"};
 constexpr auto kOrder = gauge_named("quorumwatch_split_brain_leader_order");
 constexpr auto kDivergedBytes = gauge_named("quorumwatch_split_brain_diverged_bytes");
 constexpr auto kReplicaLag = gauge_named("quorumwatch_replication_lag_seconds");
@@ -81,8 +83,20 @@ TEST_F(ClusterPage, ASplitBrainIsTwoTreesAndNamesTheSideToStop) {
   add_member("c:1", "");
   samples.add(kSplit, 1, {{"kind", "unfenced"}}).add(kDivergedBytes, 7600);
   samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
-  EXPECT_THAT(text("topology"), ContainsRegex("Old primaryStop the writes to this side. 7.6kB of data exists "
-                                              "only here.*c:1replicab:1New primary.*a:1$"));
+  samples.add(kSideAdvice, 1, {{"member", "c:1"}, {"state", "keep"}, {"reason", "is busy"}});
+  samples.add(kSideAdvice, 1, {{"member", "a:1"}, {"state", "stop"}, {"reason", "is idle"}});
+  EXPECT_THAT(
+      text("topology"),
+      ContainsRegex("Keep this primaryThis side is busy. 7.6kB of data exists only here.*c:1replicab:1.*Give "
+                    "up this primaryThis side is idle. Stop the writes.*a:1$"));
+}
+
+TEST_F(ClusterPage, FencingDecidesForTheNewerLeader) {
+  add_member("a:1", "");
+  add_member("c:1", "");
+  samples.add(kSplit, 1, {{"kind", "fenced"}});
+  samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
+  EXPECT_THAT(text("topology"), ContainsRegex("Old primaryThis side cannot commit.*c:1New primary.*a:1$"));
 }
 
 TEST_F(ClusterPage, MarksTheSidesBeforeAFailoverCountsAsASplitBrain) {
@@ -90,15 +104,15 @@ TEST_F(ClusterPage, MarksTheSidesBeforeAFailoverCountsAsASplitBrain) {
   add_member("c:1", "");
   samples.add(kLeaderCount, 2).add(kSplit, 0, {{"kind", "unfenced"}});
   samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
-  EXPECT_THAT(text("topology"),
-              ContainsRegex("Old primaryThis side has not stepped down.*c:1New primary.*a:1$"));
+  EXPECT_THAT(text("topology"), ContainsRegex("Competing primary.*c:1. Competing primary.*a:1$"));
+  EXPECT_THAT(section("topology"), Not(HasSubstr("tree new")));
 }
 
 TEST_F(ClusterPage, AnOldLeaderThatStopsRespondingKeepsItsSide) {
   add_member("a:1", "");
   samples.add(kUp, 0, {{"member", "c:1"}}).add(kSplit, 1, {{"kind", "unfenced"}});
   samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
-  EXPECT_THAT(text("topology"), ContainsRegex("Old primaryStop the writes.*c:1.* no replyNew primary.*a:1$"));
+  EXPECT_THAT(text("topology"), ContainsRegex("Competing primary.*c:1.* no reply. Competing primary.*a:1$"));
 }
 
 TEST_F(ClusterPage, TheOrderOfAPastSplitBrainMarksNoSide) {
@@ -106,7 +120,8 @@ TEST_F(ClusterPage, TheOrderOfAPastSplitBrainMarksNoSide) {
   add_member("c:1", "a:1");
   samples.add(kLeaderCount, 1).add(kSplit, 0, {{"kind", "unfenced"}});
   samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
-  EXPECT_THAT(text("topology"), AllOf(Not(HasSubstr("Old")), Not(HasSubstr("New"))));
+  EXPECT_THAT(text("topology"),
+              AllOf(Not(HasSubstr("Competing")), Not(HasSubstr("Old")), Not(HasSubstr("New"))));
 }
 
 TEST_F(ClusterPage, NamesNoSideIfTheOrderIsUnknown) {

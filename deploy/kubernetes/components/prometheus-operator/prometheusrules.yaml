@@ -25,8 +25,8 @@ spec:
               {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='clock_skewed',host=%q})" $labels.host
               | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
             first_step: >-
-              Check the time service on {{ $labels.host }}, for example with `chronyc tracking`. Stop a database that depends on correct time before you
-              step its clock.
+              Check the time service on {{ $labels.host }}, for example with `chronyc tracking`.
+              Do not step the clock under a running database.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
         # Belongs to the folding rules of daemon.rules.yml. In that group it would be one evaluation late, and the next two alerts would fire.
         - record: quorumwatch:folded:critical
@@ -50,7 +50,7 @@ spec:
               {{ . | first | value | printf "%+.3f" }} s.{{ end }}
             first_step: >-
               Check the time service on the host of {{ $labels.member }} and on the quorumwatch host, for example with `chronyc tracking`.
-              Stop a database that depends on correct time before you step its clock.
+              Do not step the clock under a running database.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
         - alert: QuorumwatchClocksApart
           expr: >-
@@ -67,7 +67,8 @@ spec:
               {{- range printf "bottomk(1, %s < scalar(max(%[1]s)))" $offsets | query }}
               By the measured offsets, {{ $ahead.Labels.member }} is furthest ahead and {{ .Labels.member }} is furthest behind.{{ end }}{{ end }}
             first_step: >-
-              Compare the time sources of the members, for example with `chronyc sources`. Stop a database that depends on correct time before you step its clock.
+              Compare the time sources of the members, for example with `chronyc sources`.
+              Do not step the clock under a running database.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
         - alert: QuorumwatchClockOutlier
           expr: >-
@@ -501,8 +502,8 @@ spec:
               {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='host_partitioned',host=%q})" $labels.host
               | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
             first_step: >-
-              Take {{ $labels.host }} out of its load balancers, and check its firewall and routes.
-              If there is a split brain, save the old leader's data before you repair the network.
+              Check the firewall and the routes of {{ $labels.host }}. Leave it in service, because it may run the only primary of a cluster.
+              If there is a split brain, follow that runbook before you repair the network.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
         # Each of the next three alerts is a page or a warning, by the level that the daemon gives its cause.
         # A path pages at the loss at which QuorumwatchHeavyPacketLoss does, and must fire before that alert.
@@ -524,7 +525,7 @@ spec:
               $labels.host $labels.peer | query }}Check the network interfaces for errors, drops and saturation
               {{- else }}Check the latest changes to the firewall, the routes and the MTU{{ end }}
               on {{ or $labels.host "the quorumwatch host" }}{{ with $labels.peer }} and {{ . }}{{ end }}.
-              If there is a split brain, save the old leader's data before you repair the network.
+              If there is a split brain, follow that runbook before you repair the network.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchLinkFault
           expr: max without (instance, node, pod) (quorumwatch_cause_level{cause="link_fault"}) == 1
@@ -544,7 +545,7 @@ spec:
               $labels.host $labels.peer | query }}Check the network interfaces for errors, drops and saturation
               {{- else }}Check the latest changes to the firewall, the routes and the MTU{{ end }}
               on {{ or $labels.host "the quorumwatch host" }}{{ with $labels.peer }} and {{ . }}{{ end }}.
-              If there is a split brain, save the old leader's data before you repair the network.
+              If there is a split brain, follow that runbook before you repair the network.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         # A disk pages if its host runs a leader, whose writes may fail without a check that shows it.
         - alert: QuorumwatchDiskFault
@@ -672,6 +673,7 @@ spec:
               {{ $reason := "" }}{{ range printf "topk(1, sum by (reason) (increase(quorumwatch_member_probe_failures_total{system=%q,target=%q}[2m])) > 0)"
               $labels.system $labels.target | query }}{{ $reason = .Labels.reason }}{{ end -}}
               {{ if eq $reason "refused" }}Check whether the servers are running. If they are not, read their logs and start them with their existing data.
+              Do not start a primary that was replaced or has lost its data.
               {{- else if eq $reason "rejected" "protocol" "credentials" }}Connect with the system's own client from the quorumwatch host. If that
               works, compare its address, credentials and TLS settings with those of quorumwatch.
               {{- else }}Connect with the system's own client from another host. If that works, check the network of the quorumwatch host, and
@@ -927,8 +929,8 @@ spec:
               {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
               $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
             first_step: >-
-              Repair the network between the nodes, and choose the partition to keep. Drain the classic queues of the other partition before
-              you restart its nodes.
+              Check which partition has the clients, and choose the one to keep. Drain the classic queues of the other partition
+              before you repair the network or restart its nodes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
         # One alert per network partition, although both sides see it.
@@ -1036,7 +1038,8 @@ spec:
               "member" }}
               Nodes in each member's partition: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }} ({{ .Value }}){{ end }}.{{ end }}
             first_step: >-
-              Choose the partition to keep, and remove the other from the load balancer. Dump its data before its nodes rejoin.
+              Check which partition has the clients, and choose the one to keep. Move all clients there, and dump the data of the
+              other partition before its nodes rejoin.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
         # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -1186,7 +1189,8 @@ spec:
               $labels.system $labels.target $labels.member $labels.scope | query | sortByLabel "reason" }} The lost node is {{ . | first | label
               "reason" }}.{{ end }}
             first_step: >-
-              Power off the lost node, unless you are certain that it is already off. Compare the data on both nodes before it rejoins.
+              Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use.
+              Compare their data before it rejoins.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
 
         # The default fencing timeout is 1 minute. A partition without quorum does not fence.
@@ -1202,7 +1206,8 @@ spec:
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_unclean_nodes'}"
               $labels.system $labels.target | query | sortByLabel "reason" }} Unclean: {{ . | first | label "reason" }}.{{ end }}
             first_step: >-
-              Power off the unclean node manually. Run `stonith_admin --confirm` only when you are certain that it is off.
+              Check whether the unclean node still serves clients. Power it off only if the other nodes can take over.
+              Run `stonith_admin --confirm` only when you are certain that it is off.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
         # As long as a resource gets to fail over: the default fencing timeout, and 1 minute to start.
@@ -1484,7 +1489,7 @@ spec:
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               Check the time service on the host of {{ $labels.member }}, for example with `chronyc tracking`.
-              Stop a database that depends on correct time before you step its clock.
+              Do not step the clock under a running database.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
 
         # Allows time to reload the members one at a time.
@@ -1573,24 +1578,32 @@ spec:
               {{ range $i, $one := $leaders }}{{ if $i }}, {{ end }}{{ .Labels.member }}
               {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $one.Labels.member (stripPort $one.Labels.member)
               | query }} on {{ . | first | label "host" }}{{ end }}{{ end }}.{{ end }}
+              {{- range printf "quorumwatch_split_brain_side_info{%s,state!~'kept|rejoined'}" $cluster | query | sortByLabel "member" }}
+              {{ .Labels.member }} {{ .Labels.reason }}.{{ end }}
               {{- if lt (len $leaders) 2 }}
               {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
               $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
               {{- with printf "max by (member) (quorumwatch_mysql_group_size{system=%q,target=%q})" $labels.system $labels.target | query | sortByLabel
               "member" }}
               Nodes in each member's partition: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }} ({{ .Value }}){{ end }}.{{ end }}{{ end }}
-              Clients see different data on each leader, and the writes accepted by one of them will be lost.
+              Clients see different data on each side, and the writes accepted by one of them will be lost.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ $ordered := printf `sort(max by (member) (quorumwatch_split_brain_leader_order{%[1]s}) > 0
-              unless on (member) quorumwatch_leader_claim{%[1]s} == 0)`
-              (printf "system=%q,target=%q,scope=%q,instance=%q" $labels.system $labels.target $labels.scope $labels.instance) | query -}}
-              {{ if and (eq (len $ordered) 2) (eq $labels.system "redis" "postgres") -}}
-              Check that clients use the new leader {{ index $ordered 1 | label "member" }}, then stop writes to {{ $ordered | first | label "member" }}
-              {{- else }}Find out which leader the clients should use, then stop writes to the other one{{ end }} and save its data.
-              Do not repair the network between the leaders before that.
+              {{ $sides := printf "quorumwatch_split_brain_side_info{system=%q,target=%q,scope=%q,instance=%q"
+              $labels.system $labels.target $labels.scope $labels.instance -}}
+              {{ $keep := printf "count by (member, reason) (%s,state='keep'})" $sides | query -}}
+              {{ $other := printf "count by (member, state) (%s,state=~'stop|save'})" $sides | query -}}
+              {{ $unreachable := printf "%s,state='unreachable'}" $sides | query | sortByLabel "member" -}}
+              {{ if and (eq (len $keep) 1) (eq (len $other) 1) }}Keep {{ $keep | first | label "member" }}
+              {{- if eq ($other | first | label "state") "stop" }}, which {{ $keep | first | label "reason" }}.
+              Stop writes to {{ $other | first | label "member" }} and copy its data before you repair the network.
+              {{- else }}. Copy the data of {{ $other | first | label "member" }} before it becomes a replica.{{ end }}
+              {{- else if $unreachable }}Find out whether {{ $unreachable | first | label "member" }} is running and serving clients.
+              Until then, leave the other side in service and do not repair the network.
+              {{- else }}The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop
+              either side or repair the network.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
         # This alert needs several daemons: their series in Prometheus, or the observations that they share. Each of the leaders must be hidden
@@ -1624,7 +1637,8 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              Decide which leader to keep, stop the clients of the other one and save its data. Do not repair the network before that.
+              No daemon sees both sides, so you must choose the one to keep. Compare their clients and replicas before you stop
+              either side or repair the network.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
 
         # A daemon on the minority side of a partition cannot see whether the leader was replaced. 5 s is one more probe round. A leader whose
@@ -1650,8 +1664,8 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              Check from another host whether the other members have a leader. If they do, stop the clients of {{ $labels.member }} and save
-              its data before you repair the network.
+              Check from another host whether the other members have a leader. If they do, choose the side to keep before you
+              stop {{ $labels.member }} or repair the network.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
         # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
@@ -1793,9 +1807,8 @@ spec:
               {{ if eq $labels.system "postgres" "mysql" }}Check whether the last primary is running and writable, and read its log. Before you promote
               a replica, make sure
               that the old primary is down and stays down.
-              {{- else if eq $labels.system "redis" }}Check whether the last leader is running, and read its log. Before you promote a replica, make
-              sure that the old
-              primary is down.
+              {{- else if eq $labels.system "redis" }}Check whether the last leader is running, and read its log. Before you promote a replica, make sure that the old primary is down.
+              Do not start a primary that has replicas and no persistence.
               {{- else }}Check the {{ if $labels.scope }}processes that can lead {{ $labels.scope }}{{ else }}members{{ end }} and the network between
               them. Start those that are down, and restart any that hang.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
@@ -1819,7 +1832,8 @@ spec:
               {{- with printf "bottomk(1, quorumwatch_election_timeout_margin_ratio{system=%q,target=%q} < 1)" $labels.system $labels.target | query -}}
               The round-trip time to {{ . | first | label "member" }} is too long for the election timeout.{{ end }}
             first_step: >-
-              Find the member with a slow disk or network, or that keeps restarting. Stop it only if a majority remains without it.
+              Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and
+              a majority remains without it.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
         # The count at an unplanned election that followed the previous one within a minute. Such a series is over after 100 s of calm.
@@ -2060,7 +2074,8 @@ spec:
             first_step: >-
               {{ if printf "quorumwatch_lock_risk{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query -}}
               Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance.
-              {{- else }}Restart {{ $labels.member }}. Do not delete the lock, and leave its holder running.{{ end }}
+              {{- else }}Check whether another instance holds the lock and is working. Only then restart {{ $labels.member }}.
+              Do not delete the lock.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
         # Locks usually have a TTL of 15 to 30 s, so after 1 minute every holder has lost its lock.
@@ -2361,29 +2376,44 @@ spec:
           expr: max without (instance, node, pod) (quorumwatch_split_brain_diverged_bytes) > 0
           labels: {severity: critical}
           annotations:
-            summary: A former leader has writes that the new leader does not have.
+            summary: Writes reached only one side of a split brain.
             description: >-
               {{ $target := printf "system=%q,target=%q" $labels.system $labels.target -}}
               {{ $cluster := printf "%s,scope=%q" $target $labels.scope -}}
               {{ $order := printf "max by (member) (quorumwatch_split_brain_leader_order{%s})" $cluster -}}
+              {{ $side := printf "count by (member) (quorumwatch_split_brain_side_info{%s" $cluster -}}
+              {{ $former := printf "%s,state=~'save|rejoined'})" $side | query -}}
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written
-              only to the older of two leaders, so clients of the new leader do not see them.
+              {{ if eq (len $former) 1 }}only to {{ $former | first | label "member" }}, which is no longer a leader.
+              {{- range printf "%s,state=~'keep|kept'})" $side | query }} {{ .Labels.member }} does not have them.{{ end }}
+              {{- else }}only to the older of two leaders, so clients of the new leader do not see them.
               {{- range $one := printf "sort(%s > 0)" $order | query }} The {{ if eq .Value 1.0 }}old{{ else }}new{{ end }} leader is {{ .Labels.member }}
               {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $one.Labels.member (stripPort $one.Labels.member)
               | query }} on {{ . | first | label "host" }}{{ end }}.
               {{- else }}{{ with query $order | sortByLabel "member" }} The leaders were
-              {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ end }}.{{ end }}{{ end }}
+              {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ end }}.{{ end }}{{ end }}{{ end }}
               {{- with printf "floor((time() - min(ALERTS_FOR_STATE{alertname='QuorumwatchDivergedWrites',system=%q,target=%q,scope=%q})) / 60) > 0"
               $labels.system $labels.target $labels.scope | query }} This was detected {{ . | first | value }} min ago.{{ end }}
-              These writes are lost when the old leader starts to follow the new one.
+              A member discards such writes when it becomes a replica.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ with printf "quorumwatch_split_brain_leader_order{system=%q,target=%q,scope=%q} == 1" $labels.system $labels.target $labels.scope
-              | query | sortByLabel "member" }}Unless {{ . | first | label "member" }} is already a replica, stop writes to it and save its data.
-              {{- else }}Find out which leader the clients should use, then stop writes to the other one and save its data.{{ end }}
-              Do not restart that member or repair the network before that.
+              {{ $sides := printf "quorumwatch_split_brain_side_info{system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope -}}
+              {{ $keep := printf "count by (member, reason) (%s,state='keep'})" $sides | query -}}
+              {{ $other := printf "count by (member, state) (%s,state=~'stop|save'})" $sides | query -}}
+              {{ $rejoined := printf "%s,state='rejoined'}" $sides | query | sortByLabel "member" -}}
+              {{ $unreachable := printf "%s,state='unreachable'}" $sides | query | sortByLabel "member" -}}
+              {{ if and (eq (len $keep) 1) (eq (len $other) 1) }}Keep {{ $keep | first | label "member" }}
+              {{- if eq ($other | first | label "state") "stop" }}, which {{ $keep | first | label "reason" }}.
+              Stop writes to {{ $other | first | label "member" }} and copy its data before you repair the network.
+              {{- else }}. Copy the data of {{ $other | first | label "member" }} before it becomes a replica.{{ end }}
+              {{- else if $rejoined }}{{ $rejoined | first | label "member" }} has rejoined the cluster, so no server needs a repair.
+              Give any copy of its data to the data's owner.
+              {{- else if $unreachable }}Find out whether {{ $unreachable | first | label "member" }} is running and serving clients.
+              Until then, leave the other side in service and do not repair the network.
+              {{- else }}The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop
+              either side or repair the network.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
         # PostgreSQL commits with synchronous_commit=local never wait, however few standbys there are.
@@ -2525,8 +2555,8 @@ spec:
               $labels.instance .Labels.host | query | sortByLabel "target" -}}
               {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
             first_step: >-
-              Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. If a
-              leader is behind that path, transfer its leadership.
+              Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. Do not fail over
+              unless clients or other members are affected too.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
         # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
         # election.

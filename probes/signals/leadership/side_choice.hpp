@@ -1,0 +1,32 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "daemon/model/facts.hpp"
+#include "daemon/model/split_advice.hpp"
+
+/// Decides which side of a split brain to keep. The order of the leaders is no evidence, because a mistaken
+/// promotion also produces the newer epoch.
+namespace qw::signals {
+
+struct SideEvidence {
+  enum class State : std::uint8_t { unreachable, leading, stopped, following };
+  /// A single change can be maintenance, such as ANALYZE, so only `steady` shows where the clients are.
+  enum class Traffic : std::uint8_t { unknown, idle, occasional, steady };
+
+  State state = State::unreachable;
+  ClientWrites since_fork = ClientWrites::possible;
+  Traffic traffic = Traffic::unknown;
+  bool has_followers = false;
+  /// Whether the failover manager names this side. Nothing if the target has no manager.
+  std::optional<bool> is_named = std::nullopt;
+};
+
+/// `leaders` counts all members that claim leadership now.
+SplitAdvice advise_side(const SideEvidence& side, const SideEvidence& other, unsigned leaders);
+
+/// "is receiving writes and has replicas". It contains no number, because it becomes a label.
+std::string describe_side(const SideEvidence& side, Fencing fencing);
+
+}  // namespace qw::signals

@@ -1,0 +1,24 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+
+#include "probes/systems/postgres/postgres_facts.hpp"
+
+namespace qw::probes {
+
+/// Finds out whether a server's data has changed between two polls. The WAL position cannot show that,
+/// because checkpoints and hint bits advance it too.
+class PostgresWrites {
+ public:
+  /// `has_write_check`: the write check has a session on the server.
+  ClientWrites observe(const PostgresSaid& server, bool has_write_check);
+
+ private:
+  std::optional<std::uint64_t> transactions_;
+  /// The changed rows while it was a standby. Nothing once they have grown.
+  std::optional<std::uint64_t> rows_as_standby_;
+  std::uint64_t started_ = 0;
+  bool was_standby_ = false, had_write_check_ = false;
+};
+
+}  // namespace qw::probes

@@ -1,0 +1,186 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""Repair drills for Redis, with and without Sentinel."""
+import subprocess
+
+from support import drills, watching
+from support.lab.qwlab import ask
+from support.waiting import PATIENCE, until
+
+DATABASE = 3
+
+
+def redis(server, *words):
+    try:
+        with ask.Redis(server, 6379, timeout=PATIENCE) as connection:
+            connection.ask("SELECT", DATABASE)
+            return connection.ask(*words)
+    except ask.NotReady as error:
+        raise AssertionError(error) from None
+
+
+def sentinel(server, *words):
+    with ask.Redis(server, 26379, timeout=PATIENCE) as connection:
+        return connection.ask("SENTINEL", *words)
+
+
+class RedisDrill(drills.Drill):
+    system, title, port = "redis", "Redis", 6379
+    shell = ("sh",)
+
+    def insert(self, server, number):
+        redis(server, "SADD", "orders", number)
+
+    def rows(self, server):
+        return set(map(int, redis(server, "SMEMBERS", "orders")))
+
+    def start(self, replicas, sentinels=0, *options):
+        nodes = self.up("redis", "--replicas", str(replicas), "--sentinels", str(sentinels), "--sentinels-apart",
+                        *options)
+        servers, self.sentinels = nodes[:replicas + 1], nodes[replicas + 1:]
+        self.write(servers[0])
+        self.replicated(*servers)
+        self.watch(servers, **({"sentinels": self.sentinels} if sentinels else {}))
+        return servers
+
+    def sides(self, old, new):
+        return {"REDIS_OLD": self.member(old), "REDIS_NEW": self.member(new)}
+
+    def saved_rows(self):
+        """Loads the copy into an empty server."""
+        socket = self.work / "socket"
+        server = subprocess.Popen(["redis-server", "--port", "0", "--unixsocket", socket, "--dir", self.work,
+                                   "--dbfilename", "redis-old.rdb"], stdout=subprocess.DEVNULL)
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+        command = ["redis-cli", "-s", socket, "-n", str(DATABASE), "smembers", "orders"]
+        return until(lambda: set(map(int, subprocess.run(command, capture_output=True, check=False).stdout.split())),
+                     PATIENCE, "the copy to load", ignoring=ValueError)
+
+    def repair(self, **variables):
+        self.take("SplitBrain", "stop", **variables)
+        self.take("SplitBrain", "copy", **variables)
+        self.take("SplitBrain", "discard", **variables)
+
+
+class Manual(RedisDrill):
+    def test_mistaken_promotion(self):
+        primary, stray = self.start(1)
+        application = self.application(primary)
+        redis(stray, "REPLICAOF", "NO", "ONE")
+        self.recommends(primary)
+        self.refuses("SplitBrain", "stop", "only REDIS_OLD is receiving writes", **self.sides(primary, stray))
+        self.repair()
+        application.stop()
+        self.assert_repaired(primary, [stray])
+        self.refuses("SplitBrain", "stop", "not two primaries", **self.sides(primary, stray))
+
+    def test_failover_with_a_late_write(self):
+        old, new = self.start(1)
+        redis(new, "REPLICAOF", "NO", "ONE")
+        self.write(old)
+        application = self.application(new)
+        self.recommends(new)
+        self.refuses("SplitBrain", "discard", "no intact copy")
+        self.open_runbook("DivergedWrites", "export REDIS_OLD")
+        self.take("DivergedWrites", "copy")
+        self.write(old)
+        self.refuses("SplitBrain", "discard", "no intact copy")
+        self.take("SplitBrain", "stop")
+        self.take("SplitBrain", "copy")
+        copy = self.work / "redis-old.rdb"
+        copy.write_bytes(copy.read_bytes()[:-10])
+        self.refuses("SplitBrain", "discard", "no intact copy")
+        self.take("SplitBrain", "copy")
+        self.take("SplitBrain", "discard")
+        application.stop()
+        self.assert_repaired(new, [old], self.saved_rows(), **drills.LOSS)
+
+    def test_writes_on_both_sides(self):
+        """The older primary is kept, and the promoted one has a replica."""
+        primary, promoted, replica = self.start(2)
+        redis(promoted, "REPLICAOF", "NO", "ONE")
+        redis(replica, "REPLICAOF", promoted, 6379)
+        staying, moving = self.application(primary), self.application(promoted)
+        self.recommends_neither()
+        moving.stop()
+        until(lambda: self.rows(replica) == self.rows(promoted), PATIENCE, "replication", ignoring=AssertionError)
+        self.open_runbook("ReplicationLinkDown", member=self.member(replica))
+        self.refuses("ReplicationLinkDown", "repoint", "data that the primary lacks", REDIS_LEADER=self.member(primary))
+        self.repair(**self.sides(promoted, primary))
+        staying.stop()
+        self.assert_repaired(primary, [promoted, replica], self.saved_rows(), **drills.LOSS)
+        self.daemon.raises("DivergedWrites", f"only to {self.member(promoted)}")
+
+    def test_dead_primary(self):
+        primary, behind, best = self.start(2)
+        self.open_runbook("NoLeader")
+        self.refuses("NoLeader", "promote", "is a primary", REDIS_NEW=self.member(best))
+        redis(behind, "REPLICAOF", primary, 1)
+        self.write(primary)
+        self.replicated(best)
+        self.lab("kill", primary)
+        self.daemon.shows("q_replication_link_up", 0, 0)
+        self.refuses("NoLeader", "promote", "has data that REDIS_NEW lacks", REDIS_NEW=self.member(behind))
+        self.take("NoLeader", "promote", REDIS_NEW=self.member(best))
+        self.replicated(behind)
+
+        redis(behind, "REPLICAOF", primary, 6379)
+        self.open_runbook("ReplicationLinkDown", "export REDIS_LEADER", member=self.member(behind))
+        self.take("ReplicationLinkDown", "repoint")
+        self.assert_repaired(best, [behind], **drills.DEAD)
+
+
+class WithSentinel(RedisDrill):
+    """The Sentinel's timeout is long, so that a busy machine causes no failover."""
+
+    def start_pair(self):
+        return self.start(1, 1, "--fast", "--down-after", "600000")
+
+    def fail_over(self, old, new):
+        self.lab("cut", old)
+        until(lambda: sentinel(self.sentinels[0], "FAILOVER", "mymaster"), PATIENCE, "a replica to be eligible",
+              ignoring=ask.NotReady)
+        until(lambda: new in sentinel(self.sentinels[0], "MASTER", "mymaster"), PATIENCE, "the failover to end")
+
+    def test_mistaken_promotion(self):
+        """The Sentinel repairs this itself, as soon as it reaches the server."""
+        primary, stray = self.start_pair()
+        application = self.application(primary)
+        self.lab("cut", stray)
+        redis(stray, "REPLICAOF", "NO", "ONE")
+        redis(stray, "PUBLISH", "heartbeat", "extends the log, but is no data")
+        self.recommends(primary)
+        self.refuses("SplitBrain", "stop", "do not name REDIS_NEW", **self.sides(primary, stray))
+        self.lab("heal")
+        application.stop()
+        self.assert_repaired(primary, [stray])
+
+    def test_failover_with_writes_on_both_sides(self):
+        old, new = self.start_pair()
+        self.fail_over(old, new)
+        moving, staying = self.application(old), self.application(new)
+        self.recommends_neither()
+        moving.stop()
+        self.recommends(new)
+        self.repair()
+        self.lab("heal")
+        staying.stop()
+        self.assert_repaired(new, [old], self.saved_rows(), **drills.LOSS)
+
+    def test_dead_primary_without_a_quorum(self):
+        primary, *replicas = self.start(2, 1, "--fast", "--quorum", "2", "--down-after", "5000")
+        # A replica is eligible for five of these periods after its last INFO, which comes once a second.
+        sentinel(self.sentinels[0], "DEBUG", "ping-period", 1000)
+        self.open_runbook("NoLeader")
+        self.refuses("NoLeader", "promote", "is a primary")
+        self.lab("kill", primary)
+        self.daemon.shows('q_sentinel_master_down{kind="subjective"}', 1)
+        self.take("NoLeader", "promote")
+        new, = until(lambda: set(replicas) & set(sentinel(self.sentinels[0], "MASTER", "mymaster")), PATIENCE,
+                     "the failover to end")
+        sentinel(self.sentinels[0], "SET", "mymaster", "quorum", 1)
+        self.assert_repaired(new, replicas, **drills.DEAD)
+
+
+if __name__ == "__main__":
+    watching.main()

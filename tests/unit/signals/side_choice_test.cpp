@@ -1,0 +1,146 @@
+#include "probes/signals/leadership/side_choice.hpp"
+
+#include <gtest/gtest.h>
+
+#include "story.hpp"
+
+namespace qw::signals {
+namespace {
+
+std::vector<SideEvidence> every_kind_of_side() {
+  using enum SideEvidence::State;
+  using enum SideEvidence::Traffic;
+  std::vector<SideEvidence> out;
+  for (const auto state : {unreachable, leading, stopped, following}) {
+    for (const auto writes : {ClientWrites::none, ClientWrites::possible, ClientWrites::some}) {
+      for (const auto traffic : {unknown, idle, occasional, steady}) {
+        for (const auto named : {std::optional<bool>(), std::optional(false), std::optional(true)}) {
+          out.push_back({.state = state, .since_fork = writes, .traffic = traffic, .is_named = named});
+          out.push_back(out.back());
+          out.back().has_followers = true;
+        }
+      }
+    }
+  }
+  return out;
+}
+
+TEST(SideChoice, StopsOnlyAnIdleSideWithoutFollowersWhileTheOtherLeads) {
+  const auto sides = every_kind_of_side();
+  unsigned stops = 0;
+  for (const auto& side : sides) {
+    for (const auto& other : sides) {
+      if (advise_side(side, other, 2) != SplitAdvice::stop) continue;
+      ++stops;
+      ASSERT_EQ(side.traffic, SideEvidence::Traffic::idle);
+      ASSERT_FALSE(side.has_followers);
+      ASSERT_EQ(other.state, SideEvidence::State::leading);
+      ASSERT_NE(other.is_named, false);
+      ASSERT_EQ(advise_side(other, side, 2), SplitAdvice::keep);
+      ASSERT_EQ(advise_side(side, other, 3), SplitAdvice::undecided);
+    }
+  }
+  EXPECT_GT(stops, 0U);
+}
+
+/// b is promoted at position 100 while a remains a primary. Both logs grow even without clients.
+class PromotedStandby : public testing::Test {
+ protected:
+  using enum ClientWrites;
+
+  PromotedStandby() { replicate("a", "b", 1); }
+
+  Look next() {
+    now_ += 1000;
+    return {now_, now_ + 2};
+  }
+  void replicate(std::string_view primary, std::string_view standby, std::uint64_t epoch) {
+    auto look = next().leads(primary, epoch).without_vote().follows(standby, primary, epoch).without_vote();
+    look.stands(standby, Role::replica, std::to_string(epoch), 100, Link::up);
+    look.stands(primary, Role::leader, std::to_string(epoch), 100).facts().positions.back().writes = none;
+    story.round({look});
+  }
+  void split(int rounds, ClientWrites on_a, ClientWrites on_b) {
+    for (int i = 0; i < rounds; ++i) {
+      auto look = next().leads("a", 1).without_vote().leads("b", 2).without_vote();
+      look.stands("a", Role::leader, "1", 900).facts().positions.back().writes = on_a;
+      look.stands("b", Role::leader, "2", 130).forked("1", 100).facts().positions.back().writes = on_b;
+      story.round({look, Look(now_ + 3, now_ + 4).leads("a", 1).without_vote()});
+    }
+  }
+  /// For a, and then for b.
+  std::string advice() const {
+    std::string out;
+    for (const auto& [series, value] : story.values()) {
+      if (!series.starts_with("split_brain_side_info")) continue;
+      const auto begin = series.rfind('=') + 1;
+      out += (out.empty() ? "" : " ") + series.substr(begin, series.size() - begin - 1);
+    }
+    return out;
+  }
+  std::optional<double> lost() const { return story.value("split_brain_diverged_bytes"); }
+
+  Story story{Traits()};
+
+ private:
+  double now_ = 0;
+};
+
+TEST_F(PromotedStandby, AMistakeThatIsUndoneLosesNothingAndIsNoRegression) {
+  split(3, some, none);
+  EXPECT_EQ(advice(), "undecided undecided");
+  split(1, some, none);
+  EXPECT_EQ(advice(), "keep stop");
+  replicate("a", "b", 1);
+  EXPECT_EQ(advice(), "kept rejoined");
+  EXPECT_EQ(lost(), 0);
+  EXPECT_EQ(story.value("leader_epoch_regressions_total"), 0);
+  EXPECT_EQ(story.value("leader_epoch"), 1);
+  replicate("b", "a", 2);
+  EXPECT_EQ(advice(), "kept rejoined") << "a later switchover does not reopen it";
+  EXPECT_EQ(lost(), 0);
+}
+
+TEST_F(PromotedStandby, ReportsTheBytesOfThePromotedSideIfItMayHaveHadWrites) {
+  split(1, some, possible);
+  split(4, some, none);
+  EXPECT_EQ(lost(), 800);
+  replicate("a", "b", 1);
+  EXPECT_EQ(lost(), 30);
+}
+
+TEST_F(PromotedStandby, BackgroundWritesOfTheOldPrimaryAreNotLost) {
+  split(4, none, some);
+  EXPECT_EQ(advice(), "stop keep");
+  EXPECT_EQ(lost(), 0);
+}
+
+TEST_F(PromotedStandby, ASingleWriteWithdrawsTheAdviceButGivesNone) {
+  split(4, none, none);
+  split(1, some, none);
+  EXPECT_EQ(advice(), "undecided undecided");
+  split(2, some, none);
+  EXPECT_EQ(advice(), "keep stop");
+  split(1, some, some);
+  EXPECT_EQ(advice(), "undecided undecided");
+}
+
+TEST_F(PromotedStandby, DoesNotStopTheOnlySideThatResponds) {
+  split(4, some, none);
+  story.round({next().silent("a").leads("b", 2)});
+  EXPECT_EQ(advice(), "unreachable undecided");
+}
+
+TEST_F(PromotedStandby, RecommendsNothingWithoutMeasuredWrites) {
+  split(12, unreported, unreported);
+  EXPECT_EQ(advice(), "undecided undecided");
+}
+
+TEST_F(PromotedStandby, ARestoredPrimaryIsStillARegression) {
+  replicate("b", "a", 2);
+  replicate("b", "a", 1);
+  EXPECT_EQ(story.value("leader_epoch_regressions_total"), 1);
+}
+
+}  // namespace
+}  // namespace qw::signals
