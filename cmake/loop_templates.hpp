@@ -3,10 +3,10 @@
 #include "cmake/loop_headers.hpp"
 #include "cmake/system_templates.hpp"
 #include "config/config.hpp"
-#include "daemon/async/task.hpp"
-#include "daemon/journal/event.hpp"
-#include "daemon/net/http_client.hpp"
-#include "daemon/net/http_server.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/net/http_client.hpp"
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/history/journal/event.hpp"
 
 namespace qw::precompiled {
 

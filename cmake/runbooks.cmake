@@ -2,7 +2,7 @@
 # read Markdown at 3 a.m. Used in two ways: included by CMakeLists.txt, and run as a script by the command that it defines.
 
 if(NOT CMAKE_SCRIPT_MODE_FILE)
-  # qw_runbooks(TARGET): the library gets daemon/export/runbooks.hpp's runbook_sources().
+  # qw_runbooks(TARGET): the library gets daemon/web/runbooks/runbooks.hpp's runbook_sources().
   function(qw_runbooks target)
     find_program(CMARK_GFM cmark-gfm REQUIRED)
     file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/dashboards/runbooks/*.md)
@@ -21,7 +21,7 @@ endif()
 # A page that the folder does not have is missing in the index, and nothing else.
 file(GLOB pages ${FOLDER}/*.md)
 list(SORT pages)
-set(text "// Made from dashboards/runbooks by cmake/runbooks.cmake.\n#include \"daemon/export/runbooks.hpp\"\n\n")
+set(text "// Made from dashboards/runbooks by cmake/runbooks.cmake.\n#include \"daemon/web/runbooks/runbooks.hpp\"\n\n")
 # An sv literal knows its length. Counting the characters of all pages would exceed the compiler's constexpr step limit.
 string(APPEND text "namespace qw::exporting {\nnamespace {\n\nusing namespace std::string_view_literals;\n\n")
 set(sources "")

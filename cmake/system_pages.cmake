@@ -37,7 +37,7 @@ foreach(path IN LISTS system_pages)
   string(APPEND cases "  if (system == \"${system}\") return R\"page(${text})page\";\n")
 endforeach()
 file(WRITE ${OUT} "// Generated from docs/systems by cmake/system_pages.cmake.
-#include \"daemon/commands/system_pages.hpp\"
+#include \"daemon/app/commands/system_pages.hpp\"
 
 std::string_view qw::system_page([[maybe_unused]] std::string_view system) {
 ${cases}  return {};

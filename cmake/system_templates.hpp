@@ -2,7 +2,7 @@
 // Nothing calls these functions.
 #pragma once
 #include "cmake/system_headers.hpp"
-#include "daemon/model/round.hpp"
+#include "daemon/core/model/round.hpp"
 
 namespace qw::precompiled {
 

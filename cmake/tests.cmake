@@ -52,10 +52,10 @@ function(qw_list_tests file)
   file(CONFIGURE OUTPUT ${file} CONTENT "${text}")
 endfunction()
 
-# qw_tests(DIRECTORY [OPTIMISED] [TIMEOUT seconds] [LINK targets...] [NEEDS targets...]): all sources below tests/DIRECTORY in one
+# qw_tests(DIRECTORY [EXCEPT subdirectories...] [OPTIMISED] [TIMEOUT seconds] [LINK targets...] [NEEDS targets...]): all sources below tests/DIRECTORY in one
 # program. OPTIMISED is for what measures: of a template that both use, the linker takes the copy of the test.
 function(qw_tests directory)
-  cmake_parse_arguments(ARG "OPTIMISED" "TIMEOUT" "LINK;NEEDS" ${ARGN})
+  cmake_parse_arguments(ARG "OPTIMISED" "TIMEOUT" "EXCEPT;LINK;NEEDS" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 300)
   endif()
@@ -63,6 +63,9 @@ function(qw_tests directory)
   string(REPLACE / . name ${directory})
   string(REGEX MATCH "^[^/]+" label ${directory})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${directory}/*.cpp)
+  foreach(other IN LISTS ARG_EXCEPT)
+    list(FILTER sources EXCLUDE REGEX "/${directory}/${other}/")
+  endforeach()
   get_property(fixtures GLOBAL PROPERTY QW_FIXTURE_SOURCES)
   list(REMOVE_ITEM sources ${fixtures})
   qw_unity(${program} sources)

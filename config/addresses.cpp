@@ -8,10 +8,10 @@
 #include "config/fields.hpp"
 #include "config/pod_source.hpp"
 #include "config/problems.hpp"
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/duration.hpp"
-#include "daemon/base/letters.hpp"
-#include "daemon/base/typed_text.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/typed_text.hpp"
 
 namespace qw::config {
 namespace {

@@ -6,12 +6,12 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// Lists of addresses that are found: where a list of members may stand, a mapping may say instead in which
-/// files and under which names they are to be looked for. Here is what the mapping says; daemon/members
-/// looks.
+/// files and under which names they are to be looked for. Here is what the mapping says;
+/// daemon/targets/discovery looks.
 namespace qw::config {
 
 class Fields;

@@ -6,8 +6,8 @@
 #include <array>
 #include <string_view>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 namespace {

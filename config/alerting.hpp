@@ -5,7 +5,7 @@
 
 #include "config/fields.hpp"
 #include "config/tls.hpp"
-#include "daemon/base/pattern.hpp"
+#include "daemon/core/base/pattern.hpp"
 
 namespace qw::config {
 

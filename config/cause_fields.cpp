@@ -6,8 +6,8 @@
 
 #include "config/file_fields.hpp"
 #include "config/reader.hpp"
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::config {
 namespace {

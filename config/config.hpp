@@ -21,7 +21,7 @@
 #include "config/reflector.hpp"
 #include "config/rules.hpp"
 #include "config/system_alias.hpp"
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 namespace qw {
 struct Pod;

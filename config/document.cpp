@@ -16,9 +16,9 @@
 
 #include "config/files.hpp"
 #include "config/unicode_space.hpp"
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/base/utf8.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/utf8.hpp"
 
 namespace qw::config {
 namespace {

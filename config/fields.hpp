@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "config/addresses.hpp"
-#include "daemon/base/secret.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// One list of fields per options struct serves to read it, to check it and to print its reference: the
 /// member initialisers are the defaults, and nothing else names them.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/ascii.hpp"
+#include "daemon/core/base/ascii.hpp"
 
 namespace qw::config {
 

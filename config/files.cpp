@@ -13,7 +13,7 @@
 #include <system_error>
 
 #include "config/problems.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 namespace {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/secret.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/secret.hpp"
 
 /// The files and variables that a configuration refers to.
 namespace qw::config {

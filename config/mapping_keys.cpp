@@ -7,8 +7,8 @@
 #include <unordered_map>
 
 #include "config/unicode_space.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/base/typed_text.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/typed_text.hpp"
 
 namespace qw::config {
 

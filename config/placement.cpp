@@ -6,9 +6,9 @@
 #include <set>
 #include <string_view>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/base/typed_text.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/typed_text.hpp"
 
 namespace qw::config {
 namespace {

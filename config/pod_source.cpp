@@ -8,8 +8,8 @@
 #include <tuple>
 
 #include "config/problems.hpp"
-#include "daemon/base/kubernetes_names.hpp"
-#include "daemon/base/pattern.hpp"
+#include "daemon/core/base/kubernetes_names.hpp"
+#include "daemon/core/base/pattern.hpp"
 
 namespace qw::config {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <tuple>
 
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 

@@ -8,7 +8,7 @@
 #include "config/files.hpp"
 #include "config/pod_source.hpp"
 #include "config/values.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 

@@ -10,7 +10,7 @@
 #include "config/target_files.hpp"
 #include "config/tls.hpp"
 #include "config/tuning_fields.hpp"
-#include "daemon/base/duration.hpp"
+#include "daemon/core/base/duration.hpp"
 
 namespace qw::config {
 namespace {

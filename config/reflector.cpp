@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "config/problems.hpp"
 #include "config/tuning_fields.hpp"
-#include "daemon/base/error.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 namespace {

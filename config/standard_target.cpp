@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/letters.hpp"
+#include "daemon/core/base/letters.hpp"
 
 namespace qw::config {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// `target_files`: more targets, in files of their own.
 namespace qw::config {

@@ -11,8 +11,8 @@
 #include "config/files.hpp"
 #include "config/standard_target.hpp"
 #include "config/tuning_fields.hpp"
-#include "daemon/base/duration.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 namespace {

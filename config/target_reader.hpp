@@ -9,7 +9,7 @@
 #include "config/document.hpp"
 #include "config/file_fields.hpp"
 #include "config/reader.hpp"
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 /// Reads one entry of `targets`.
 namespace qw::config {

@@ -10,7 +10,7 @@
 
 #include "config/pod_source.hpp"
 #include "config/problems.hpp"
-#include "daemon/base/kubernetes_names.hpp"
+#include "daemon/core/base/kubernetes_names.hpp"
 
 namespace qw::config {
 namespace {

@@ -7,8 +7,8 @@
 #include <map>
 
 #include "config/problems.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/consumers.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/consumers.hpp"
 
 namespace qw::config {
 namespace {

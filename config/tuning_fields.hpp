@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "config/fields.hpp"
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 /// The keys `thresholds`, `labels` and `consumers`.
 namespace qw::config {

@@ -12,9 +12,9 @@
 #include <system_error>
 
 #include "config/files.hpp"
-#include "daemon/base/duration.hpp"
-#include "daemon/base/letters.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 namespace {

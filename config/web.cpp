@@ -11,7 +11,7 @@
 #include "config/files.hpp"
 #include "config/reader.hpp"
 #include "config/values.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::config {
 namespace {

@@ -8,7 +8,7 @@
 #include "config/files.hpp"
 #include "config/standard_target.hpp"
 #include "config/target_reader.hpp"
-#include "daemon/base/letters.hpp"
+#include "daemon/core/base/letters.hpp"
 
 namespace qw::config {
 namespace {

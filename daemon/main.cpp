@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/commands/program.hpp"
+#include "daemon/app/commands/program.hpp"
 
 namespace {
 

@@ -3,7 +3,7 @@
 #include <span>
 #include <string_view>
 
-#include "daemon/model/known_program.hpp"
+#include "daemon/core/model/known_program.hpp"
 
 namespace qw::probes {
 

@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::probes {
 

@@ -7,9 +7,9 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/base/node_name.hpp"
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/base/node_name.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/tuning.hpp"
 #include "probes/network/nodes/peers.hpp"
 
 namespace qw::probes {

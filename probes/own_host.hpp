@@ -3,8 +3,8 @@
 #include <set>
 #include <string>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/model/metric.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric.hpp"
 
 namespace qw::probes {
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/net/stream.hpp"
+#include "daemon/core/net/stream.hpp"
 
 namespace qw::probes {
 

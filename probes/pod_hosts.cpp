@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::probes {
 

@@ -1,8 +1,8 @@
 #pragma once
 #include <vector>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/model/metric.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric.hpp"
 
 namespace qw::probes {
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {

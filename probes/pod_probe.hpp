@@ -2,7 +2,7 @@
 #include <memory>
 #include <vector>
 
-#include "daemon/model/pod.hpp"
+#include "daemon/core/model/pod.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {

@@ -8,9 +8,9 @@
 #include <map>
 #include <tuple>
 
-#include "daemon/model/fact_bytes.hpp"
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/fact_bytes.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/own_host.hpp"
 #include "probes/signals/tuning_samples.hpp"
 

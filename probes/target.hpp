@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/thread_owner.hpp"
-#include "daemon/model/round.hpp"
+#include "daemon/core/base/thread_owner.hpp"
+#include "daemon/core/model/round.hpp"
 #include "probes/own_delay.hpp"
 #include "probes/pod_hosts.hpp"
 #include "probes/probe.hpp"

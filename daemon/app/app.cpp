@@ -11,6 +11,8 @@
 #include <csignal>
 #include <cstdlib>
 
+#include "daemon/alerting/evaluation/rule_service.hpp"
+#include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/app/chronicle.hpp"
 #include "daemon/app/configuration.hpp"
 #include "daemon/app/heartbeat.hpp"
@@ -21,18 +23,16 @@
 #include "daemon/app/rule_files.hpp"
 #include "daemon/app/spare_memory.hpp"
 #include "daemon/app/state_copies.hpp"
+#include "daemon/app/systemd/service_manager.hpp"
 #include "daemon/app/watched_targets.hpp"
 #include "daemon/app/week_keeper.hpp"
 #include "daemon/app/workers.hpp"
-#include "daemon/base/log.hpp"
-#include "daemon/base/version.hpp"
-#include "daemon/evaluation/rule_service.hpp"
-#include "daemon/export/notification_metrics.hpp"
-#include "daemon/export/reflector_metrics.hpp"
-#include "daemon/export/start_metrics.hpp"
-#include "daemon/notify/notifier.hpp"
-#include "daemon/recording/files.hpp"
-#include "daemon/systemd/service_manager.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/version.hpp"
+#include "daemon/history/recording/files.hpp"
+#include "daemon/web/metrics/notification_metrics.hpp"
+#include "daemon/web/metrics/reflector_metrics.hpp"
+#include "daemon/web/metrics/start_metrics.hpp"
 
 namespace qw {
 namespace {

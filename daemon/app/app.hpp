@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "daemon/app/inputs.hpp"
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "daemon/base/duration.hpp"
-#include "daemon/base/log.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/journal/timeline_entry.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/timeline_entry.hpp"
 
 namespace qw {
 namespace {

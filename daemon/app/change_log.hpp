@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "daemon/journal/event.hpp"
-#include "daemon/model/facts.hpp"
-#include "daemon/model/round.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/round.hpp"
+#include "daemon/history/journal/event.hpp"
 
 namespace qw {
 

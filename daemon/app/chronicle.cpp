@@ -7,11 +7,11 @@
 
 #include "daemon/app/change_log.hpp"
 #include "daemon/app/target_plan.hpp"
-#include "daemon/base/log.hpp"
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/export/api_journal.hpp"
-#include "daemon/journal/event_json.hpp"
-#include "daemon/journal/open_events.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/open_events.hpp"
+#include "daemon/web/api/api_journal.hpp"
 #include "probes/target.hpp"
 
 namespace qw {

@@ -9,16 +9,16 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/export/journal_metrics.hpp"
-#include "daemon/journal/alert_watch.hpp"
-#include "daemon/journal/cause_watch.hpp"
-#include "daemon/journal/delivery_watch.hpp"
-#include "daemon/journal/earlier_alerts.hpp"
-#include "daemon/journal/journal.hpp"
-#include "daemon/journal/watch.hpp"
-#include "daemon/members/watch.hpp"
-#include "daemon/net/http_server.hpp"
-#include "daemon/placement/placement.hpp"
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/history/journal/alert_watch.hpp"
+#include "daemon/history/journal/cause_watch.hpp"
+#include "daemon/history/journal/delivery_watch.hpp"
+#include "daemon/history/journal/earlier_alerts.hpp"
+#include "daemon/history/journal/journal.hpp"
+#include "daemon/history/journal/watch.hpp"
+#include "daemon/peers/placement/placement.hpp"
+#include "daemon/targets/discovery/watch.hpp"
+#include "daemon/web/metrics/journal_metrics.hpp"
 
 namespace qw {
 

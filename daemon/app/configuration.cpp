@@ -13,7 +13,7 @@
 #include "daemon/app/secret_files.hpp"
 #include "daemon/app/server_plan.hpp"
 #include "daemon/app/target_plan.hpp"
-#include "daemon/base/log.hpp"
+#include "daemon/core/base/log.hpp"
 
 namespace qw {
 namespace {

@@ -3,15 +3,15 @@
 #include <memory>
 #include <vector>
 
+#include "daemon/alerting/evaluation/rule_service.hpp"
+#include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/app/chronicle.hpp"
 #include "daemon/app/inputs.hpp"
 #include "daemon/app/watched_targets.hpp"
-#include "daemon/async/worker.hpp"
-#include "daemon/evaluation/rule_service.hpp"
-#include "daemon/export/site.hpp"
-#include "daemon/net/http_server.hpp"
-#include "daemon/notify/notifier.hpp"
-#include "daemon/recording/recorder.hpp"
+#include "daemon/core/async/worker.hpp"
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/history/recording/recorder.hpp"
+#include "daemon/web/server/site.hpp"
 #include "probes/network/nodes/reflector.hpp"
 
 namespace qw {

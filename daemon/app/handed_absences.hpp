@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/rules/state_file.hpp"
+#include "daemon/alerting/rules/state_file.hpp"
 #include "probes/target.hpp"
 
 namespace qw {

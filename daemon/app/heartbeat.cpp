@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/log.hpp"
-#include "daemon/schedule/scheduler.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/targets/schedule/scheduler.hpp"
 
 namespace qw {
 namespace {

@@ -1,9 +1,9 @@
 #pragma once
 #include <optional>
 
-#include "daemon/async/task.hpp"
-#include "daemon/base/time.hpp"
-#include "daemon/export/self_metrics.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/web/metrics/self_metrics.hpp"
 
 namespace qw {
 

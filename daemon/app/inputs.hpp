@@ -4,7 +4,7 @@
 
 #include "config/config.hpp"
 #include "config/web.hpp"
-#include "daemon/rules/rule_file.hpp"
+#include "daemon/alerting/rules/rule_file.hpp"
 
 namespace qw {
 

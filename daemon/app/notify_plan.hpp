@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "config/alerting.hpp"
-#include "daemon/notify/notifier.hpp"
-#include "daemon/rules/rule_file.hpp"
+#include "daemon/alerting/notify/notifier.hpp"
+#include "daemon/alerting/rules/rule_file.hpp"
 
 namespace qw {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "daemon/notify/http_endpoint.hpp"
+#include "daemon/alerting/notify/http_endpoint.hpp"
 #include "probes/probe.hpp"
 
 namespace qw {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/async/task.hpp"
-#include "daemon/net/http_client.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/net/http_client.hpp"
 #include "probes/peer_api.hpp"
 
 namespace qw {

@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/evaluation/state_store.hpp"
 #include "daemon/app/peer_api.hpp"
 #include "daemon/app/target_plan.hpp"
-#include "daemon/base/log.hpp"
-#include "daemon/base/random.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/evaluation/state_store.hpp"
-#include "daemon/export/form.hpp"
-#include "daemon/export/query_json.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/random.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/web/api/query_json.hpp"
+#include "daemon/web/server/form.hpp"
 #include "probes/probe.hpp"
 
 namespace qw {

@@ -9,13 +9,13 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/async/condition_variable.hpp"
-#include "daemon/async/task.hpp"
-#include "daemon/net/http_client.hpp"
-#include "daemon/net/http_server.hpp"
-#include "daemon/placement/claims.hpp"
-#include "daemon/placement/placement.hpp"
-#include "daemon/rules/state_file.hpp"
+#include "daemon/alerting/rules/state_file.hpp"
+#include "daemon/core/async/condition_variable.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/net/http_client.hpp"
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/peers/placement/claims.hpp"
+#include "daemon/peers/placement/placement.hpp"
 #include "probes/network/nodes/peers.hpp"
 #include "probes/peer_api.hpp"
 

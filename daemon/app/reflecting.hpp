@@ -2,7 +2,7 @@
 #include <memory>
 
 #include "config/reflector.hpp"
-#include "daemon/export/reflector_metrics.hpp"
+#include "daemon/web/metrics/reflector_metrics.hpp"
 #include "probes/network/nodes/reflector.hpp"
 
 namespace qw {

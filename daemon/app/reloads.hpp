@@ -3,7 +3,7 @@
 #include <functional>
 #include <utility>
 
-#include "daemon/async/condition_variable.hpp"
+#include "daemon/core/async/condition_variable.hpp"
 
 namespace qw {
 

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
-#include "daemon/base/duration.hpp"
-#include "daemon/rules/links.hpp"
-#include "daemon/status/html.hpp"
-#include "daemon/status/page.hpp"
-#include "daemon/status/row_list.hpp"
-#include "daemon/status/words.hpp"
+#include "daemon/alerting/rules/links.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/web/pages/html.hpp"
+#include "daemon/web/pages/page.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/words.hpp"
 
 namespace qw {
 namespace {

@@ -3,7 +3,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replay/replay.hpp"
+#include "daemon/history/replay/replay.hpp"
 
 namespace qw {
 

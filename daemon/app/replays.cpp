@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/rules/links.hpp"
 #include "daemon/app/chronicle.hpp"
 #include "daemon/app/spare_memory.hpp"
-#include "daemon/export/site.hpp"
-#include "daemon/recording/files.hpp"
-#include "daemon/rules/links.hpp"
-#include "daemon/status/page.hpp"
+#include "daemon/history/recording/files.hpp"
+#include "daemon/web/pages/page.hpp"
+#include "daemon/web/server/site.hpp"
 
 namespace qw {
 namespace {

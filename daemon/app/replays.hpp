@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "daemon/app/replay_page.hpp"
-#include "daemon/async/slots.hpp"
-#include "daemon/async/worker.hpp"
-#include "daemon/net/http_server.hpp"
-#include "daemon/recording/recorder.hpp"
+#include "daemon/core/async/slots.hpp"
+#include "daemon/core/async/worker.hpp"
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/history/recording/recorder.hpp"
 
 namespace qw {
 

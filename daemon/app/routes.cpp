@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <iterator>
 
+#include "daemon/alerting/rules/links.hpp"
 #include "daemon/app/runbook_now.hpp"
 #include "daemon/app/target_plan.hpp"
-#include "daemon/base/percent.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/export/api_causes.hpp"
-#include "daemon/export/api_incidents.hpp"
-#include "daemon/export/query_json.hpp"
-#include "daemon/export/runbooks.hpp"
-#include "daemon/rules/links.hpp"
-#include "daemon/status/page.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/web/api/api_causes.hpp"
+#include "daemon/web/api/api_incidents.hpp"
+#include "daemon/web/api/query_json.hpp"
+#include "daemon/web/pages/page.hpp"
+#include "daemon/web/runbooks/runbooks.hpp"
 
 namespace qw {
 namespace {
@@ -283,7 +283,7 @@ Task<ServerReply> answer(Responders& by, ServerRequest request) {
   co_return reply;
 }
 
-/// The fields that daemon/export and daemon/journal write.
+/// The fields that daemon/web and daemon/history/journal write.
 constexpr std::string_view kFields = R"(
 ## Fields
 

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "config/problems.hpp"
+#include "daemon/alerting/rules/fingerprint.hpp"
 #include "daemon/app/notify_plan.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/rules/fingerprint.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw {
 namespace {

@@ -2,7 +2,7 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/rules/rule_file.hpp"
+#include "daemon/alerting/rules/rule_file.hpp"
 
 namespace qw {
 

@@ -11,12 +11,12 @@
 
 #include "config/written.hpp"
 #include "daemon/app/target_plan.hpp"
-#include "daemon/base/escape.hpp"
-#include "daemon/base/percent.hpp"
-#include "daemon/export/form.hpp"
-#include "daemon/export/runbook_html.hpp"
-#include "daemon/status/html.hpp"
-#include "daemon/status/words.hpp"
+#include "daemon/core/base/escape.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/web/pages/html.hpp"
+#include "daemon/web/pages/words.hpp"
+#include "daemon/web/runbooks/runbook_html.hpp"
+#include "daemon/web/server/form.hpp"
 #include "probes/probe.hpp"
 
 namespace qw {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/status/alert_view.hpp"
-#include "daemon/store/store.hpp"
+#include "daemon/core/series/store.hpp"
+#include "daemon/web/pages/alert_view.hpp"
 #include "probes/common/runbook_variables.hpp"
 
 /// Adapts a runbook to one alert: its system, its subject and the variables for its commands.

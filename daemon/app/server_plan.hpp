@@ -2,8 +2,8 @@
 #include <vector>
 
 #include "config/web.hpp"
-#include "daemon/export/site.hpp"
-#include "daemon/net/http_server.hpp"
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/web/server/site.hpp"
 
 namespace qw {
 

@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/async/worker.hpp"
+#include "daemon/core/async/worker.hpp"
 
 namespace qw {
 

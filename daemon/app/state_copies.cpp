@@ -4,12 +4,12 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/base/log.hpp"
-#include "daemon/base/node_name.hpp"
-#include "daemon/evaluation/state_store.hpp"
-#include "daemon/export/api_rules_reader.hpp"
-#include "daemon/export/form.hpp"
-#include "daemon/export/site.hpp"
+#include "daemon/alerting/evaluation/state_store.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/node_name.hpp"
+#include "daemon/web/api/api_rules_reader.hpp"
+#include "daemon/web/server/form.hpp"
+#include "daemon/web/server/site.hpp"
 
 namespace qw {
 namespace {

@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
+#include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/app/peer_daemons.hpp"
-#include "daemon/evaluation/rule_service.hpp"
-#include "daemon/net/http_server.hpp"
+#include "daemon/core/net/http_server.hpp"
 
 namespace qw {
 

@@ -15,9 +15,9 @@
 #include <thread>
 #include <utility>
 
-#include "daemon/base/log.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/evaluation/state_store.hpp"
+#include "daemon/alerting/evaluation/state_store.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw {
 namespace {

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "config/target_template.hpp"
-#include "daemon/base/node_name.hpp"
+#include "daemon/core/base/node_name.hpp"
 #include "probes/common/connections/name_lookups.hpp"
 #include "probes/common/service/remembered_histories.hpp"
 #include "probes/pod_probe.hpp"

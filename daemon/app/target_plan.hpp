@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/replay/tunings.hpp"
-#include "daemon/schedule/scheduler.hpp"
+#include "daemon/history/replay/tunings.hpp"
+#include "daemon/targets/schedule/scheduler.hpp"
 #include "probes/probe.hpp"
 
 /// From the configuration to what runs: the only place where the table of kinds, the reader and the scheduler

@@ -6,8 +6,8 @@
 
 #include "daemon/app/handed_absences.hpp"
 #include "daemon/app/target_plan.hpp"
-#include "daemon/base/log.hpp"
-#include "daemon/model/observation_text.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/model/observation_text.hpp"
 
 namespace qw {
 namespace {

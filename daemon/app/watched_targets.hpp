@@ -9,18 +9,18 @@
 #include <vector>
 
 #include "config/config.hpp"
+#include "daemon/alerting/causes/finder.hpp"
+#include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/app/change_log.hpp"
 #include "daemon/app/chronicle.hpp"
 #include "daemon/app/placement_service.hpp"
-#include "daemon/causes/finder.hpp"
-#include "daemon/evaluation/rule_service.hpp"
-#include "daemon/export/member_metrics.hpp"
-#include "daemon/export/placement_metrics.hpp"
-#include "daemon/export/self_metrics.hpp"
-#include "daemon/members/watch.hpp"
-#include "daemon/recording/recorder.hpp"
-#include "daemon/schedule/scheduler.hpp"
-#include "daemon/store/store.hpp"
+#include "daemon/core/series/store.hpp"
+#include "daemon/history/recording/recorder.hpp"
+#include "daemon/targets/discovery/watch.hpp"
+#include "daemon/targets/schedule/scheduler.hpp"
+#include "daemon/web/metrics/member_metrics.hpp"
+#include "daemon/web/metrics/placement_metrics.hpp"
+#include "daemon/web/metrics/self_metrics.hpp"
 
 namespace qw {
 

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "config/files.hpp"
-#include "daemon/base/log.hpp"
-#include "daemon/status/week_file.hpp"
-#include "daemon/storage/replace_file.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/files/replace_file.hpp"
+#include "daemon/web/pages/week_file.hpp"
 
 namespace qw {
 namespace {

@@ -2,8 +2,8 @@
 #include <functional>
 #include <string>
 
-#include "daemon/async/worker.hpp"
-#include "daemon/status/week.hpp"
+#include "daemon/core/async/worker.hpp"
+#include "daemon/web/pages/week.hpp"
 
 namespace qw {
 

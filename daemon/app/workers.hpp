@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/async/worker.hpp"
+#include "daemon/core/async/worker.hpp"
 
 namespace qw {
 

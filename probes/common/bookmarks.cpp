@@ -7,10 +7,10 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/storage/file_series.hpp"
-#include "daemon/storage/replace_file.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/files/file_series.hpp"
+#include "daemon/core/files/replace_file.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {

@@ -2,8 +2,8 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include "daemon/base/name_some.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::probes {
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cctype>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/metric.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::probes {
 namespace {

@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/labels.hpp"
-#include "daemon/model/pod.hpp"
-#include "daemon/model/round.hpp"
-#include "daemon/model/split_advice.hpp"
-#include "daemon/net/address.hpp"
+#include "daemon/core/model/labels.hpp"
+#include "daemon/core/model/pod.hpp"
+#include "daemon/core/model/round.hpp"
+#include "daemon/core/model/split_advice.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::probes {
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/base/node_name.hpp"
+#include "daemon/core/base/node_name.hpp"
 #include "probes/host/host_kernel_clock.hpp"
 #include "probes/host/host_storage.hpp"
 #include "probes/host/retransmits.hpp"

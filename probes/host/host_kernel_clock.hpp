@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 /// What the kernel says of this machine's own clock; nothing here changes it.
 namespace qw::probes {

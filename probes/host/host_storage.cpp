@@ -7,8 +7,8 @@
 #include <fstream>
 #include <utility>
 
-#include "daemon/base/shown_name.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
-#include "daemon/async/task.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/host/retransmits_ledger.hpp"
 
 namespace qw::probes {

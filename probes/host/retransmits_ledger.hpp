@@ -8,7 +8,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/host/wire/inet_diag.hpp"
 
 namespace qw::probes {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/backends/backends.hpp"
 #include "probes/signals/clock/clock.hpp"
 #include "probes/signals/consumers/backlogs.hpp"

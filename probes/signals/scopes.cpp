@@ -5,9 +5,9 @@
 #include <unordered_set>
 #include <utility>
 
-#include "daemon/base/stable_sort.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::signals {
 namespace {

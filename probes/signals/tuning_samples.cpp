@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::signals {
 namespace {

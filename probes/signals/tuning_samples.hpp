@@ -2,9 +2,10 @@
 #include <cstddef>
 #include <span>
 
-#include "daemon/model/metric.hpp"
+#include "daemon/core/model/metric.hpp"
 
-/// The series through which rules see a target's configured thresholds and labels (daemon/model/tuning.hpp).
+/// The series through which rules see a target's configured thresholds and labels
+/// (daemon/core/model/tuning.hpp).
 namespace qw::signals {
 
 /// Adds quorumwatch_target_labels if the target has labels. Returns the number of samples added.

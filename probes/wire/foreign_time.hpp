@@ -3,7 +3,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::wire {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 namespace qw::wire {
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
 
 /// JSON that servers send: bounded, and refused with the path of the first field that is not as expected.
 namespace qw::wire {

@@ -4,10 +4,10 @@
 #include <chrono>
 #include <utility>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/kubernetes_names.hpp"
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/kubernetes_names.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw::wire {

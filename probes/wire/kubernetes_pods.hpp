@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// The Kubernetes API's replies about Pods: a page of a list, and the events of a watch.
 namespace qw::wire {

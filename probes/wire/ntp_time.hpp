@@ -1,7 +1,7 @@
 #pragma once
 #include <cstdint>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::wire {
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::wire {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// The Redis serialization protocol, version 2 (redis.io, "Redis serialization protocol specification").
 /// Version 3 is only spoken after HELLO 3, which we never send.

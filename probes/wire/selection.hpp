@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// Selects configured values from a JSON document or a page of Prometheus metrics.
 namespace qw::wire {

@@ -9,9 +9,9 @@
 #include <map>
 #include <memory>
 
-#include "daemon/base/gzip.hpp"
-#include "daemon/export/page.hpp"
-#include "tests/unit/export/exposition.hpp"
+#include "daemon/core/base/gzip.hpp"
+#include "daemon/web/metrics/page.hpp"
+#include "tests/unit/web/metrics/exposition.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -102,6 +102,6 @@ BENCHMARK(BM_control_prometheus_cpp)->Arg(1'000)->Arg(10'000)->Arg(100'000)->Uni
 }  // namespace qw::exporting
 
 // The snapshots are made as the unit tests make them; CMake builds one source a benchmark.
-#include "tests/unit/export/exposition.cpp"
+#include "tests/unit/web/metrics/exposition.cpp"
 
 BENCHMARK_MAIN();

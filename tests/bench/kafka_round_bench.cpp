@@ -6,7 +6,7 @@
 #include <any>
 
 #include "config/config.hpp"
-#include "daemon/net/resolver.hpp"
+#include "daemon/core/net/resolver.hpp"
 #include "probes/probe.hpp"
 #include "tests/unit/ahead_clock.hpp"
 #include "tests/unit/systems/kafka/scripted_kafka.hpp"

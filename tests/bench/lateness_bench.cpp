@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/schedule/scheduler.hpp"
+#include "daemon/targets/schedule/scheduler.hpp"
 
 namespace qw {
 namespace {

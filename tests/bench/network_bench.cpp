@@ -20,7 +20,7 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/net/tcp_rtt.hpp"
+#include "daemon/core/net/tcp_rtt.hpp"
 #include "probes/network/nodes/icmp.hpp"
 #include "probes/network/nodes/packet_lane.hpp"
 #include "probes/network/nodes/reflector.hpp"

@@ -6,9 +6,9 @@
 
 #include <vector>
 
-#include "daemon/promql/evaluator.hpp"
-#include "daemon/promql/parser.hpp"
-#include "daemon/promql/selection_cache.hpp"
+#include "daemon/alerting/promql/evaluator.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/promql/selection_cache.hpp"
 #include "tests/support/promql/memory_source.hpp"
 
 namespace {

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "config/config.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/net/flight.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/flight.hpp"
 #include "probes/probe.hpp"
 
 namespace qw {

@@ -15,9 +15,9 @@
 #include <string>
 #include <vector>
 
-#include "daemon/promql/selection_cache.hpp"
-#include "daemon/promql/store_source.hpp"
-#include "daemon/rules/rule_engine.hpp"
+#include "daemon/alerting/promql/selection_cache.hpp"
+#include "daemon/alerting/promql/store_source.hpp"
+#include "daemon/alerting/rules/rule_engine.hpp"
 
 namespace qw {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/store/store.hpp"
-#include "daemon/store/track.hpp"
+#include "daemon/core/series/store.hpp"
+#include "daemon/core/series/track.hpp"
 
 namespace qw {
 namespace {

@@ -15,8 +15,8 @@ import unittest
 
 from e2e.compat.installation import ALERTMANAGER, DAEMON, HERE, STORED_EVENTS, Installation, enter_own_network, request, total
 
-MOST_DOWNTIME = 3600  # seconds; kMostDowntime in daemon/rules/state_file.hpp
-HISTORY_SLOT = 300  # seconds; Week::kSlot in daemon/status/week.hpp
+MOST_DOWNTIME = 3600  # seconds; kMostDowntime in daemon/alerting/rules/state_file.hpp
+HISTORY_SLOT = 300  # seconds; Week::kSlot in daemon/web/pages/week.hpp
 SLACK = 2  # seconds between the save of the state and the modification time of its file
 
 

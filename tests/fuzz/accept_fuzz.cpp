@@ -2,7 +2,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "daemon/export/page.hpp"
+#include "daemon/web/metrics/page.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view header(reinterpret_cast<const char*>(data), size);

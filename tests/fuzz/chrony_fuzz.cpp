@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <span>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/network/clocks/wire/chrony.hpp"
 
 namespace {

@@ -13,7 +13,7 @@
 #include "config/config.hpp"
 #include "config/tls.hpp"
 #include "config/web.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace {
 

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/discover/proc_tables.hpp"
-#include "daemon/discover/settings.hpp"
+#include "daemon/app/commands/discover/proc_tables.hpp"
+#include "daemon/app/commands/discover/settings.hpp"
 
 namespace {
 

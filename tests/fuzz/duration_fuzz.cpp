@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/base/duration.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/text.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

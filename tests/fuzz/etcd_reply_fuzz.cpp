@@ -3,8 +3,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/base/http_date.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/http_date.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/etcd/wire/etcd_probing.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
 

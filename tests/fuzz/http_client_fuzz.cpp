@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/net/http_reply.hpp"
+#include "daemon/core/net/http_reply.hpp"
 
 namespace {
 

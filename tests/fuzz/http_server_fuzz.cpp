@@ -11,7 +11,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "daemon/net/http_server.hpp"
+#include "daemon/core/net/http_server.hpp"
 
 namespace {
 

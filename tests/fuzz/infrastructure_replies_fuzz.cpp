@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/net/address_reply.hpp"
-#include "daemon/net/certificate.hpp"
+#include "daemon/core/net/address_reply.hpp"
+#include "daemon/core/net/certificate.hpp"
 #include "probes/common/login/oauth.hpp"
 #include "probes/common/login/wire/aws_keys.hpp"
 #include "probes/common/login/wire/oauth_reply.hpp"

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/base/text.hpp"
-#include "daemon/journal/event_json.hpp"
-#include "daemon/journal/report.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/report.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);

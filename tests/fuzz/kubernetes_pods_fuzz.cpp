@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/kubernetes_names.hpp"
-#include "daemon/members/pod_state.hpp"
+#include "daemon/core/base/kubernetes_names.hpp"
+#include "daemon/targets/discovery/pod_state.hpp"
 #include "probes/wire/kubernetes_pods.hpp"
 
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <span>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/network/clocks/wire/ntp.hpp"
 
 namespace {

@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/observation_text.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/observation_text.hpp"
 
 namespace {
 

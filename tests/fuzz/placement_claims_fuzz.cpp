@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/placement/claims.hpp"
+#include "daemon/peers/placement/claims.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto read = qw::placement::read_claims(std::string_view(reinterpret_cast<const char*>(data), size));

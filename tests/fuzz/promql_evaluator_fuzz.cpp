@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/promql/evaluator.hpp"
-#include "daemon/promql/parser.hpp"
-#include "daemon/store/store.hpp"
+#include "daemon/alerting/promql/evaluator.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/core/series/store.hpp"
 #include "tests/support/promql/memory_source.hpp"
 
 namespace {

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/promql/parser.hpp"
-#include "daemon/promql/printer.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/promql/printer.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

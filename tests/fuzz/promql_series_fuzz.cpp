@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/promql/parser.hpp"
+#include "daemon/alerting/promql/parser.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto series = qw::promql::parse_series({reinterpret_cast<const char*>(data), size});

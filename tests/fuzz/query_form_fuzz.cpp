@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/export/query_json.hpp"
-#include "daemon/export/query_request.hpp"
+#include "daemon/web/api/query_json.hpp"
+#include "daemon/web/api/query_request.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace qw::exporting;

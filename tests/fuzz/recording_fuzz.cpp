@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/recording/reader.hpp"
-#include "daemon/recording/writer.hpp"
-#include "daemon/replay/families.hpp"
+#include "daemon/history/recording/reader.hpp"
+#include "daemon/history/recording/writer.hpp"
+#include "daemon/history/replay/families.hpp"
 
 namespace {
 

@@ -6,9 +6,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/base/text.hpp"
-#include "daemon/rules/rule_check.hpp"
-#include "daemon/rules/rule_test_file.hpp"
+#include "daemon/alerting/rules/rule_check.hpp"
+#include "daemon/alerting/rules/rule_test_file.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace {
 

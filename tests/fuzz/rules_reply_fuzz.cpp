@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/notify/prometheus_watch.hpp"
-#include "daemon/notify/test_alert.hpp"
+#include "daemon/alerting/notify/prometheus_watch.hpp"
+#include "daemon/alerting/notify/test_alert.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view body(reinterpret_cast<const char*>(data), size);

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/base/text.hpp"
-#include "daemon/net/scram.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/scram.hpp"
 
 namespace {
 

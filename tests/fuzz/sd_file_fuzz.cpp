@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/base/text.hpp"
-#include "daemon/members/sd_file.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/targets/discovery/sd_file.hpp"
 
 namespace {
 

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/net/srv_reply.hpp"
+#include "daemon/core/net/srv_reply.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto reply = qw::net::read_srv_reply(std::string_view(reinterpret_cast<const char*>(data), size));

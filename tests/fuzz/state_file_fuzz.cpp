@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/rules/state_file.hpp"
+#include "daemon/alerting/rules/state_file.hpp"
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/round.hpp"
+#include "daemon/core/model/round.hpp"
 #include "tests/support/cpp/on_call.hpp"
 
 /// Assertions on the shipped alerts. A pending alert counts: the rule tests prove that it fires after its

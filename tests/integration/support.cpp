@@ -12,8 +12,8 @@
 #include <fstream>
 
 #include "config/config.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/recording/writer.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/history/recording/writer.hpp"
 
 namespace qw::probes {
 

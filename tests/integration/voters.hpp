@@ -3,8 +3,8 @@
 #include <string>
 #include <utility>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/model/round.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/round.hpp"
 #include "tests/support/lab/lab.hpp"
 
 /// What tests that force elections ask about a cluster of the lab.

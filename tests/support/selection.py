@@ -24,14 +24,13 @@ TESTS_OF_SOURCE = [
     (r"probes/(signals|network|host)/", r"unit.\1"),
     (r"probes/", "unit.probes"),
     (r"daemon/main\.cpp", "smoke"),
-    (r"daemon/(\w+)/", r"unit.\1"),
     (r"config/", "unit.config"),
-    (r"dashboards/alerts/", "unit.rules replay"),
+    (r"dashboards/alerts/", "unit.alerting.rules replay"),
     (r"tests/fuzz/corpus/(\w+)/", r"fuzz.\1"),
     (r"tests/fuzz/(\w+)_fuzz\.cpp", r"fuzz.\1"),
-    (r"tests/replay/traces/", "unit.replay"),
+    (r"tests/replay/traces/", "unit.history.replay"),
     (r"tests/support/lab/delayline/", "unit.delayline"),
-    (r"tests/support/promql/", "unit.promql"),
+    (r"tests/support/promql/", "unit.alerting.promql"),
     (r"tests/support/.*\.cpp$", "unit"),
     (r"tests/support/", "replay smoke"),
 ]
@@ -60,13 +59,18 @@ def for_path(path, names):
     for pattern, tests in TESTS_OF_SOURCE:
         if found := re.match(pattern, path):
             return set().union(*(below(prefix, names) for prefix in found.expand(tests).split()))
+    path = re.sub(r"^daemon/", "tests/unit/", path)
     if not path.startswith("tests/"):
         return set()
     # A test's own file, or else the nearest directory that has tests.
     parts = path.removeprefix("tests/").removesuffix("_test.py").strip("/").split("/")
     while parts and not below(".".join(parts), names):
         parts.pop()
-    return below(".".join(parts), names) if parts else set()
+    nearest = ".".join(parts)
+    # The programs of its subdirectories do not test a file of the directory itself.
+    if nearest.startswith("unit.") and nearest in names and path != f"tests/{'/'.join(parts)}/":
+        return {nearest}
+    return below(nearest, names) if parts else set()
 
 
 def for_name(word, names):

@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::test {
 

@@ -5,10 +5,10 @@
 #include <array>
 #include <set>
 #include <utility>
-#include "daemon/base/duration.hpp"
-#include "daemon/model/member_clocks.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/model/member_clocks.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

@@ -1,8 +1,8 @@
 #pragma once
 #include <map>
-#include "daemon/model/facts.hpp"
-#include "daemon/model/round.hpp"
-#include "daemon/net/certificate.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/round.hpp"
+#include "daemon/core/net/certificate.hpp"
 
 namespace qw::probes {
 

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 #include <filesystem>
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/net/connection_limit.hpp"
-#include "daemon/storage/file_series.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/files/file_series.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/net/connection_limit.hpp"
 #include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {

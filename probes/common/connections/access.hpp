@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "config/tls.hpp"
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::probes {
 

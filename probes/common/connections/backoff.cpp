@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "daemon/base/backoff.hpp"
-#include "daemon/base/http_date.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/backoff.hpp"
+#include "daemon/core/base/http_date.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 

@@ -2,9 +2,9 @@
 #include <optional>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
-#include "daemon/net/socket_error.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/net/socket_error.hpp"
 
 namespace qw::probes {
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "daemon/net/limited_http_client.hpp"
+#include "daemon/core/net/limited_http_client.hpp"
 #include "probes/common/connections/backoff.hpp"
 
 namespace qw::probes {

@@ -2,7 +2,7 @@
 #include <memory>
 #include <string>
 
-#include "daemon/net/connection_limit.hpp"
+#include "daemon/core/net/connection_limit.hpp"
 #include "probes/common/connections/backoff.hpp"
 
 namespace qw::probes {

@@ -2,8 +2,8 @@
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include "daemon/base/error_codes.hpp"
-#include "daemon/net/socket_error.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/net/socket_error.hpp"
 
 namespace qw::probes {
 namespace {

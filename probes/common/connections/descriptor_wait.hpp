@@ -1,6 +1,6 @@
 #pragma once
 #include <boost/asio/posix/stream_descriptor.hpp>
-#include "daemon/net/stream.hpp"
+#include "daemon/core/net/stream.hpp"
 
 namespace qw::probes {
 

@@ -13,7 +13,7 @@
 #include <mutex>
 #include <utility>
 
-#include "daemon/async/loose_threads.hpp"
+#include "daemon/core/async/loose_threads.hpp"
 
 namespace qw::probes {
 namespace {

@@ -2,7 +2,7 @@
 #include <functional>
 #include <memory>
 
-#include "daemon/async/task.hpp"
+#include "daemon/core/async/task.hpp"
 
 namespace qw::probes {
 

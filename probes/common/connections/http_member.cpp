@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/net/base64.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/base64.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/connections/http_timing.hpp"
 
 namespace qw::probes {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/base/masking.hpp"
+#include "daemon/core/base/masking.hpp"
 #include "probes/common/connections/access.hpp"
 #include "probes/common/connections/backoff_http_client.hpp"
 #include "probes/common/connections/large_reply.hpp"

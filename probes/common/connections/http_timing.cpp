@@ -1,6 +1,6 @@
 #include "probes/common/connections/http_timing.hpp"
 
-#include "daemon/base/http_date.hpp"
+#include "daemon/core/base/http_date.hpp"
 
 namespace qw::probes {
 

@@ -2,8 +2,8 @@
 #include <optional>
 #include <string>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/net/http_client.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/net/http_client.hpp"
 
 /// The measurements that every HTTP reply provides.
 namespace qw::probes {

@@ -1,7 +1,7 @@
 #pragma once
 #include <functional>
 #include <string>
-#include "daemon/async/worker.hpp"
+#include "daemon/core/async/worker.hpp"
 
 namespace qw::probes {
 

@@ -10,7 +10,7 @@
 #include <boost/asio/local/stream_protocol.hpp>
 #include <csignal>
 #include <mutex>
-#include "daemon/net/socket_error.hpp"
+#include "daemon/core/net/socket_error.hpp"
 #include "probes/common/connections/descriptor_wait.hpp"
 
 namespace qw::probes {

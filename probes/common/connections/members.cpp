@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/typed_text.hpp"
+#include "daemon/core/base/typed_text.hpp"
 
 namespace qw::probes {
 namespace {

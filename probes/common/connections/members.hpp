@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "config/fields.hpp"
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::probes {
 

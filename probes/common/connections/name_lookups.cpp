@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "daemon/model/fact_members.hpp"
+#include "daemon/core/model/fact_members.hpp"
 
 namespace qw::probes {
 namespace {

@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/wire/sql_row.hpp"
 
 namespace qw::probes {

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 
 namespace qw::probes {
 

@@ -1,8 +1,8 @@
 #include "probes/common/events/event_check.hpp"
 
 #include <fmt/format.h>
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

@@ -2,7 +2,7 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
 #include <optional>
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/wire/event.hpp"
 
 namespace qw::probes {

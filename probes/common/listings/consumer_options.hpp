@@ -1,7 +1,7 @@
 #pragma once
 #include "config/fields.hpp"
-#include "daemon/base/name_filter.hpp"
-#include "daemon/model/consumer_facts.hpp"
+#include "daemon/core/base/name_filter.hpp"
+#include "daemon/core/model/consumer_facts.hpp"
 
 namespace qw::probes {
 

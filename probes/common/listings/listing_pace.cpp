@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/duration.hpp"
+#include "daemon/core/base/duration.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string_view>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 

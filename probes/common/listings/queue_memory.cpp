@@ -5,7 +5,7 @@
 #include <iterator>
 #include <tuple>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 namespace {

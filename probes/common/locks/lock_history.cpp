@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 namespace {

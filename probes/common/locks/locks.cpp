@@ -5,12 +5,12 @@
 #include <map>
 #include <set>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/random.hpp"
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/typed_text.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/random.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/typed_text.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/locks/lock_history.hpp"
 #include "probes/common/readings.hpp"
 

@@ -3,9 +3,9 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/masking.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/login/token_file.hpp"
 
 namespace qw::probes {

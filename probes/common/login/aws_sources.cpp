@@ -8,9 +8,9 @@
 #include <chrono>
 #include <utility>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/letters.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/letters.hpp"
-#include "daemon/net/base64.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/net/base64.hpp"
 #include "probes/common/login/aws_credentials.hpp"
 #include "probes/common/login/sigv4.hpp"
 

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "daemon/base/backoff.hpp"
+#include "daemon/core/base/backoff.hpp"
 
 namespace qw::probes {
 namespace {

@@ -1,9 +1,9 @@
 #pragma once
 #include <optional>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/secret.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::probes {
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/masking.hpp"
-#include "daemon/base/percent.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/percent.hpp"
 
 namespace qw::probes {
 namespace {

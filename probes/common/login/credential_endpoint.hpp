@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/base/secret.hpp"
+#include "daemon/core/base/secret.hpp"
 #include "probes/common/connections/backoff_http_client.hpp"
 #include "probes/probe.hpp"
 

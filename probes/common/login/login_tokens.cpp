@@ -7,8 +7,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "daemon/async/condition_variable.hpp"
-#include "daemon/base/log.hpp"
+#include "daemon/core/async/condition_variable.hpp"
+#include "daemon/core/base/log.hpp"
 
 namespace qw::probes {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "daemon/async/task.hpp"
-#include "daemon/net/address.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/net/address.hpp"
 #include "probes/common/login/credential_cache.hpp"
 #include "probes/probe.hpp"
 

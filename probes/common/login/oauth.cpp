@@ -8,9 +8,9 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/base/percent.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/net/base64.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/base64.hpp"
 #include "probes/common/login/credential_endpoint.hpp"
 #include "probes/common/login/wire/oauth_reply.hpp"
 

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <string_view>
 
-#include "daemon/base/percent.hpp"
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/net/digest.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/digest.hpp"
 
 namespace qw::probes {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/base/secret.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/common/login/credential_cache.hpp"
 
 /// AWS Signature Version 4, in the form that every IAM login token has: a presigned `GET /`.

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <system_error>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 

@@ -1,8 +1,8 @@
 #pragma once
 #include <string>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/secret.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/secret.hpp"
 
 namespace qw::probes {
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 namespace qw::probes {
 

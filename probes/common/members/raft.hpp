@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 /// Facts that all systems with Raft share.
 namespace qw::probes {

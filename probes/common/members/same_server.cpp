@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {

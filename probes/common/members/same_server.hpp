@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/common/connections/access.hpp"
 #include "probes/probe_memory.hpp"
 

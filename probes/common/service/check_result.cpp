@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/service/disk_errors.hpp"
 
 namespace qw::probes {

@@ -1,7 +1,7 @@
 #pragma once
 #include <string>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::probes {
 

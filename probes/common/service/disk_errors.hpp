@@ -1,7 +1,7 @@
 #pragma once
 #include <string_view>
 
-#include "daemon/model/service_facts.hpp"
+#include "daemon/core/model/service_facts.hpp"
 
 namespace qw::probes {
 

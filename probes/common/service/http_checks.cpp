@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/error_codes.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 namespace qw::probes {
 

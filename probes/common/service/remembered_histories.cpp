@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-#include "daemon/base/percent.hpp"
+#include "daemon/core/base/percent.hpp"
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/service/stored_history.hpp"
 #include "probes/signals/service/resets.hpp"

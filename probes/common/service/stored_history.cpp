@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/percent.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 

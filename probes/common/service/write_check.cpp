@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/service/agreed_leader.hpp"
 
 namespace qw::probes {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// The kernel's list of its TCP sockets (sock_diag(7)): the question for it, and its answers.
 namespace qw::wire {

@@ -9,8 +9,8 @@
 #include <algorithm>
 #include <set>
 
-#include "daemon/base/text.hpp"
-#include "daemon/base/typed_text.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/typed_text.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/network/clocks/clocks_member.hpp"
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <array>
 
-#include "daemon/base/letters.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 namespace {

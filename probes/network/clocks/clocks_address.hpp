@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::probes {
 

@@ -2,7 +2,7 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/clock/clock_interval.hpp"
 
 namespace qw::probes {

@@ -2,7 +2,7 @@
 #include <array>
 #include <cmath>
 
-#include "daemon/base/random.hpp"
+#include "daemon/core/base/random.hpp"
 #include "probes/network/clocks/clocks_member.hpp"
 #include "probes/network/clocks/clocks_udp.hpp"
 #include "probes/network/clocks/wire/chrony.hpp"

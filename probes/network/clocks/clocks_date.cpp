@@ -1,10 +1,10 @@
 #include <algorithm>
 #include <chrono>
 
-#include "daemon/base/http_date.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/net/limited_http_client.hpp"
+#include "daemon/core/base/http_date.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/net/limited_http_client.hpp"
 #include "probes/network/clocks/clocks_aim.hpp"
 #include "probes/network/clocks/clocks_member.hpp"
 

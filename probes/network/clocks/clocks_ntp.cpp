@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/base/random.hpp"
+#include "daemon/core/base/random.hpp"
 #include "probes/network/clocks/clocks_member.hpp"
 #include "probes/network/clocks/clocks_ntp_pace.hpp"
 #include "probes/network/clocks/clocks_udp.hpp"

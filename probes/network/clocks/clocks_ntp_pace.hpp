@@ -1,8 +1,8 @@
 #pragma once
 #include <chrono>
 
-#include "daemon/base/backoff.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/backoff.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::probes {
 

@@ -2,7 +2,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <optional>
 
-#include "daemon/net/udp.hpp"
+#include "daemon/core/net/udp.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {

@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/model/fact_members.hpp"
+#include "daemon/core/model/fact_members.hpp"
 #include "probes/network/nodes/peers.hpp"
 
 namespace qw::probes {

@@ -3,7 +3,7 @@
 #include <optional>
 #include <string_view>
 
-#include "daemon/net/stream.hpp"
+#include "daemon/core/net/stream.hpp"
 #include "probes/peer_api.hpp"
 
 namespace qw::probes {

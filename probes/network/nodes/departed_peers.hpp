@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/network/nodes/peers.hpp"
 
 namespace qw::probes {

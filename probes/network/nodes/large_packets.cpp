@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/base/random.hpp"
+#include "daemon/core/base/random.hpp"
 #include "probes/network/nodes/wire/stamp.hpp"
 
 namespace qw::probes {

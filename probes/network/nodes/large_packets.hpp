@@ -3,8 +3,8 @@
 #include <optional>
 #include <string>
 
-#include "daemon/model/observation.hpp"
-#include "daemon/net/udp.hpp"
+#include "daemon/core/model/observation.hpp"
+#include "daemon/core/net/udp.hpp"
 
 namespace qw::probes {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 namespace {

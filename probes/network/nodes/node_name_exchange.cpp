@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/net/http_client.hpp"
+#include "daemon/core/net/http_client.hpp"
 #include "probes/network/nodes/daemon_addresses.hpp"
 
 namespace qw::probes {

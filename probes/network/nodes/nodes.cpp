@@ -12,9 +12,9 @@
 #include <algorithm>
 #include <set>
 
-#include "daemon/base/log.hpp"
-#include "daemon/base/node_name.hpp"
-#include "daemon/model/fact_members.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/node_name.hpp"
+#include "daemon/core/model/fact_members.hpp"
 #include "probes/common/members/own_clock.hpp"
 #include "probes/network/nodes/departed_peers.hpp"
 #include "probes/network/nodes/icmp.hpp"

@@ -7,8 +7,8 @@
 #include <array>
 #include <set>
 
-#include "daemon/base/text.hpp"
-#include "daemon/base/typed_text.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/typed_text.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/network/nodes/wire/stamp.hpp"
 

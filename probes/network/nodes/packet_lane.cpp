@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
-#include "daemon/base/random.hpp"
+#include "daemon/core/base/random.hpp"
 
 namespace qw::probes {
 namespace {

@@ -6,9 +6,9 @@
 #include <iterator>
 #include <utility>
 
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/observation_text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/observation_text.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {

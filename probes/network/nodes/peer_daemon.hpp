@@ -2,8 +2,8 @@
 #include <memory>
 #include <string>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/net/http_client.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/net/http_client.hpp"
 #include "probes/peer_api.hpp"
 
 namespace qw::probes {

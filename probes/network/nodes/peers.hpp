@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/net/stream.hpp"
+#include "daemon/core/net/stream.hpp"
 
 namespace qw::probes {
 

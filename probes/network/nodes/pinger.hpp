@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/net/udp.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/net/udp.hpp"
 
 /// How packets are sent along ways to peers and what they bring back: the same for every method, from the
 /// best (kernel stamps at both ends) to the poorest (the time of a TCP handshake).

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/random.hpp"
+#include "daemon/core/base/random.hpp"
 #include "probes/network/nodes/reflector_limits.hpp"
 #include "probes/wire/ntp_time.hpp"
 

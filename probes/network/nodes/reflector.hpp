@@ -4,7 +4,7 @@
 #include <memory>
 #include <vector>
 
-#include "daemon/net/udp.hpp"
+#include "daemon/core/net/udp.hpp"
 #include "probes/network/nodes/wire/stamp.hpp"
 
 namespace qw::probes {

@@ -5,7 +5,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// What keeps a reflector harmless: how much it answers, and for how many senders it keeps state. Pure.
 namespace qw::probes {

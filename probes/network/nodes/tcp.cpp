@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/net/tcp_rtt.hpp"
+#include "daemon/core/net/tcp_rtt.hpp"
 
 namespace qw::probes {
 namespace {

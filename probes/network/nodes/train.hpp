@@ -5,8 +5,8 @@
 #include <span>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/net/flight.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/net/flight.hpp"
 #include "probes/network/nodes/train_wait.hpp"
 
 namespace qw::probes {

@@ -3,7 +3,7 @@
 #include <array>
 #include <cstddef>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::probes {
 

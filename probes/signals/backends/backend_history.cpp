@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "daemon/base/name_some.hpp"
+#include "daemon/core/base/name_some.hpp"
 #include "probes/signals/backends/backend_metrics.hpp"
 
 namespace qw::signals {

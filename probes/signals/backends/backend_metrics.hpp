@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/model/metric.hpp"
+#include "daemon/core/model/metric.hpp"
 
 namespace qw::signals {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/clock/clock_agreement.hpp"
 #include "probes/signals/clock/clock_own.hpp"
 #include "probes/signals/clock/clock_profiles.hpp"

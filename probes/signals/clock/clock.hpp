@@ -2,8 +2,8 @@
 #include <memory>
 #include <span>
 
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
 

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// How far two clocks are apart is never a number but an interval that holds it (truth rule 7).
 namespace qw::signals {

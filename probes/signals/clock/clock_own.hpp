@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::signals {
 

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/signals/clock/clock.hpp"
 
 namespace qw::signals {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/clock/clock_agreement.hpp"
 #include "probes/signals/clock/clock_own.hpp"
 #include "probes/signals/clock/clock_profiles.hpp"

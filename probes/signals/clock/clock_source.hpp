@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/clock/clock_interval.hpp"
 
 namespace qw::signals {

@@ -4,7 +4,7 @@
 #include <span>
 #include <vector>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::signals {
 

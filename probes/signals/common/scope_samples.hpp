@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/model/metric.hpp"
+#include "daemon/core/model/metric.hpp"
 
 namespace qw::signals {
 

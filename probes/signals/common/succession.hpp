@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/base/time.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/signals/common/scope_samples.hpp"
 
 /// Shared by cluster leaders and lock holders: how often they change, and for how long there is none.

@@ -4,8 +4,8 @@
 #include <bit>
 #include <limits>
 #include <string>
-#include "daemon/base/stable_sort.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/consumers/consumer_metrics.hpp"
 
 namespace qw::signals {

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include "daemon/model/consumer_gaps.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/consumer_gaps.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/consumers/queue_progress.hpp"
 
 namespace qw::signals {

@@ -4,7 +4,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/consumers/consumer_evidence.hpp"
 #include "probes/signals/consumers/consumer_reads.hpp"
 #include "probes/signals/consumers/consumer_samples.hpp"

@@ -3,7 +3,7 @@
 #include <span>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
 

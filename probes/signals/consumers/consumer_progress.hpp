@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/consumers.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/consumers/commit_waits.hpp"
 #include "probes/signals/consumers/offset_search.hpp"
 #include "probes/signals/consumers/partition_logs.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 #include <cstdint>
 
-#include "daemon/base/time.hpp"
-#include "daemon/model/consumers.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/model/consumers.hpp"
 
 namespace qw::signals {
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "daemon/model/consumer_facts.hpp"
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/consumer_facts.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::signals {
 

@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/consumers/end_history.hpp"
 
 namespace qw::signals {

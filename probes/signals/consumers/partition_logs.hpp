@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/consumers/end_history.hpp"
 #include "probes/signals/consumers/offset_search.hpp"
 #include "probes/signals/consumers/unreadable_offsets.hpp"

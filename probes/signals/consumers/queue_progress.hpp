@@ -1,7 +1,7 @@
 #pragma once
 #include <optional>
-#include "daemon/model/consumers.hpp"
-#include "daemon/model/queue_facts.hpp"
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/queue_facts.hpp"
 #include "probes/signals/common/position_history.hpp"
 #include "probes/signals/consumers/consumer_window.hpp"
 #include "probes/signals/consumers/queue_failures.hpp"

@@ -1,6 +1,6 @@
 #include "probes/signals/consumers/queue_reading.hpp"
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::signals {
 

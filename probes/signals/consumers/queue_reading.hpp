@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
-#include "daemon/model/queue_facts.hpp"
+#include "daemon/core/model/queue_facts.hpp"
 
 namespace qw::signals {
 

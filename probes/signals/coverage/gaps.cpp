@@ -2,8 +2,8 @@
 
 #include <set>
 
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::signals {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::signals {
 namespace {

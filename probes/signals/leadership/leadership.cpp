@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/signals/leadership/elections.hpp"
 #include "probes/signals/leadership/isolation.hpp"
 #include "probes/signals/leadership/quorum.hpp"

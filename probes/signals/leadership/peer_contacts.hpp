@@ -2,7 +2,7 @@
 #include <map>
 #include <string>
 
-#include "daemon/model/fact_members.hpp"
+#include "daemon/core/model/fact_members.hpp"
 
 namespace qw::signals {
 

@@ -3,7 +3,7 @@
 #include <optional>
 #include <span>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 /// What looks at a member prove about when it led. An answer was true at some instant between its question
 /// and its receipt, so everything here is an interval on our own clock.

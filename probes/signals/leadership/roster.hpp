@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/fact_members.hpp"
+#include "daemon/core/model/fact_members.hpp"
 #include "probes/signals/leadership/reign.hpp"
 
 namespace qw::signals {

@@ -3,8 +3,8 @@
 #include <optional>
 #include <string>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/model/split_advice.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/split_advice.hpp"
 
 /// Decides which side of a split brain to keep. The order of the leaders is no evidence, because a mistaken
 /// promotion also produces the newer epoch.

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "daemon/base/time.hpp"
-#include "daemon/model/metric.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/model/metric.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::signals {
 

@@ -3,7 +3,7 @@
 #include <span>
 #include <vector>
 
-#include "daemon/model/lock_facts.hpp"
+#include "daemon/core/model/lock_facts.hpp"
 #include "probes/signals/common/succession.hpp"
 #include "probes/signals/locks/lapses.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::signals {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/locks/lapses.hpp"
 
 namespace qw::signals {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/name_some.hpp"
+#include "daemon/core/base/name_some.hpp"
 #include "probes/signals/leadership/leadership.hpp"
 #include "probes/signals/membership/membership_metrics.hpp"
 #include "probes/signals/membership/ring_quorum.hpp"

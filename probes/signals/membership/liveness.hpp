@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
 

@@ -1,6 +1,6 @@
 #pragma once
-#include "daemon/model/metric.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 /// The readings that are derived from cluster views. Each system lists those that it can have in its
 /// ProbeKind, which is also how a replay finds them in recordings that predate the views.

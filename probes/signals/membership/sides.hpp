@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "daemon/model/fact_members.hpp"
+#include "daemon/core/model/fact_members.hpp"
 
 namespace qw::signals {
 

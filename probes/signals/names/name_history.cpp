@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/duration.hpp"
-#include "daemon/base/name_some.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/names/name_metrics.hpp"
 
 namespace qw::signals {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/signals/common/position_history.hpp"
 #include "probes/signals/replication/shard_lag.hpp"
 

@@ -5,8 +5,8 @@
 #include <span>
 #include <string_view>
 
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/common/scope_samples.hpp"
 
 namespace qw::signals {

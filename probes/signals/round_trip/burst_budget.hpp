@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::signals {
 

@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/signals/round_trip/time_slots.hpp"
 
 namespace qw::signals {

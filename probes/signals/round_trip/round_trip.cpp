@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/round_trip/burst_budget.hpp"
 #include "probes/signals/round_trip/rtt_route.hpp"
 #include "probes/signals/round_trip/rtt_samples.hpp"

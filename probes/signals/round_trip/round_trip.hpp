@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/signals/round_trip/time_slots.hpp"
 
 namespace qw::signals {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/round_trip/delay_watch.hpp"
 #include "probes/signals/round_trip/loss_spread.hpp"
 #include "probes/signals/round_trip/loss_test.hpp"

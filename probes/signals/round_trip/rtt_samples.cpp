@@ -3,7 +3,7 @@
 #include <array>
 #include <initializer_list>
 
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::signals {
 namespace {

@@ -2,7 +2,7 @@
 #include <span>
 #include <string_view>
 
-#include "daemon/model/metric.hpp"
+#include "daemon/core/model/metric.hpp"
 #include "probes/signals/round_trip/rtt_route.hpp"
 
 namespace qw::signals {

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/round_trip/round_trip.hpp"
 
 namespace qw::signals {

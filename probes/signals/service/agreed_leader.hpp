@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
 

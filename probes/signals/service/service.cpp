@@ -8,7 +8,7 @@
 #include <span>
 #include <string_view>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/signals/service/service_metrics.hpp"
 
 namespace qw::signals {

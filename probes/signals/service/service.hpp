@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/service/stalls.hpp"
 
 namespace qw::signals {

@@ -1,6 +1,6 @@
 #pragma once
-#include "daemon/model/metric.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::signals {
 

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/fact_members.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/signals/writers/writer.hpp"
 
 namespace qw::signals {

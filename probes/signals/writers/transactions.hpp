@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/model/writer_facts.hpp"
+#include "daemon/core/model/writer_facts.hpp"
 
 namespace qw::signals {
 

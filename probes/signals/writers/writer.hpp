@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/model/writer_facts.hpp"
+#include "daemon/core/model/writer_facts.hpp"
 #include "probes/signals/writers/transactions.hpp"
 
 namespace qw::signals {

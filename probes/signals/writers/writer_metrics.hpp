@@ -1,7 +1,7 @@
 #pragma once
-#include "daemon/model/facts.hpp"
-#include "daemon/model/metric.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 /// The readings that Writers derives. The MySQL probe lists them among its metrics.
 namespace qw {

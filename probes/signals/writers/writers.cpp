@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/writers/writer_metrics.hpp"
 
 namespace qw::signals {

@@ -3,9 +3,9 @@
 // metrics. Cannot see why the leader changed, or whether an instance acts as it reports.
 #include <fmt/format.h>
 
-#include "daemon/base/random.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/random.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/member_probe.hpp"

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {

@@ -1,6 +1,6 @@
 #include "probes/systems/application/application_options.hpp"
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 namespace {

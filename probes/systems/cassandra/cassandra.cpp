@@ -1,8 +1,8 @@
 // Measures whether Cassandra nodes agree on the schema and on which nodes are up, and how stale reads at ONE
 // are. Queries each node's local tables (permissions: kCassandra.asks). Only `staleness` and `write_check`
 // write. Cannot see whether data differs between replicas, except for its own row.
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/members/balancers.hpp"
 #include "probes/common/members/clock_profile.hpp"

@@ -1,6 +1,6 @@
 #include "probes/systems/cassandra/cassandra_connection.hpp"
 
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 
 namespace qw::probes {
 namespace {

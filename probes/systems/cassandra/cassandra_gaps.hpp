@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/systems/cassandra/wire/cql.hpp"
 
 namespace qw::probes {

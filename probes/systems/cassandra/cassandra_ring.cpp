@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <map>
 #include <set>
-#include "daemon/base/text.hpp"
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

@@ -1,10 +1,10 @@
 #include "probes/systems/cassandra/cassandra_staleness.hpp"
 
 #include <fmt/format.h>
-#include "daemon/base/random.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/random.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/systems/cassandra/cassandra_gaps.hpp"
 

@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 #include <cmath>
 #include <set>
-#include "daemon/base/error_codes.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/members/balancers.hpp"

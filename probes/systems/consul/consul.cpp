@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/members/clock_profile.hpp"

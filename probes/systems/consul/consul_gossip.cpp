@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 

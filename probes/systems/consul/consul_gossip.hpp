@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/common/listings/listing_pace.hpp"
 #include "probes/systems/consul/wire/consul_reply.hpp"
 

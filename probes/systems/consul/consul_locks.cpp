@@ -1,10 +1,10 @@
 #include "probes/systems/consul/consul_locks.hpp"
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/net/base64.hpp"
-#include "daemon/net/url.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/net/base64.hpp"
+#include "daemon/core/net/url.hpp"
 
 namespace qw::probes {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 

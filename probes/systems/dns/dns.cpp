@@ -3,11 +3,11 @@
 // differ (no permission needed). Cannot see the caches of clients, or the connections that they keep.
 #include <algorithm>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/letters.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/base/typed_text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/typed_text.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/connections/members.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/probe.hpp"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
-#include "daemon/base/random.hpp"
-#include "daemon/net/address_reply.hpp"
-#include "daemon/net/udp.hpp"
+#include "daemon/core/base/random.hpp"
+#include "daemon/core/net/address_reply.hpp"
+#include "daemon/core/net/udp.hpp"
 
 namespace qw::probes {
 namespace {

@@ -9,8 +9,8 @@
 #include <tuple>
 #include <vector>
 
-#include "daemon/base/name_some.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/readings.hpp"

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/base/name_some.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_request.hpp"
 

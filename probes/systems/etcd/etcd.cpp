@@ -14,10 +14,10 @@
 #include <functional>
 #include <utility>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/masking.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/access.hpp"
 #include "probes/common/connections/backoff_http_client.hpp"

@@ -6,11 +6,11 @@
 #include <array>
 #include <utility>
 
-#include "daemon/base/http_date.hpp"
-#include "daemon/base/name_some.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/http_date.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/connections/http_timing.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/systems/etcd/etcd_refusals.hpp"

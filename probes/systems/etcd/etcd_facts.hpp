@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/model/facts.hpp"
-#include "daemon/net/address.hpp"
-#include "daemon/net/http_client.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/net/address.hpp"
+#include "daemon/core/net/http_client.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/shown_name.hpp"
-#include "daemon/net/base64.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/net/base64.hpp"
 #include "probes/systems/etcd/wire/etcd_keys.hpp"
 
 namespace qw::probes {

@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/net/http_client.hpp"
+#include "daemon/core/net/http_client.hpp"
 #include "probes/common/locks/locks.hpp"
 
 namespace qw::probes {

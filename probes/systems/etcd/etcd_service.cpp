@@ -6,9 +6,9 @@
 #include <array>
 #include <functional>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/masking.hpp"
-#include "daemon/net/base64.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/net/base64.hpp"
 #include "probes/common/service/http_checks.hpp"
 
 namespace qw::probes {

@@ -3,9 +3,9 @@
 // Cannot see sessions that an old process keeps after a reload.
 #include <fmt/format.h>
 
-#include "daemon/base/typed_text.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/net/url.hpp"
+#include "daemon/core/base/typed_text.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/net/url.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/connections/local.hpp"

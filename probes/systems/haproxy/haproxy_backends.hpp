@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "config/fields.hpp"
-#include "daemon/base/pattern.hpp"
-#include "daemon/model/backend_facts.hpp"
+#include "daemon/core/base/pattern.hpp"
+#include "daemon/core/model/backend_facts.hpp"
 #include "probes/systems/haproxy/wire/haproxy_stats.hpp"
 
 /// The `backends` key, and the conversion of HAProxy's statistics into facts.

@@ -11,8 +11,8 @@
 #include <memory>
 #include <set>
 
-#include "daemon/base/log.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/listings/listing_pace.hpp"

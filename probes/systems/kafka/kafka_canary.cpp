@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/async/loose_threads.hpp"
-#include "daemon/base/masking.hpp"
-#include "daemon/base/random.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/async/loose_threads.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/random.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/connections/backoff.hpp"
 #include "probes/systems/kafka/kafka_canary_client.hpp"
 

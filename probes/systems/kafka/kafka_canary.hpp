@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/secret.hpp"
-#include "daemon/base/time.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/kafka/kafka_canary_ledger.hpp"
 
 namespace qw::probes {

@@ -7,7 +7,7 @@
 #include <array>
 #include <vector>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 namespace {

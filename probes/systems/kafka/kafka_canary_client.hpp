@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/systems/kafka/kafka_canary.hpp"
 
 namespace qw::probes {

@@ -4,8 +4,8 @@
 #include <map>
 #include <optional>
 
-#include "daemon/base/time.hpp"
-#include "daemon/model/request_times.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/model/request_times.hpp"
 
 namespace qw::probes {
 

@@ -1,7 +1,7 @@
 // What the canary found out, as metric families; what keeps it from that, in words.
 #include <utility>
 
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/common/service/check_result.hpp"
 #include "probes/systems/kafka/kafka_canary.hpp"
 

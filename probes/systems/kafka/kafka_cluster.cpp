@@ -5,8 +5,8 @@
 #include <limits>
 #include <set>
 
-#include "daemon/base/text.hpp"
-#include "daemon/net/address.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::probes {
 

@@ -8,8 +8,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "daemon/base/name_filter.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/base/name_filter.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/kafka/wire/kafka_configs.hpp"
 #include "probes/systems/kafka/wire/kafka_metadata.hpp"
 #include "probes/systems/kafka/wire/kafka_reassignments.hpp"

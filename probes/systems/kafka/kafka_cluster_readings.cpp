@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/systems/kafka/kafka_cluster.hpp"
 
 namespace qw::probes {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <limits>
 
-#include "daemon/base/masking.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/net/scram.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/scram.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/systems/kafka/wire/kafka_sasl.hpp"
 
 namespace qw::probes {

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/secret.hpp"
-#include "daemon/model/facts.hpp"
-#include "daemon/net/stream.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/net/stream.hpp"
 #include "probes/common/connections/connector.hpp"
 #include "probes/systems/kafka/kafka_login.hpp"
 #include "probes/systems/kafka/wire/kafka_api_versions.hpp"

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
-#include "daemon/base/name_some.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/systems/kafka/wire/kafka_cluster.hpp"
 
 namespace qw::probes {

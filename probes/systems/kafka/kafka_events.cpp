@@ -1,7 +1,7 @@
 #include "probes/systems/kafka/kafka_events.hpp"
 
 #include <fmt/format.h>
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/kafka/wire/kafka_fetch.hpp"
 
 namespace qw::probes {

@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/kafka/kafka_groups.hpp"
 #include "probes/systems/kafka/wire/kafka_share_groups.hpp"
 #include "probes/systems/kafka/wire/kafka_streams_groups.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/shown_name.hpp"
+#include "daemon/core/base/shown_name.hpp"
 #include "probes/systems/kafka/wire/kafka_coordinator.hpp"
 #include "probes/systems/kafka/wire/kafka_share_groups.hpp"
 #include "probes/systems/kafka/wire/kafka_streams_groups.hpp"

@@ -6,7 +6,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "daemon/base/name_filter.hpp"
+#include "daemon/core/base/name_filter.hpp"
 #include "probes/systems/kafka/kafka_brokers.hpp"
 #include "probes/systems/kafka/kafka_rights.hpp"
 #include "probes/systems/kafka/kafka_share_places.hpp"

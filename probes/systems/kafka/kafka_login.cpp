@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/login/token_file.hpp"
 

@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "daemon/async/worker.hpp"
-#include "daemon/base/secret.hpp"
+#include "daemon/core/async/worker.hpp"
+#include "daemon/core/base/secret.hpp"
 #include "probes/common/login/aws_options.hpp"
 #include "probes/common/login/login_tokens.hpp"
 #include "probes/common/login/oauth.hpp"

@@ -1,6 +1,6 @@
 #include "probes/systems/kafka/kafka_named_controller.hpp"
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 

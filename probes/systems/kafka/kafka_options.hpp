@@ -4,9 +4,9 @@
 
 #include "config/fields.hpp"
 #include "config/tls.hpp"
-#include "daemon/base/name_filter.hpp"
-#include "daemon/model/facts.hpp"
-#include "daemon/net/address.hpp"
+#include "daemon/core/base/name_filter.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/net/address.hpp"
 #include "probes/common/events/event_options.hpp"
 #include "probes/systems/kafka/kafka_canary.hpp"
 #include "probes/systems/kafka/kafka_login.hpp"

@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {

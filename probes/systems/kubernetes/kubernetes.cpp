@@ -5,12 +5,12 @@
 
 #include <cstdlib>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/http_date.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/base/typed_text.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/http_date.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/typed_text.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/locks/locks.hpp"

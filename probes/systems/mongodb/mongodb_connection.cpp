@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/net/digest.hpp"
-#include "daemon/net/scram.hpp"
+#include "daemon/core/net/digest.hpp"
+#include "daemon/core/net/scram.hpp"
 
 namespace qw::probes {
 namespace {

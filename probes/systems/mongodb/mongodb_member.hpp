@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/connections/backoff.hpp"
 #include "probes/systems/mongodb/mongodb_connection.hpp"
 #include "probes/systems/mongodb/mongodb_report.hpp"

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/letters.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/letters.hpp"
 #include "probes/common/connections/members.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/service/read_check.hpp"

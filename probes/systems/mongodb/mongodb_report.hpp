@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/mongodb/wire/mongodb_replies.hpp"
 
 namespace qw::probes {

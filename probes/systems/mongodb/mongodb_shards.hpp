@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 #include "probes/systems/mongodb/mongodb_report.hpp"
 
 namespace qw::probes {

@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
-#include "daemon/base/name_some.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 
 namespace qw::probes {
 namespace {

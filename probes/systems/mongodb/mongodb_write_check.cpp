@@ -1,6 +1,6 @@
 #include "probes/systems/mongodb/mongodb_write_check.hpp"
 
-#include "daemon/base/masking.hpp"
+#include "daemon/core/base/masking.hpp"
 #include "probes/systems/mongodb/wire/mongodb_replies.hpp"
 
 namespace qw::probes {

@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 #include <filesystem>
 #include <fstream>
-#include "daemon/base/text.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/connections/large_reply.hpp"
 #include "probes/common/connections/local.hpp"
 #include "probes/common/readings.hpp"

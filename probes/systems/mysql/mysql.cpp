@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include <set>
-#include "daemon/base/letters.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/members/balancers.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 #include <memory>
-#include "daemon/net/connection_limit.hpp"
+#include "daemon/core/net/connection_limit.hpp"
 #include "probes/common/connections/access.hpp"
 #include "probes/common/connections/backoff.hpp"
 #include "probes/common/connections/handshake_turns.hpp"

@@ -2,7 +2,7 @@
 
 #include <sys/un.h>
 #include <algorithm>
-#include "daemon/base/typed_text.hpp"
+#include "daemon/core/base/typed_text.hpp"
 #include "probes/common/connections/members.hpp"
 
 namespace qw::probes {

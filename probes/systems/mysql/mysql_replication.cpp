@@ -1,6 +1,6 @@
 #include "probes/systems/mysql/mysql_replication.hpp"
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/wire/foreign_time.hpp"

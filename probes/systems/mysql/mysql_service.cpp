@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/service/check_result.hpp"
 #include "probes/signals/service/agreed_leader.hpp"
 #include "probes/wire/foreign_time.hpp"

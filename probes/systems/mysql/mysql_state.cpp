@@ -1,7 +1,7 @@
 #include "probes/systems/mysql/mysql_state.hpp"
 
 #include <fmt/format.h>
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {

@@ -1,6 +1,6 @@
 #include "probes/systems/mysql/mysql_write_check.hpp"
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 

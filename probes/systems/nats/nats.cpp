@@ -2,9 +2,9 @@
 // mirrors. Queries the monitoring port of every server, which has no login. A stream is visible only if one
 // of its servers is a member of the target.
 #include <set>
-#include "daemon/base/name_some.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/net/url.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/net/url.hpp"
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"

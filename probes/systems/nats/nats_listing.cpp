@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/text.hpp"
-#include "daemon/net/url.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/url.hpp"
 
 namespace qw::probes {
 namespace {

@@ -2,7 +2,7 @@
 #include <optional>
 #include <set>
 #include <string>
-#include "daemon/base/name_filter.hpp"
+#include "daemon/core/base/name_filter.hpp"
 #include "probes/systems/nats/wire/nats_reply.hpp"
 
 namespace qw::probes {

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "daemon/base/masking.hpp"
-#include "daemon/base/random.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/random.hpp"
 #include "probes/common/service/write_check.hpp"
 
 namespace qw::probes {

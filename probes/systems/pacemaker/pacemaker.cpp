@@ -1,6 +1,6 @@
 // Monitors where each Pacemaker resource runs, quorum, fencing and maintenance mode. Runs crm_mon on this
 // host and fetches its output from the daemons in `peers`. A node whose daemon is unreachable is not visible.
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/connections/local.hpp"

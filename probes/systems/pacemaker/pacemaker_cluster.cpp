@@ -1,6 +1,6 @@
 #include "probes/systems/pacemaker/pacemaker_cluster.hpp"
 
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 

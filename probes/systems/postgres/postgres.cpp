@@ -14,8 +14,8 @@
 #include <deque>
 #include <utility>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/access.hpp"
 #include "probes/common/login/aws_tokens.hpp"

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/masking.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::probes {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/systems/postgres/postgres_warnings.hpp"
 
 namespace qw::probes {

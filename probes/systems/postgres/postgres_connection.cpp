@@ -7,9 +7,9 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <utility>
 
-#include "daemon/base/text.hpp"
-#include "daemon/net/socket_error.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/socket_error.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/connections/socket_bytes.hpp"
 #include "probes/common/login/sigv4.hpp"
 #include "probes/systems/postgres/postgres_answers.hpp"

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/secret.hpp"
-#include "daemon/net/connection_limit.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/net/connection_limit.hpp"
 #include "probes/common/connections/backoff.hpp"
 #include "probes/common/connections/descriptor_wait.hpp"
 #include "probes/common/connections/handshake_turns.hpp"

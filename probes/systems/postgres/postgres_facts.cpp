@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/postgres/postgres_statements.hpp"
 #include "probes/systems/postgres/postgres_unsupported.hpp"
 #include "probes/systems/postgres/wire/postgres_text.hpp"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/postgres/postgres_connection.hpp"
 
 /// From rows to what a server said, without I/O: which statements are asked, and what their answers mean.

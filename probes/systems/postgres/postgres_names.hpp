@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::probes {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/model/metric_names.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

@@ -1,8 +1,8 @@
 // Monitors the backlog of each RabbitMQ queue, the leaders of quorum queues, and network partitions. Queries
 // every node for its view of the cluster, and one node of the largest partition for the queues. Never
 // consumes a message.
-#include "daemon/base/name_some.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"

@@ -5,7 +5,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_rejects.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/stable_sort.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/net/url.hpp"
+#include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/url.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "daemon/net/url.hpp"
+#include "daemon/core/net/url.hpp"
 #include "probes/common/listings/background_listing.hpp"
 
 namespace qw::probes {

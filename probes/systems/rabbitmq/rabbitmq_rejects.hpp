@@ -1,7 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
 
 namespace qw::probes {

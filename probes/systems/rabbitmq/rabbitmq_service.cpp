@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/name_some.hpp"
-#include "daemon/net/url.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/net/url.hpp"
 #include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
 
 namespace qw::probes {

@@ -2,7 +2,7 @@
 #include <functional>
 #include <map>
 #include <set>
-#include "daemon/model/queue_facts.hpp"
+#include "daemon/core/model/queue_facts.hpp"
 #include "probes/common/listings/consumer_options.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_queue_list.hpp"
 

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 
 namespace qw::probes {
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <variant>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/redis/redis_connection.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <tuple>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/metric_names.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {

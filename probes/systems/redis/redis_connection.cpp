@@ -5,10 +5,10 @@
 #include <array>
 #include <boost/asio/ip/address.hpp>
 
-#include "daemon/base/letters.hpp"
-#include "daemon/base/masking.hpp"
-#include "daemon/net/resolver.hpp"
-#include "daemon/net/usual_mistakes.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/net/resolver.hpp"
+#include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/login/sigv4.hpp"
 #include "probes/probe.hpp"
 

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "config/tls.hpp"
-#include "daemon/base/secret.hpp"
-#include "daemon/model/facts.hpp"
-#include "daemon/net/stream.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/net/stream.hpp"
 #include "probes/common/connections/connector.hpp"
 #include "probes/common/login/login_tokens.hpp"
 #include "probes/wire/resp.hpp"

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 
 namespace qw::probes {

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 
 namespace qw::probes {

@@ -1,7 +1,7 @@
 #pragma once
 #include <span>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/redis/redis_answers.hpp"
 #include "probes/systems/redis/redis_names.hpp"
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::probes {
 namespace {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/redis/redis_answers.hpp"
 #include "probes/systems/redis/redis_history.hpp"
 #include "probes/systems/redis/redis_names.hpp"

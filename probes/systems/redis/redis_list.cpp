@@ -6,8 +6,8 @@
 #include <bit>
 #include <utility>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/systems/redis/wire/redis_list.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 #include "probes/systems/redis/wire/redis_stream.hpp"

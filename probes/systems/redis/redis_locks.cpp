@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/redis/redis_database.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 #include "probes/wire/foreign_time.hpp"

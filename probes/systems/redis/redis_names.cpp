@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/net/address.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::probes {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/ascii.hpp"
+#include "daemon/core/base/ascii.hpp"
 #include "probes/common/connections/members.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/service/read_check.hpp"

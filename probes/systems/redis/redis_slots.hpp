@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/systems/redis/wire/redis_cluster.hpp"
 
 namespace qw::probes {

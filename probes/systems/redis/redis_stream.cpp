@@ -1,9 +1,9 @@
 #include "probes/systems/redis/redis_stream.hpp"
 
 #include <fmt/format.h>
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/systems/redis/redis_entries.hpp"
 
 namespace qw::probes {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "daemon/base/text.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {

@@ -2,7 +2,7 @@
 #include <span>
 #include <string_view>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/redis/redis_answers.hpp"
 #include "probes/systems/redis/redis_names.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 
 namespace qw::probes {

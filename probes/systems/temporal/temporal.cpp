@@ -2,8 +2,8 @@
 // every frontend responds, and queries one for the task queues. The HTTP API does not report shard ownership.
 #include <fmt/format.h>
 
-#include "daemon/base/percent.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_probe.hpp"

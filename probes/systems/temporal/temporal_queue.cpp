@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 #include <set>
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/base/shown_name.hpp"
-#include "daemon/model/warnings.hpp"
-#include "daemon/net/url.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/net/url.hpp"
 
 namespace qw::probes {
 namespace {

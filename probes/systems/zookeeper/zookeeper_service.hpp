@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
 
 namespace qw::probes {

@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// How the tests of this folder hold work to a limit.
 namespace qw::test {

@@ -9,9 +9,9 @@
 #include <boost/asio/write.hpp>
 #include <thread>
 
-#include "daemon/export/site.hpp"
+#include "daemon/web/server/site.hpp"
 #include "tests/bench/loop_hold/cost.hpp"
-#include "tests/unit/export/exposition.hpp"
+#include "tests/unit/web/metrics/exposition.hpp"
 
 namespace qw::exporting {
 namespace {

@@ -7,8 +7,8 @@
 #include <boost/asio/io_context.hpp>
 #include <map>
 
-#include "daemon/evaluation/rule_runner.hpp"
-#include "daemon/notify/notifier.hpp"
+#include "daemon/alerting/evaluation/rule_runner.hpp"
+#include "daemon/alerting/notify/notifier.hpp"
 #include "tests/bench/loop_hold/cost.hpp"
 #include "tests/unit/app/support.hpp"
 

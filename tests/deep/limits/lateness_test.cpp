@@ -1,7 +1,7 @@
 // How late rounds start when many targets hang.
 #include <algorithm>
 
-#include "tests/unit/schedule/scheduler_fixture.hpp"
+#include "tests/unit/targets/schedule/scheduler_fixture.hpp"
 
 namespace qw::schedule {
 namespace {

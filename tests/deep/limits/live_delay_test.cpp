@@ -1,5 +1,5 @@
 // How soon an open status page shows a change.
-#include "tests/unit/export/live_page_fixture.hpp"
+#include "tests/unit/web/server/live_page_fixture.hpp"
 
 namespace qw::exporting {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "tests/bench/loop_hold/cost.hpp"
-#include "tests/unit/status/large_view.hpp"
+#include "tests/unit/web/pages/large_view.hpp"
 
 namespace qw::status {
 namespace {

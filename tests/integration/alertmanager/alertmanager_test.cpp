@@ -15,7 +15,7 @@
 #include <functional>
 #include <set>
 
-#include "daemon/notify/notifier.hpp"
+#include "daemon/alerting/notify/notifier.hpp"
 
 namespace qw::notify {
 namespace {

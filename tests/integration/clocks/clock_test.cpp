@@ -8,7 +8,7 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/integration/support.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/support/lab/lab.hpp"

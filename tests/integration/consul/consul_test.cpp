@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/integration/support.hpp"
 #include "tests/integration/voters.hpp"
 #include "tests/support/lab/lab.hpp"

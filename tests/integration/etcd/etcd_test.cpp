@@ -19,7 +19,7 @@
 #include <set>
 #include <thread>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
 #include "tests/integration/support.hpp"
 #include "tests/support/lab/lab.hpp"

@@ -16,7 +16,7 @@
 #include <sanitizer/allocator_interface.h>
 #endif
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/integration/kafka/kafka_support.hpp"
 #include "tests/integration/support.hpp"
 

@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
-#include "daemon/model/consumers.hpp"
-#include "daemon/model/stalled_owners.hpp"
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/stalled_owners.hpp"
 #include "tests/integration/support.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/support/lab/lab.hpp"

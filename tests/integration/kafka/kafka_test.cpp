@@ -15,7 +15,7 @@
 #include <stdexcept>
 
 #include "config/config.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/integration/kafka/kafka_support.hpp"
 #include "tests/integration/support.hpp"
 #include "tests/support/lab/lab.hpp"

@@ -19,7 +19,7 @@
 #include <fstream>
 #include <functional>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/network/nodes/icmp.hpp"
 #include "probes/network/nodes/packet_pinger.hpp"
 #include "probes/network/nodes/reflector.hpp"

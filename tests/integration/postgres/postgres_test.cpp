@@ -11,7 +11,7 @@
 #include <functional>
 #include <thread>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/integration/support.hpp"
 #include "tests/support/lab/lab.hpp"
 

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/integration/redis_cli.hpp"
 #include "tests/integration/voters.hpp"
 

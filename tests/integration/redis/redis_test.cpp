@@ -11,7 +11,7 @@
 #include <map>
 #include <regex>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/integration/redis_cli.hpp"
 #include "tests/support/lab/lab.hpp"
 

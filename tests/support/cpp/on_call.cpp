@@ -6,8 +6,8 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "daemon/model/facts.hpp"
-#include "daemon/rules/history.hpp"
+#include "daemon/alerting/rules/history.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::test {

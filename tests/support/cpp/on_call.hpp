@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/promql/store_source.hpp"
-#include "daemon/rules/rule_engine.hpp"
-#include "daemon/store/store.hpp"
+#include "daemon/alerting/promql/store_source.hpp"
+#include "daemon/alerting/rules/rule_engine.hpp"
+#include "daemon/core/series/store.hpp"
 
 namespace qw::test {
 

@@ -2,7 +2,7 @@
 #include <optional>
 #include <string_view>
 
-#include "daemon/model/round.hpp"
+#include "daemon/core/model/round.hpp"
 
 /// What tests read in a round.
 namespace qw::probes {

@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "daemon/recording/files.hpp"
+#include "daemon/history/recording/files.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::traces {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/recording/reader.hpp"
+#include "daemon/history/recording/reader.hpp"
 
 /// Recordings of real clusters that were broken, each with what must come of it (README.md).
 namespace qw::traces {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// Real servers in network namespaces, for tests: a thin hand on tests/support/lab/lab. README.md beside this
 /// file has examples.

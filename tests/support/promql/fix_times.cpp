@@ -4,7 +4,7 @@
 #include <iterator>
 #include <string_view>
 
-#include "daemon/promql/functions.hpp"
+#include "daemon/alerting/promql/functions.hpp"
 
 namespace qw::promql {
 namespace {

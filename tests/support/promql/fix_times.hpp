@@ -1,5 +1,5 @@
 #pragma once
-#include "daemon/promql/ast.hpp"
+#include "daemon/alerting/promql/ast.hpp"
 
 namespace qw::promql {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/base/pattern.hpp"
-#include "daemon/promql/source.hpp"
+#include "daemon/alerting/promql/source.hpp"
+#include "daemon/core/base/pattern.hpp"
 
 namespace qw::promql {
 

@@ -16,11 +16,11 @@
 #include <variant>
 #include <vector>
 
-#include "daemon/base/text.hpp"
-#include "daemon/promql/evaluator.hpp"
-#include "daemon/promql/parser.hpp"
-#include "daemon/promql/printer.hpp"
-#include "daemon/store/store.hpp"
+#include "daemon/alerting/promql/evaluator.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/promql/printer.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/series/store.hpp"
 #include "tests/support/promql/memory_source.hpp"
 
 namespace {

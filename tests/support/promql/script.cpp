@@ -5,8 +5,8 @@
 #include <charconv>
 #include <utility>
 
-#include "daemon/base/text.hpp"
-#include "daemon/promql/parser.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::promql {
 namespace {

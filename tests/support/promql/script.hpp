@@ -6,7 +6,7 @@
 #include <variant>
 #include <vector>
 
-#include "daemon/promql/evaluator.hpp"
+#include "daemon/alerting/promql/evaluator.hpp"
 
 /// Test scripts in the language of Prometheus' own PromQL tests, of 2.x and of 3.x.
 namespace qw::promql {

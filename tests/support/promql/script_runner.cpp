@@ -8,11 +8,11 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/base/pattern.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/promql/functions.hpp"
-#include "daemon/promql/parser.hpp"
-#include "daemon/promql/printer.hpp"
+#include "daemon/alerting/promql/functions.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/promql/printer.hpp"
+#include "daemon/core/base/pattern.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/support/promql/fix_times.hpp"
 #include "tests/support/promql/script_values.hpp"
 

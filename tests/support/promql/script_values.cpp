@@ -6,8 +6,8 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "daemon/promql/parser.hpp"
-#include "daemon/promql/printer.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/promql/printer.hpp"
 
 namespace qw::promql {
 namespace {

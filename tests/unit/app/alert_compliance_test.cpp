@@ -9,12 +9,12 @@
 #include <boost/json.hpp>
 #include <functional>
 
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/export/api_rules.hpp"
-#include "daemon/notify/alert_json.hpp"
-#include "daemon/notify/outbox.hpp"
-#include "daemon/rules/rule_engine.hpp"
-#include "daemon/rules/scripted_source.hpp"
+#include "daemon/alerting/notify/alert_json.hpp"
+#include "daemon/alerting/notify/outbox.hpp"
+#include "daemon/alerting/rules/rule_engine.hpp"
+#include "daemon/alerting/rules/scripted_source.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/web/api/api_rules.hpp"
 
 namespace qw {
 namespace {

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "daemon/base/log.hpp"
+#include "daemon/core/base/log.hpp"
 
 namespace qw {
 namespace {

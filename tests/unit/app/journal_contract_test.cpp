@@ -6,13 +6,13 @@
 #include <map>
 #include <set>
 
+#include "daemon/alerting/rules/rule_file.hpp"
+#include "daemon/alerting/rules/selectors.hpp"
 #include "daemon/app/builtin_rules.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/commands/reference.hpp"
-#include "daemon/journal/event.hpp"
-#include "daemon/journal/watch.hpp"
-#include "daemon/rules/rule_file.hpp"
-#include "daemon/rules/selectors.hpp"
+#include "daemon/app/commands/reference.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/event.hpp"
+#include "daemon/history/journal/watch.hpp"
 
 namespace qw {
 namespace {

@@ -7,9 +7,9 @@
 #include <deque>
 #include <set>
 
+#include "daemon/alerting/rules/links.hpp"
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/app/server_plan.hpp"
-#include "daemon/rules/links.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "daemon/evaluation/state_store.hpp"
+#include "daemon/alerting/evaluation/state_store.hpp"
 
 namespace qw {
 namespace {

@@ -13,9 +13,9 @@
 #include <memory>
 #include <random>
 
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/net/http_server.hpp"
-#include "daemon/notify/alert_json.hpp"
+#include "daemon/alerting/notify/alert_json.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/net/http_server.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {

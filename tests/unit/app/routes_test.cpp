@@ -8,7 +8,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 

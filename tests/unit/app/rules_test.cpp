@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "daemon/commands/flags.hpp"
-#include "daemon/evaluation/state_store.hpp"
+#include "daemon/alerting/evaluation/state_store.hpp"
+#include "daemon/app/commands/flags.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {

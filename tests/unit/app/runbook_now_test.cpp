@@ -8,8 +8,8 @@
 #include <cstdio>
 
 #include "config/written.hpp"
-#include "daemon/export/runbooks.hpp"
-#include "daemon/model/facts.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/web/runbooks/runbooks.hpp"
 
 namespace qw {
 namespace {

@@ -15,7 +15,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "daemon/commands/program.hpp"
+#include "daemon/app/commands/program.hpp"
 
 namespace qw::test {
 namespace {

@@ -7,12 +7,12 @@
 #include <filesystem>
 
 #include "config/tuning_fields.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/commands/reference.hpp"
-#include "daemon/promql/parser.hpp"
-#include "daemon/rules/rule_file.hpp"
-#include "daemon/rules/selectors.hpp"
-#include "daemon/storage/file_series.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/rules/rule_file.hpp"
+#include "daemon/alerting/rules/selectors.hpp"
+#include "daemon/app/commands/reference.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/files/file_series.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
 namespace qw {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/probe.hpp"
 #include "scratch_folder.hpp"
 #include "tests/support/cpp/source_dir.hpp"

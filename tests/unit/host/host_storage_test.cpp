@@ -7,7 +7,7 @@
 #include <fstream>
 #include <future>
 
-#include "tests/unit/journal/scratch.hpp"
+#include "tests/unit/history/journal/scratch.hpp"
 
 namespace qw::probes {
 namespace {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "daemon/async/task.hpp"
+#include "daemon/core/async/task.hpp"
 #include "tests/support/cpp/virtual_time.hpp"
 
 namespace qw::probes::test {

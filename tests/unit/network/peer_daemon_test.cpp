@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/model/observation_text.hpp"
+#include "daemon/core/model/observation_text.hpp"
 #include "probes/network/nodes/reflector.hpp"
 #include "probes/network/nodes/reflector_checks.hpp"
 #include "tests/support/cpp/patience.hpp"
-#include "tests/unit/net/loopback.hpp"
+#include "tests/unit/core/net/loopback.hpp"
 
 namespace qw::probes {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/support/cpp/patience.hpp"
-#include "tests/unit/net/dns_server.hpp"
+#include "tests/unit/core/net/dns_server.hpp"
 
 namespace qw::probes {
 namespace {

@@ -8,7 +8,7 @@
 #include <latch>
 
 #include "tests/support/cpp/patience.hpp"
-#include "tests/unit/journal/scratch.hpp"
+#include "tests/unit/history/journal/scratch.hpp"
 
 namespace qw::probes {
 namespace {

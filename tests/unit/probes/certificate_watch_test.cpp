@@ -9,7 +9,7 @@
 #include "config/config.hpp"
 #include "tests/unit/ahead_clock.hpp"
 #include "tests/unit/config/scratch_folder.hpp"
-#include "tests/unit/net/loopback.hpp"
+#include "tests/unit/core/net/loopback.hpp"
 
 namespace qw::probes {
 

@@ -1,11 +1,11 @@
 #include <gtest/gtest.h>
 
-#include "daemon/base/error_codes.hpp"
+#include "daemon/core/base/error_codes.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/connections/local.hpp"
 #include "probes/common/connections/text_client.hpp"
 #include "tests/unit/config/scratch_folder.hpp"
-#include "tests/unit/net/loopback.hpp"
+#include "tests/unit/core/net/loopback.hpp"
 
 namespace qw::probes {
 namespace {

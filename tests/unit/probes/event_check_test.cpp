@@ -6,7 +6,7 @@
 
 #include "tests/support/cpp/patience.hpp"
 #include "tests/unit/config/scratch_folder.hpp"
-#include "tests/unit/net/loopback.hpp"
+#include "tests/unit/core/net/loopback.hpp"
 
 namespace qw::probes {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "tests/unit/journal/scratch.hpp"
+#include "tests/unit/history/journal/scratch.hpp"
 
 namespace qw::probes {
 namespace {

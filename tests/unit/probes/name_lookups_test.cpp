@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "tests/support/cpp/patience.hpp"
-#include "tests/unit/net/dns_server.hpp"
+#include "tests/unit/core/net/dns_server.hpp"
 
 namespace qw::probes {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::probes {
 namespace {

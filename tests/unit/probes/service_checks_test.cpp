@@ -11,7 +11,7 @@
 #include "probes/common/service/remembered_histories.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "tests/support/cpp/patience.hpp"
-#include "tests/unit/journal/scratch.hpp"
+#include "tests/unit/history/journal/scratch.hpp"
 
 namespace qw::probes {
 namespace {

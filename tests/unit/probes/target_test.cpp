@@ -1,6 +1,6 @@
 #include "probes/target.hpp"
-#include "daemon/model/tuning.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "tests/support/cpp/round_values.hpp"
 
 #include <gmock/gmock.h>

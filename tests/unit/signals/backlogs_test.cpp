@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <functional>
-#include "daemon/model/tuning.hpp"
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::signals {

@@ -4,8 +4,8 @@
 
 #include <cmath>
 
-#include "daemon/model/consumers.hpp"
-#include "daemon/model/tuning.hpp"
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/tuning.hpp"
 #include "steady_consumer.hpp"
 
 namespace qw::signals {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/model/consumers.hpp"
+#include "daemon/core/model/consumers.hpp"
 #include "probes/signals/consumers/consumer_lag.hpp"
 #include "story.hpp"
 

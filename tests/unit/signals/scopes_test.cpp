@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "daemon/model/warnings.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "tests/unit/signals/story.hpp"
 
 namespace qw::signals {

@@ -11,7 +11,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::testing {
 namespace {

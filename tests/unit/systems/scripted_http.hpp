@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/async/task.hpp"
-#include "daemon/net/address.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/net/address.hpp"
 
 namespace qw::testing {
 

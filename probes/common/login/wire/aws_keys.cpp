@@ -9,10 +9,10 @@
 #include <memory>
 #include <utility>
 
-#include "daemon/base/ascii.hpp"
-#include "daemon/base/letters.hpp"
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw::wire {

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/secret.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// The formats in which AWS credentials arrive. Errors never quote the input.
 namespace qw::wire {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "daemon/base/letters.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw::wire {

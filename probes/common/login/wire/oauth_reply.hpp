@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/secret.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/secret.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// Replies of an OAuth 2.0 token endpoint (RFC 6749, section 5). Errors never quote the input.
 namespace qw::wire {

@@ -8,7 +8,7 @@
 #include <cmath>
 #include <string_view>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/wire/big_endian.hpp"
 
 namespace qw::wire {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// chronyd's command protocol, version 6 (chrony's candm.h): the questions that
 /// chrony.conf calls stable ("opencommands"), which need no permission. Times are seconds, as chronyc prints

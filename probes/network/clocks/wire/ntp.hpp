@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// NTP version 4 as a client speaks it (RFC 5905 7.3, mode 3 and 4), read without trust. No I/O here.
 namespace qw::wire {

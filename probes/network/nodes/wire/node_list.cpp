@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/node_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/node_name.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::wire {
 namespace {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// The text in which daemons exchange the names of their nodes. docs/http-api.md describes it.
 namespace qw::wire {

@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// The packets of the Simple Two-way Active Measurement Protocol, unauthenticated (RFC 8762 4.2, 4.3; RFC
 /// 8972 3), which are also those of TWAMP-Test in its light form (RFC 5357 appendix I).

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 #include <array>
 #include <utility>
-#include "daemon/base/masking.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/wire/kafka_reader.hpp"
 
 namespace qw::wire::cql {

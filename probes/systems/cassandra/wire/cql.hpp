@@ -1,7 +1,7 @@
 #pragma once
 #include <cstdint>
-#include "daemon/base/error.hpp"
-#include "daemon/base/secret.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/secret.hpp"
 #include "probes/wire/sql_row.hpp"
 
 /// Version 4 of Cassandra's native protocol, as far as statements without parameters need it.

@@ -1,7 +1,7 @@
 #pragma once
 #include <optional>
 #include <string_view>
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 namespace qw::wire {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/duration.hpp"
+#include "daemon/core/base/duration.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw::wire {

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <utility>
 
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw::wire::elasticsearch {

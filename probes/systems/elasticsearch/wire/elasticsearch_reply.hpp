@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// Requests that an Elasticsearch or OpenSearch node answers without its master, and their replies.
 namespace qw::wire::elasticsearch {

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// What etcd's gateway answers about keys and leases.
 namespace qw::wire {

@@ -1,6 +1,6 @@
 #include "probes/systems/etcd/wire/etcd_probing.hpp"
 
-#include "daemon/base/rfc3339.hpp"
+#include "daemon/core/base/rfc3339.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw::wire {

@@ -1,8 +1,8 @@
 #pragma once
 #include <string_view>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::wire {
 

@@ -5,8 +5,8 @@
 #include <array>
 #include <utility>
 
-#include "daemon/base/error_codes.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
 #include "probes/wire/selection.hpp"
 

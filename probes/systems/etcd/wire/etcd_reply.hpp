@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// What etcd 3.4 to 3.7 answers over HTTP, read without trust: at most 1 MiB, 32 levels and 1,024 entries a
 /// list; unknown fields are ignored, a malformed known one is ErrorKind::protocol. No I/O here.

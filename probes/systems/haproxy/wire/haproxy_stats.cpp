@@ -1,7 +1,7 @@
 #include "probes/systems/haproxy/wire/haproxy_stats.hpp"
 
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::wire {
 namespace {

@@ -2,7 +2,7 @@
 #include <map>
 #include <string>
 #include <vector>
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 namespace qw::wire {
 

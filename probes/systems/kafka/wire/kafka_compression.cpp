@@ -5,7 +5,7 @@
 #include <zstd.h>
 #include <array>
 #include <memory>
-#include "daemon/base/gzip.hpp"
+#include "daemon/core/base/gzip.hpp"
 #include "probes/wire/kafka_reader.hpp"
 
 namespace qw::wire::kafka {

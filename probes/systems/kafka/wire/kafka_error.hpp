@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 namespace qw::wire::kafka {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/secret.hpp"
+#include "daemon/core/base/secret.hpp"
 #include "probes/systems/kafka/wire/kafka_error.hpp"
 #include "probes/systems/kafka/wire/kafka_frame.hpp"
 

@@ -1,6 +1,6 @@
 #include "probes/systems/kubernetes/wire/kubernetes_reply.hpp"
 
-#include "daemon/base/rfc3339.hpp"
+#include "daemon/core/base/rfc3339.hpp"
 #include "probes/wire/foreign_time.hpp"
 #include "probes/wire/json_reader.hpp"
 

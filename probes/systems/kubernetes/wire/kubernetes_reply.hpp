@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// The responses of the Kubernetes API server.
 namespace qw::wire {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// BSON documents, read and written with libbson.
 namespace qw::wire::bson {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::wire::mongodb {
 namespace {

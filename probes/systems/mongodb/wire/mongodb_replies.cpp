@@ -7,7 +7,7 @@
 #include <ranges>
 #include <string_view>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::wire::mongodb {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/systems/mongodb/wire/bson.hpp"
 
 /// The replies that the probe reads. Compatible services omit fields, so few are required.

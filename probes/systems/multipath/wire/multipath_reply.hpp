@@ -1,7 +1,7 @@
 #pragma once
 #include <string>
 #include <vector>
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// The protocol of multipathd's socket. A message is its size as a native size_t, a text and a zero byte.
 namespace qw::wire {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 namespace qw::wire {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// As much of the NATS client protocol as one JetStream publication needs.
 namespace qw::wire {

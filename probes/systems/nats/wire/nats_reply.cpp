@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/base/rfc3339.hpp"
+#include "daemon/core/base/rfc3339.hpp"
 #include "probes/wire/foreign_time.hpp"
 #include "probes/wire/json_reader.hpp"
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 #include <vector>
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/wire/json_items.hpp"
 
 /// The pages of the monitoring port of NATS. Errors: protocol, too_large.

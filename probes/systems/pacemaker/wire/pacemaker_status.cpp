@@ -1,9 +1,9 @@
 #include "probes/systems/pacemaker/wire/pacemaker_status.hpp"
 
 #include <fmt/format.h>
-#include "daemon/base/letters.hpp"
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/pacemaker/wire/pacemaker_dependencies.hpp"
 #include "probes/systems/pacemaker/wire/pacemaker_xml.hpp"
 #include "probes/wire/foreign_time.hpp"

@@ -3,8 +3,8 @@
 #include <set>
 #include <string>
 #include <vector>
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 namespace qw::wire {
 

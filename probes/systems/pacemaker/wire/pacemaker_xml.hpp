@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include "daemon/base/shown_name.hpp"
+#include "daemon/core/base/shown_name.hpp"
 
 namespace qw::wire {
 

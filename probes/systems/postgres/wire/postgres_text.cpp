@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::wire {
 namespace {

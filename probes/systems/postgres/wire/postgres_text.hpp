@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// The three notations of PostgreSQL that its own functions leave to the reader.
 namespace qw::wire {

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 #include <vector>
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/wire/json_items.hpp"
 
 /// The replies of RabbitMQ's management API. Errors: protocol, too_large.

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// Replies about a Redis Cluster. CLUSTER NODES is the only one that has the epochs, identifies the
 /// responding node, and is the same in every version.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <bit>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::wire {
 namespace {

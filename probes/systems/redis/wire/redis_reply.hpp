@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/wire/resp.hpp"
 
 /// What the replies of a Redis server or Sentinel say, as plain values. Pure. A field that is missing or is

@@ -1,8 +1,8 @@
 #include "probes/systems/redis/wire/redis_stream.hpp"
 
 #include <fmt/format.h>
-#include "daemon/base/shown_name.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 #include "probes/wire/foreign_time.hpp"
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 #include <vector>
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/time.hpp"
 #include "probes/wire/resp.hpp"
 
 /// The replies about Redis Streams. Errors: protocol.

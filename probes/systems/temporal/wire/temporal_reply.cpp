@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include "daemon/base/rfc3339.hpp"
+#include "daemon/core/base/rfc3339.hpp"
 #include "probes/wire/foreign_time.hpp"
 #include "probes/wire/json_reader.hpp"
 

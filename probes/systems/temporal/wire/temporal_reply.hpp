@@ -2,8 +2,8 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "daemon/base/error.hpp"
-#include "daemon/base/time.hpp"
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// The replies of Temporal's HTTP API. Times are by the server's clock. Errors: protocol, too_large.
 namespace qw::wire {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// As much of ZooKeeper's client protocol (zookeeper.jute) as the write check needs. Requests include their
 /// length.

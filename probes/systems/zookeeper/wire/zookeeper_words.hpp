@@ -3,7 +3,7 @@
 #include <optional>
 #include <string_view>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 
 /// The responses of ZooKeeper and ClickHouse Keeper to four-letter words.
 namespace qw::wire {

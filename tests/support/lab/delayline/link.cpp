@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::lab {
 namespace {

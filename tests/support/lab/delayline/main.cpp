@@ -14,7 +14,7 @@
 #include <cstdio>
 #include <cstring>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/support/lab/delayline/switch.hpp"
 
 namespace qw::lab {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/base/error.hpp"
+#include "daemon/core/base/error.hpp"
 #include "tests/support/lab/delayline/link.hpp"
 
 namespace qw::lab {

@@ -6,7 +6,7 @@
 #include <span>
 #include <tuple>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "tests/support/lab/delayline/summary.hpp"
 
 namespace qw::lab {

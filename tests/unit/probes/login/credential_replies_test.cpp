@@ -3,8 +3,8 @@
 #include <chrono>
 #include <string>
 
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/net/base64.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/net/base64.hpp"
 #include "probes/common/login/aws_sources.hpp"
 #include "probes/common/login/oauth.hpp"
 #include "probes/common/login/wire/aws_keys.hpp"

@@ -9,11 +9,11 @@
 #include <iterator>
 #include <string>
 
-#include "daemon/base/masking.hpp"
-#include "daemon/base/percent.hpp"
-#include "daemon/base/rfc3339.hpp"
-#include "daemon/base/text.hpp"
-#include "daemon/net/base64.hpp"
+#include "daemon/core/base/masking.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/net/base64.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/wire/json_reader.hpp"
 

@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "config/config.hpp"
-#include "daemon/net/base64.hpp"
+#include "daemon/core/net/base64.hpp"
 #include "probes/probe.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/ahead_clock.hpp"

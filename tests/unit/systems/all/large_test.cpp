@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "config/config.hpp"
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/common/listings/listing_pace.hpp"
 #include "probes/target.hpp"
 #include "probes/wire/json_items.hpp"

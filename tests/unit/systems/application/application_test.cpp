@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/application/application_lock.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
 #include "tests/support/cpp/signal_rounds.hpp"
 #include "tests/unit/systems/text_cluster.hpp"

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/async/task.hpp"
-#include "daemon/net/resolver.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/net/resolver.hpp"
 #include "probes/probe.hpp"
 #include "tests/unit/systems/kafka/scripted_kafka.hpp"
 

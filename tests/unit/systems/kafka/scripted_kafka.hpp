@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/async/task.hpp"
+#include "daemon/core/async/task.hpp"
 #include "probes/systems/kafka/wire/kafka_frame.hpp"
 #include "probes/systems/kafka/wire/kafka_writer.hpp"
 #include "probes/wire/kafka_reader.hpp"

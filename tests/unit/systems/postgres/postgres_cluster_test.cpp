@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <set>
 
-#include "daemon/base/text.hpp"
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/postgres/postgres_unsupported.hpp"
 #include "tests/unit/systems/postgres/postgres_fixture.hpp"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "probes/systems/postgres/postgres_connection.hpp"
-#include "tests/unit/journal/scratch.hpp"
+#include "tests/unit/history/journal/scratch.hpp"
 #include "tests/unit/systems/redis/redis_fixture.hpp"
 
 namespace qw::probes {

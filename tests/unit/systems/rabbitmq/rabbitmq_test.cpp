@@ -1,5 +1,5 @@
 #include <gmock/gmock.h>
-#include "daemon/model/consumers.hpp"
+#include "daemon/core/model/consumers.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_listing.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_rejects.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"

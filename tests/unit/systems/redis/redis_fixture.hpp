@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/async/task.hpp"
-#include "daemon/net/resolver.hpp"
+#include "daemon/core/async/task.hpp"
+#include "daemon/core/net/resolver.hpp"
 #include "probes/probe.hpp"
 
 /// A Redis probe as the daemon would make it, and a loop to run it on. Used by the tests with scripted and

@@ -1,5 +1,5 @@
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
-#include "daemon/base/error_codes.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 #include <gtest/gtest.h>
 

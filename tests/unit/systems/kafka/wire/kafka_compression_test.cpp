@@ -1,6 +1,6 @@
 #include "probes/systems/kafka/wire/kafka_compression.hpp"
 #include <gmock/gmock.h>
-#include "daemon/base/gzip.hpp"
+#include "daemon/core/base/gzip.hpp"
 
 namespace qw::wire::kafka {
 namespace {

@@ -1,3 +1,3 @@
-#include "daemon/model/facts.hpp"
-#include "daemon/async/task.hpp"  // BAD
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/async/task.hpp"  // BAD
 #include <boost/asio/steady_timer.hpp>  // BAD

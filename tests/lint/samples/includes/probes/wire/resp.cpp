@@ -1,4 +1,4 @@
 #include <hiredis/hiredis.h>
 #include <boost/json.hpp>
-#include "daemon/base/error.hpp"
-#include "daemon/net/stream.hpp"  // BAD
+#include "daemon/core/base/error.hpp"
+#include "daemon/core/net/stream.hpp"  // BAD

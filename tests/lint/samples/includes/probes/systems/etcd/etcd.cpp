@@ -3,10 +3,10 @@
 #include "probes/systems/redis/wire/redis_reply.hpp"  // BAD
 #include "probes/probe.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
-#include "daemon/net/http_client.hpp"
+#include "daemon/core/net/http_client.hpp"
 #include "config/fields.hpp"
 #include "config/tls.hpp"
 #include "config/config.hpp"  // BAD
-#include "daemon/store/store.hpp"  // BAD
+#include "daemon/core/series/store.hpp"  // BAD
 #include <boost/json.hpp>  // BAD
 #include <hiredis/hiredis.h>  // BAD

@@ -1,0 +1,231 @@
+#include "daemon/alerting/causes/cause_series.hpp"
+
+#include <algorithm>
+
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
+
+namespace qw::causes {
+namespace {
+
+constexpr MetricFamily kCauseFamily{
+    .name = metric::kCause,
+    .type = MetricType::gauge,
+    .help =
+        "1 while the cause is present, once for each distinct set of `labels` among the affected targets. "
+        "docs/causes.md lists the values of cause.",
+    .labels = "cause host"};
+constexpr MetricFamily kLevelFamily{
+    .name = metric::kCauseLevel,
+    .type = MetricType::gauge,
+    .help =
+        "1 for a warning and 2 for a page, while the cause is present. The labels are the same on every "
+        "daemon: host and "
+        "peer are the ends of a path in sorted order, and bad_path counts as link_fault.",
+    .labels = "cause host peer"};
+constexpr MetricFamily kInfoFamily{.name = metric::kCauseInfo,
+                                   .type = MetricType::gauge,
+                                   .help =
+                                       "1 while the cause affects the target. reason is the cause as a "
+                                       "sentence, for annotations. peer is the "
+                                       "second end of a link_fault.",
+                                   .labels = "system target cause host peer reason"};
+constexpr MetricFamily kDamageFamily{.name = metric::kCauseOfDamageInfo,
+                                     .type = MetricType::gauge,
+                                     .help =
+                                         "Like quorumwatch_cause_info, but only if the cause has hit a "
+                                         "leader or the quorum. It stays for 2 minutes "
+                                         "after the cause, and during a split brain that follows.",
+                                     .labels = "system target cause host reason"};
+constexpr MetricFamily kSymptomFamily{.name = metric::kCauseSymptomSeconds,
+                                      .type = MetricType::gauge,
+                                      .help =
+                                          "For how long causes have explained this kind of symptom of the "
+                                          "member, or of the whole target if member is "
+                                          "absent. kind is reachability, latency, redundancy, clock or "
+                                          "visibility. It stays for 2 minutes after the "
+                                          "cause. Requires `causes.explain`.",
+                                      .labels = "system target member kind cause host peer"};
+constexpr MetricFamily kRivalFamily{.name = "quorumwatch_rival_leader",
+                                    .type = MetricType::gauge,
+                                    .help =
+                                        "1 for each of several unfenced leaders whose overlap is proven by "
+                                        "the observations of different daemons. "
+                                        "peer is the host of a daemon that sees this leader.",
+                                    .labels = "system target scope member peer"};
+constexpr MetricFamily kExplainedFamily{
+    .name = metric::kExplained,
+    .type = MetricType::gauge,
+    .help =
+        "For the rule files of 0.2.0, and only for the causes that those know: 1 while the cause explains "
+        "the symptoms of the "
+        "member or of the whole target, and for 2 minutes afterwards. Requires `causes.explain`.",
+    .labels = "system target member cause host"};
+constexpr MetricFamily kExplainFamily{.name = "quorumwatch_causes_explain",
+                                      .type = MetricType::gauge,
+                                      .help = "1 if `causes.explain` is set, and absent otherwise.",
+                                      .labels = ""};
+constexpr const MetricFamily* kCauseFamilies[] = {&kCauseFamily,     &kLevelFamily,   &kInfoFamily,
+                                                  &kDamageFamily,    &kSymptomFamily, &kRivalFamily,
+                                                  &kExplainedFamily, &kExplainFamily};
+
+/// Clusters need time to recover after a repair, and this is the range of QuorumwatchMemberUnanswered.
+constexpr Nanoseconds kLinger = std::chrono::minutes(2);
+
+Labels labels_of(const TargetState& target) {
+  return target.tuning ? target.tuning->labels : Labels();
+}
+
+Labels with_label(Labels labels, std::string_view label, std::string_view value) {
+  if (!value.empty()) labels.set(label, value);
+  return labels;
+}
+
+Labels with_target(const Labels& labels, const TargetId& target) {
+  return with_label(with_label(labels, "system", target.system), "target", target.name);
+}
+
+/// The labels of the alert that reports the cause.
+Labels with_alert_of(const Labels& labels, const Cause& cause) {
+  const auto [host, peer] = cause.ends();
+  const auto kind = name(cause.kind == Kind::bad_path ? Kind::link_fault : cause.kind);
+  return with_label(with_label(with_label(labels, "cause", kind), "host", host), "peer", peer);
+}
+
+/// The rules of 0.2.0 hide symptoms under any cause in quorumwatch_explained, so it must have an alert there.
+bool has_alert_in_0_2_0(const Cause& cause, const TargetStates& targets, const Labels& team) {
+  using enum Kind;
+  if (cause.kind == process_unresponsive) return true;
+  if (cause.kind != bad_path) {
+    const bool is_known = cause.kind == monitor_isolated || cause.kind == host_unreachable ||
+                          cause.kind == host_partitioned || cause.kind == clock_skewed;
+    return is_known && cause.episodes < 3;
+  }
+  // Only the target that measures the path alerts.
+  return std::ranges::any_of(cause.affected, [&](const Affected& affected) {
+    const auto target = targets.find(affected.target);
+    return target != targets.end() && !affected.obstructed.empty() &&
+           std::ranges::any_of(target->second.members, &MemberState::pinged) &&
+           labels_of(target->second) == team;
+  });
+}
+
+}  // namespace
+
+std::span<const MetricFamily* const> families() {
+  return kCauseFamilies;
+}
+
+CauseSeries::Entry& CauseSeries::add(const MetricFamily& family, Labels labels, SteadyTime until) {
+  const auto [found, is_new] = entries_.try_emplace({family.name, std::move(labels)});
+  if (is_new) {
+    found->second.series = std::make_shared<const Series>(
+        Series{.family = &family, .suffix = {}, .labels = PackedLabels(found->first.second)});
+  }
+  found->second.until = until;
+  return found->second;
+}
+
+void CauseSeries::add_symptoms(const Cause& cause, const Affected& affected, const Labels& labels,
+                               SteadyTime now) {
+  for (const auto& [symptom, member] : symptoms_of(cause, affected)) {
+    auto& period =
+        explained_.try_emplace({affected.target, std::string(member), symptom}, now, now).first->second;
+    period.until = now + kLinger;
+    add(kSymptomFamily, with_label(with_label(labels, "kind", name(symptom)), "member", member), period.until)
+        .counts_from = &period.began;
+  }
+}
+
+void CauseSeries::add_explained(const Cause& cause, const Affected& affected, const Labels& labels,
+                                const Input& input) {
+  const auto until = input.now + kLinger;
+  if (cause.kind == Kind::monitor_isolated ? affected.blind : affected.whole)
+    add(kExplainedFamily, labels, until);
+  for (const auto* members : {&affected.members, &affected.dependents}) {
+    for (const auto& member : *members) add(kExplainedFamily, with_label(labels, "member", member), until);
+  }
+}
+
+void CauseSeries::add_cause(const Cause& cause, const Affected& affected, const Input& input) {
+  const auto target = input.targets->find(affected.target);
+  if (target == input.targets->end()) return;
+  const auto team = labels_of(target->second);
+  const auto of_cause = with_label(with_label(team, "cause", name(cause.kind)), "host", cause.host);
+  add(kCauseFamily, of_cause, input.now);
+  // If one target rejects the login, its own alerts state that.
+  const bool has_level = cause.kind != Kind::login_rejected || cause.affected.size() > 1;
+  if (has_level) {
+    auto& level = add(kLevelFamily, with_alert_of(team, cause), input.now).value;
+    if (cause.critical) level = 2;
+  }
+  const auto labels = with_target(of_cause, affected.target);
+  const auto of_alert = with_target(with_alert_of(team, cause), affected.target);
+  // Annotations find a bad path by its far end, and the alert finds it by its own labels.
+  if (cause.kind == Kind::bad_path) add(kInfoFamily, with_label(labels, "reason", cause.summary), input.now);
+  add(kInfoFamily, with_label(of_alert, "reason", cause.summary), input.now);
+  if (affected.can_damage) {
+    damage_[{affected.target, labels}] = {
+        .summary = cause.summary, .until = input.now + kLinger, .last_found = input.now};
+  } else if (const auto known = damage_.find({affected.target, labels}); known != damage_.end()) {
+    known->second.last_found = input.now;
+  }
+  if (!input.explain || !has_level) return;
+  add_symptoms(cause, affected, of_alert, input.now);
+  if (has_alert_in_0_2_0(cause, *input.targets, team)) add_explained(cause, affected, labels, input);
+}
+
+void CauseSeries::add_ended_causes(const Input& input) {
+  const auto is_current = [&input](const auto& one) { return one.second.until == input.now + kLinger; };
+  std::erase_if(damage_, [&](const auto& one) {
+    const auto target = input.targets->find(one.first.first);
+    if (target == input.targets->end()) return true;
+    // A diagnosis of the same host has replaced it.
+    const bool is_replaced = !is_current(one) && std::ranges::any_of(damage_, [&](const auto& other) {
+      return is_current(other) && other.first.first == one.first.first &&
+             other.first.second.get("host") == one.first.second.get("host");
+    });
+    return is_replaced || (one.second.until < input.now && !target->second.is_split);
+  });
+  for (const auto& one : damage_) {
+    const auto reason = (one.second.last_found == input.now ? "" : "This followed a fault that has ended: ") +
+                        one.second.summary;
+    add(kDamageFamily, with_label(one.first.second, "reason", reason), input.now);
+  }
+}
+
+RoundPtr CauseSeries::update(const Input& input) {
+  const auto now = input.now;
+  const bool had_series = !entries_.empty();
+  std::erase_if(entries_, [&](const auto& one) {
+    const auto* const family = one.second.series->family;
+    return !input.explain || (family != &kExplainedFamily && family != &kSymptomFamily) ||
+           one.second.until < now;
+  });
+  std::erase_if(explained_, [&](const auto& one) { return !input.explain || one.second.until < now; });
+  if (input.explain) add(kExplainFamily, {}, now);
+  for (const auto& cause : *input.causes) {
+    for (const auto& affected : cause.affected) add_cause(cause, affected, input);
+  }
+  add_ended_causes(input);
+  for (const auto& [target, scope, member, observer] : input.rivals) {
+    const auto labels = with_label(with_target(labels_of(input.targets->at(target)), target), "scope", scope);
+    add(kRivalFamily, with_label(with_label(labels, "member", member), "peer", observer), now);
+  }
+  lingers_ = entries_.size() > (input.explain ? 1U : 0U);
+  if (entries_.empty() && !had_series) return nullptr;
+
+  auto round = std::make_shared<Round>();
+  round->target = {.system = "", .name = "causes"};
+  round->number = ++rounds_;
+  round->started = round->finished = now;
+  round->success = round->derived = true;
+  round->samples.reserve(entries_.size());
+  for (const auto& [key, entry] : entries_) {
+    const double value = entry.counts_from != nullptr ? seconds(now - *entry.counts_from) : entry.value;
+    round->samples.push_back({.series = entry.series, .value = value});
+  }
+  return round;
+}
+
+}  // namespace qw::causes

@@ -1,0 +1,59 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/alerting/causes/resource.hpp"
+#include "daemon/core/model/observation.hpp"
+
+namespace qw::causes {
+
+/// What the inference knows beside the observations.
+struct Site {
+  std::string own;  ///< the daemon's host; empty if no member runs there
+  /// The hosts that run members of clusters. Only their traffic shows whether one of them is partitioned.
+  std::set<std::string, std::less<>> cluster_hosts;
+  SteadyTime now;
+  bool single_round = false;  ///< all observations are from one instant
+};
+
+/// The model of the installation: which resources each observation depends on.
+class Dependencies {
+ public:
+  /// Keeps pointers to both.
+  Dependencies(std::span<const Observation* const> observations, const Site& site);
+
+  /// The resources whose fault could produce this failure.
+  std::vector<Resource> suspects_of(const Observation& failure) const;
+  /// The resources that must have worked. Even a failure can show that a host is running.
+  std::vector<Resource> proven_by(const Observation& observation) const;
+
+ private:
+  void add_network(const Observation& one, Resource::Mode mode, std::vector<Resource>& out) const;
+  void add_cut_suspects(const Observation& failure, std::vector<Resource>& out) const;
+  /// Adds the resources that have direct evidence of a fault.
+  void add_if_evident(std::vector<Resource> resources, std::vector<Resource>& out) const;
+  std::vector<Resource> degraded_network(const Observation& failure) const;
+  std::vector<Resource> suspects_of_probe(const Observation& failure) const;
+  std::vector<Resource> suspects_of_report(const Observation& failure) const;
+  void add_proven_by_probe(const Observation& one, std::vector<Resource>& out) const;
+  void add_proven_by_report(const Observation& one, std::vector<Resource>& out) const;
+  bool is_running(std::string_view host, SteadyTime since) const;
+  /// Whether the member of a failed probe has exchanged data with a peer since.
+  bool still_replicates(const Observation& failure) const;
+  /// Finds what the servers that hang or stall have in common.
+  void find_shared_stalls(std::span<const Observation* const> observations);
+
+  const Site* site_;
+  std::set<Resource> evident_;   ///< disks, and degraded links and paths that harm connections
+  std::set<Resource> measured_;  ///< all degraded links and paths
+  std::map<std::string_view, SteadyTime> last_alive_;
+  std::map<std::string_view, SteadyTime> last_replicated_;  ///< by member
+  std::set<Resource> stalling_;                             ///< disks and paths, without direct evidence
+};
+
+}  // namespace qw::causes

@@ -1,0 +1,14 @@
+#pragma once
+#include <span>
+#include <string>
+#include <vector>
+
+#include "daemon/alerting/causes/locate.hpp"
+
+namespace qw::causes {
+
+/// The failures of a diagnosis in words, and the successes that rule out a larger fault. At most 10 lines.
+std::vector<std::string> list_evidence(const Diagnosis& diagnosis,
+                                       std::span<const Observation* const> observations);
+
+}  // namespace qw::causes

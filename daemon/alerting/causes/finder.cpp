@@ -1,0 +1,174 @@
+#include "daemon/alerting/causes/finder.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "daemon/alerting/causes/diagnose.hpp"
+#include "daemon/alerting/causes/effects.hpp"
+#include "daemon/alerting/causes/observe.hpp"
+
+namespace qw::causes {
+namespace {
+
+using std::chrono::microseconds;
+
+/// A search visits every member, so the pause between two searches grows with their number. This bounds the
+/// CPU time at any size.
+constexpr Nanoseconds kPauseAfterChange = microseconds(500);
+constexpr Nanoseconds kPauseWhenUnhealthy = microseconds(5000);
+constexpr Nanoseconds kLongestPause = std::chrono::seconds(5);
+/// Renews the series well within the lookback of a query.
+constexpr Nanoseconds kPauseWhenHealthy = std::chrono::minutes(1);
+/// A target that has missed its rounds for so long, or was removed from a recording, is no evidence.
+constexpr Nanoseconds kOverdue = std::chrono::minutes(5);
+
+/// Everything that the daemon and its peers have observed at one time.
+struct Survey {
+  Survey(const TargetStates& states, const PeerObservations& peers, SteadyTime now, bool single_round) {
+    site.now = now;
+    site.single_round = single_round;
+    std::string own_name;
+    for (const auto& [id, target] : states) {
+      if (!single_round && now - target.started > kOverdue + (target.started - target.previous_started))
+        continue;
+      targets.push_back(&target);
+      // The name by which other targets address this machine matters more than its own name.
+      auto& own_host = id.system == "host" ? own_name : site.own;
+      if (own_host.empty()) own_host = target.own_host;
+    }
+    if (site.own.empty()) site.own = own_name;
+    from = {.own = site.own, .now = now, .single_round = single_round};
+    shared = peers.current(site.own, now);
+    own = observe(targets, shared, from);
+    for (const auto* list : {&own, &shared}) {
+      for (const auto& one : *list) all.push_back(&one);
+    }
+  }
+  Survey(const Survey&) = delete;
+  Survey(Survey&&) = delete;
+  Survey& operator=(const Survey&) = delete;
+  Survey& operator=(Survey&&) = delete;
+  ~Survey() = default;
+
+  std::vector<Finding> find_faults(const Causes& before) {
+    for (const auto* target : targets) {
+      // A member that has been unreachable since the start has not shown its role.
+      if (std::ranges::none_of(target->members, &MemberState::was_clustered)) continue;
+      for (const auto& member : target->members) site.cluster_hosts.insert(member.host);
+    }
+    site.cluster_hosts.erase("");
+    return diagnose(all, site, before);
+  }
+
+  Causes with_effects(std::vector<Finding> findings, WallTime wall) const {
+    add_effects(findings, targets, from);
+    Causes found;
+    for (auto& [cause, failures, suspects] : findings) {
+      const auto is_forwarded = [&](const TargetState* one) {
+        return one->forwarded && cause.find(one->id) != nullptr;
+      };
+      if (!cause.member.empty() && std::ranges::any_of(targets, is_forwarded)) continue;
+      cause.since = wall - (site.now - std::ranges::min(failures, {}, &Observation::since)->since);
+      found.push_back(std::move(cause));
+    }
+    return found;
+  }
+
+  std::vector<const TargetState*> targets;
+  Site site;
+  Viewpoint from;
+  Observations own, shared;
+  std::vector<const Observation*> all;
+};
+
+void sort_causes(Causes& causes) {
+  std::ranges::sort(causes, {},
+                    [](const Cause& one) { return std::tie(one.kind, one.host, one.peer, one.member); });
+}
+
+}  // namespace
+
+void Finder::set_explain(bool explain) {
+  state_changed_ = state_changed_ || explain != explain_;
+  explain_ = explain;
+}
+
+Finder::Update Finder::on_round(const Round& round) {
+  now_ = std::max(now_, round.finished);
+  wall_ = round.at + (now_ - round.started);
+  const bool target_changed = targets_[round.target].update(round);
+  state_changed_ = peers_.update(round) || target_changed || state_changed_;
+  const auto members = static_cast<std::int64_t>(members_);
+  const auto pause = state_changed_ ? std::min(kPauseAfterChange * members, kLongestPause)
+                     : has_problem_ ? std::min(kPauseWhenUnhealthy * members, kLongestPause)
+                                    : kPauseWhenHealthy;
+  return now_ - searched_ >= pause ? search() : Update();
+}
+
+Finder::Update Finder::forget(const TargetId& target) {
+  peers_.forget(target);
+  return targets_.erase(target) > 0 && has_problem_ ? search() : Update();
+}
+
+const Observations& Finder::shared() {
+  const auto pause = std::min(kPauseAfterChange * static_cast<std::int64_t>(members_), kLongestPause);
+  if (now_ - selected_ > pause) {
+    selected_ = now_;
+    shared_ = select_shared(Survey(targets_, peers_, now_, /*single_round=*/false).all);
+  }
+  return shared_;
+}
+
+Finder::Update Finder::search() {
+  searched_ = now_;
+  state_changed_ = false;
+  has_problem_ = peers_.has_failures();
+  members_ = 0;
+  for (const auto& [id, target] : targets_) {
+    members_ += target.members.size();
+    has_problem_ = has_problem_ || target.has_problem();
+  }
+  Causes found;
+  std::vector<RivalLeader> rivals;
+  std::vector<Finding> findings;
+  if (has_problem_) {
+    Survey survey(targets_, peers_, now_, /*single_round=*/false);
+    members_ += survey.shared.size();
+    findings = survey.find_faults(causes_);
+    settling_.withhold_unsettled(findings, now_);
+    found = survey.with_effects(std::move(findings), wall_);
+    rivals = find_rival_leaders(survey.all, targets_);
+  } else {
+    settling_.withhold_unsettled(findings, now_);
+  }
+  incidents_.update(found, now_, wall_);
+  sort_causes(found);
+  const bool changed = found != causes_;
+  causes_ = std::move(found);
+  Update out{
+      .changed = changed,
+      .series = series_.update(
+          {.causes = &causes_, .rivals = rivals, .targets = &targets_, .explain = explain_, .now = now_})};
+  has_problem_ = has_problem_ || series_.lingers() || incidents_.has_intermittent();
+  return out;
+}
+
+Causes find_in(std::span<const Round> rounds) {
+  TargetStates targets;
+  PeerObservations peers;
+  SteadyTime now;
+  WallTime wall;
+  for (const auto& round : rounds) {
+    targets[round.target].update(round);
+    peers.update(round);
+    now = std::max(now, round.finished);
+    wall = round.at + (now - round.started);
+  }
+  Survey survey(targets, peers, now, /*single_round=*/true);
+  auto found = survey.with_effects(survey.find_faults({}), wall);
+  sort_causes(found);
+  return found;
+}
+
+}  // namespace qw::causes

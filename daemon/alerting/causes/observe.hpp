@@ -1,0 +1,22 @@
+#pragma once
+#include <span>
+#include <string_view>
+
+#include "daemon/alerting/causes/target_state.hpp"
+#include "daemon/core/model/observation.hpp"
+
+namespace qw::causes {
+
+struct Viewpoint {
+  std::string_view own;  ///< the daemon's host; empty if no member runs there
+  SteadyTime now;
+  /// There is no second round to confirm a failure, as in `once`.
+  bool single_round = false;
+};
+
+/// The confirmed failures of these targets, and the successes that bear on them or on the failures in
+/// `shared`.
+Observations observe(std::span<const TargetState* const> targets, const Observations& shared,
+                     const Viewpoint& from);
+
+}  // namespace qw::causes

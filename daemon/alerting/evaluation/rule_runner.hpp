@@ -1,0 +1,166 @@
+#pragma once
+#include <array>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "daemon/alerting/evaluation/rule_data.hpp"
+#include "daemon/alerting/evaluation/state_keeper.hpp"
+#include "daemon/alerting/promql/store_source.hpp"
+#include "daemon/alerting/rules/rule_engine.hpp"
+#include "daemon/alerting/rules/seen_target.hpp"
+#include "daemon/core/async/condition_variable.hpp"
+#include "daemon/core/async/worker.hpp"
+#include "daemon/core/model/alert.hpp"
+#include "daemon/core/model/round.hpp"
+#include "daemon/core/series/store.hpp"
+#include "daemon/web/metrics/rule_metrics.hpp"
+
+namespace qw {
+
+/// Evaluates the rules: each group on its interval, when the `for` of an alert ends, and right after a round
+/// that it looks at and in which something began or ended. One group at a time; the loop is held for a
+/// millisecond or two at most, and what takes longer is done by a worker.
+class RuleRunner {
+ public:
+  struct Parts {
+    asio::any_io_executor executor;
+    const Clock& clock;
+    store::Store& store;
+    promql::StoreIndex& index;  ///< of `store`
+    /// What makes the daemon's time line of steady time; chosen at the start, and never changed.
+    Nanoseconds line;
+    async::WorkerPool& pool;  ///< used by nothing else; a rule fails after the pool's timeout
+    async::WorkerPool& disk;
+    exporting::RuleMetrics& metrics;
+    std::function<void(AlertsPtr)> publish;
+    /// After each change of an alert; `restored`: they are those of an earlier run. Reads only. Null: nobody
+    /// wants to know.
+    std::function<void(const rules::RuleEngine&, bool restored)> on_alerts = nullptr;
+  };
+  RuleRunner(Parts parts, StateStore state);
+
+  /// Takes effect before the next evaluation. `history`: what is kept for queries, besides what rules need.
+  /// `elsewhere`: targets that are asked by other daemons, or by nobody yet.
+  void configure(std::vector<rules::RuleGroup> groups, rules::GroupSettings settings,
+                 const std::vector<TargetId>& targets, Nanoseconds history = {},
+                 std::vector<TargetId> elsewhere = {});
+  /// `news`: something began or ended in it, besides that the target or a member stopped or began to answer.
+  void on_round(const Round& round, bool news = false);
+  /// A cause began or ended, and `series` are the metrics that say so.
+  void on_causes(const Round& series);
+  void on_removed(const TargetId& target);
+  /// This daemon asks the target from now on, with the alerts that another one had; nothing: none are known.
+  /// Takes effect before the next evaluation, as the following does.
+  void take(const TargetId& target, std::optional<rules::SavedState> alerts);
+  /// Another daemon asks the target from now on, and tells of its alerts. Its series are forgotten, too.
+  void let_go(const TargetId& target);
+  /// Continues the alerts of an earlier run that were kept elsewhere, before the next evaluation.
+  void inherit(rules::SavedState alerts);
+  /// Whether the storage directory had an alert state; nothing: it has not been read yet.
+  std::optional<bool> had_state() const { return restored_ ? std::optional(had_state_) : std::nullopt; }
+
+  /// Goes on with the alerts of an earlier run, and evaluates until it is cancelled.
+  Task<void> run();
+  /// What saves them, to be run beside it.
+  StateKeeper& state() { return state_; }
+
+  const rules::RuleEngine& engine() const { return engine_; }
+  /// As of the last evaluation.
+  const rules::AlertView::Counts& counts() const { return counts_; }
+  /// Since when one rule, or what follows it, is worked on; nothing: all rest.
+  std::optional<SteadyTime> working_since() const { return working_; }
+  /// The present on the time line.
+  rules::Millis now() const { return at(parts_.clock.steady()); }
+  /// What makes wall time of the time line now.
+  Nanoseconds wall_offset() const { return offset_; }
+
+ private:
+  struct Due {
+    SteadyTime at;       ///< the next evaluation
+    SteadyTime regular;  ///< the one of the interval
+    std::optional<SteadyTime> last;
+    Nanoseconds took{};  ///< the last one
+  };
+  struct TargetState : rules::SeenTarget {
+    std::vector<std::size_t> groups;  ///< that look at its series
+  };
+  struct HandOver {
+    TargetId target;
+    bool taken = false;  ///< otherwise let go
+    std::optional<rules::SavedState> alerts;
+  };
+  struct Configuration {
+    std::vector<rules::RuleGroup> groups;
+    rules::GroupSettings settings;
+    std::vector<TargetId> targets;
+    Nanoseconds history;
+    std::vector<TargetId> elsewhere;
+  };
+
+  void hurry(const std::vector<std::size_t>& groups);
+  void hand_over(HandOver what);
+  void apply_hand_overs();
+  void apply_inherited();
+  void apply_configuration();
+  Task<void> restore();
+  Task<void> cycle(std::size_t group);
+  using Health = std::shared_ptr<const rules::DataHealth>;
+  Task<void> evaluate(std::size_t group, std::size_t rule, Health health);
+  Task<rules::ActiveGroup::Prepared> prepare(std::size_t group, std::size_t rule,
+                                             const promql::Gathered& from, const rules::DataHealth& health);
+  const Health& health();
+  Task<void> finish(std::size_t group, SteadyTime started, std::size_t missed);
+  Task<void> publish_series(const rules::ActiveGroup& group, const rules::ActiveGroup::Output& output,
+                            SteadyTime started);
+  void throw_away(std::shared_ptr<const void> what, std::size_t size);
+  Task<void> empty_trash();
+  Task<void> publish_alerts(bool at_once);
+  rules::Millis at(SteadyTime time) const;
+  Nanoseconds wall_now() const;
+  static std::string name_of(const rules::ActiveGroup& group);
+  static TargetId id_of(const rules::ActiveGroup& group);
+  static TargetId id_of(const TargetId& group, std::size_t part);
+
+  Parts parts_;
+  StateKeeper state_;
+  rules::RuleEngine engine_;
+  RuleData data_;
+  rules::Millis since_;
+  Nanoseconds offset_;
+  std::optional<Configuration> next_;
+  std::vector<HandOver> hand_overs_;  ///< that wait for the state file or the end of an evaluation
+  std::vector<Due> due_;
+  std::map<TargetId, TargetState> targets_;
+  std::vector<TargetId> elsewhere_;
+  /// What an earlier run knew of targets that are asked elsewhere: for the case that one falls to us again,
+  /// and nobody else can tell of its alerts.
+  std::map<TargetId, rules::SavedState> left_;
+  /// What a group has written, in parts of which each alert's series are in one, so that none is large.
+  struct Written {
+    std::uint64_t rounds = 0;
+    std::array<bool, 64> parts{};  ///< those that have series
+  };
+  std::map<TargetId, Written> written_;  ///< of the groups
+  /// Letting go of much takes its time too: it is left to a worker.
+  std::vector<std::shared_ptr<const void>> trash_;
+  async::ConditionVariable changed_;  ///< something became due
+  bool restored_ = false;             ///< the state file was read, or there is none
+  bool had_state_ = false;
+  std::optional<rules::SavedState> inherited_;  ///< waits for the end of an evaluation
+  bool evaluating_ = false;
+  bool publish_ = false;  ///< alerts changed by a new configuration
+  Health health_;         ///< null: it changed
+  std::shared_ptr<rules::AlertView::Made> made_ = std::make_shared<rules::AlertView::Made>();
+  std::uint64_t seen_ = 0;  ///< transitions of which the notifier and the save know
+  SteadyTime published_;
+  rules::AlertView::Counts counts_;
+  std::optional<SteadyTime> working_;
+  SteadyTime rule_deadline_ = SteadyTime::max();  ///< read by the worker while it evaluates the rule
+};
+
+}  // namespace qw

@@ -1,0 +1,150 @@
+#include "daemon/alerting/notify/notifier.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace qw::notify {
+
+/// What one configuration made. The tasks come last, as they use the rest.
+struct Notifier::Generation {
+  Generation(net::Net& net, async::TaskGroup::OnBug on_bug) : tasks(net.executor(), std::move(on_bug)) {}
+  std::vector<std::unique_ptr<Alertmanager>> alertmanagers;
+  std::vector<std::unique_ptr<SilenceWatch>> silences;  ///< by Alertmanager
+  std::unique_ptr<PrometheusWatch> watch;
+  async::TaskGroup tasks;
+};
+
+Notifier::Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug)
+    : net_(net), clock_(clock), on_bug_(std::move(on_bug)), started_(clock.wall()) {}
+
+Notifier::~Notifier() = default;
+
+void Notifier::configure(Options options) {
+  auto next = std::make_unique<Generation>(net_, on_bug_);
+  for (const auto& endpoint : options.alertmanagers) {
+    Outbox::Options outbox;
+    outbox.resend = options.resend;
+    outbox.never_held = kWatchdog;
+    outbox.about_being_cut_off = {"QuorumwatchMonitorIsolated", "QuorumwatchNotificationsFail"};
+    next->alertmanagers.push_back(std::make_unique<Alertmanager>(net_, clock_, endpoint, outbox));
+    next->silences.push_back(std::make_unique<SilenceWatch>(net_, clock_, endpoint));
+    if (!now_) continue;
+    for (std::size_t i = 0; i < now_->alertmanagers.size(); ++i) {
+      if (now_->alertmanagers[i]->url() != endpoint.url) continue;
+      next->alertmanagers.back()->adopt(*now_->alertmanagers[i]);
+      next->silences.back()->adopt(*now_->silences[i]);
+    }
+  }
+  if (options.shadow) {
+    next->watch = std::make_unique<PrometheusWatch>(net_, clock_, *options.shadow, options.alert_names,
+                                                    [made = next.get()](const Names& left) {
+                                                      for (const auto& one : made->alertmanagers)
+                                                        one->hold(left);
+                                                    });
+    const bool same = now_ && now_->watch && now_->watch->url() == next->watch->url();
+    if (same) next->watch->adopt(*now_->watch);
+  }
+  if (now_) {
+    now_->tasks.cancel();
+    old_.push_back(std::move(now_));
+  }
+  std::erase_if(old_, [](const auto& generation) { return generation->tasks.size() == 0; });
+  now_ = std::move(next);
+  options_ = std::move(options);
+  dressed_.clear();
+  for (const auto& one : now_->alertmanagers)
+    now_->tasks.spawn("alertmanager " + one->url().print(), one->run());
+  for (const auto& one : now_->silences) now_->tasks.spawn("silences", one->run());
+  if (now_->watch) now_->tasks.spawn("prometheus watch", now_->watch->run());
+  send();
+}
+
+void Notifier::publish(const AlertsPtr& alerts) {
+  alerts_ = alerts;
+  send();
+}
+
+/// With the labels that are sent; null: it is not sent at all.
+AlertPtr Notifier::dressed(const AlertPtr& alert) const {
+  if (options_.external_labels.empty() && options_.relabel.empty()) return alert;
+  auto made = *alert;
+  if (!dress(made.labels)) return nullptr;
+  return std::make_shared<const Alert>(std::move(made));
+}
+
+bool Notifier::dress(Labels& labels) const {
+  for (const auto& [name, value] : options_.external_labels) {
+    if (labels.get(name).empty()) labels.set(name, value);
+  }
+  return relabel(options_.relabel, labels) && !labels.empty();
+}
+
+bool Notifier::is_dropped(const Labels& labels) const {
+  if (options_.relabel.empty()) return false;
+  auto sent = labels;
+  return !dress(sent);
+}
+
+bool Notifier::is_silenced(const Labels& labels) const {
+  const auto any = [](const auto& one) { return !one->silenced().empty(); };
+  if (!now_ || std::ranges::none_of(now_->silences, any)) return false;
+  auto sent = labels;
+  return dress(sent) &&
+         std::ranges::any_of(now_->silences, [&](const auto& one) { return one->is_silenced(sent); });
+}
+
+void Notifier::send() {
+  if (!now_ || now_->alertmanagers.empty()) return;
+  auto all = std::make_shared<std::vector<AlertPtr>>();
+  const auto add = [&](AlertPtr alert) {
+    if (alert) all->push_back(std::move(alert));
+  };
+  if (options_.watchdog) {
+    add(dressed(std::make_shared<const Alert>(
+        Alert{.labels = {{"alertname", std::string(kWatchdog)},
+                         {"instance", options_.instance},
+                         {"severity", "none"}},
+              .annotations = {{"summary", "quorumwatch is running and can reach this Alertmanager"},
+                              {"description",
+                               "This alert always fires. Route it to a dead man's switch that pages you when "
+                               "it stops arriving, or disable it with `alerting: {watchdog: false}`."},
+                              {"runbook_url", fmt::format("{}/runbooks/{}", options_.url, kWatchdog)}},
+              .starts_at = started_,
+              .ends_at = std::nullopt,
+              .generator_url = {}})));
+  }
+  // Until the rules have spoken for the first time nobody knows what has ended.
+  if (alerts_) {
+    // Most are the same as last time.
+    std::unordered_map<AlertPtr, AlertPtr> dressed;
+    dressed.reserve(alerts_->size());
+    for (const auto& alert : *alerts_) {
+      const auto known = dressed_.find(alert);
+      const auto made = known == dressed_.end() ? this->dressed(alert) : known->second;
+      dressed.emplace(alert, made);
+      add(made);
+    }
+    dressed_ = std::move(dressed);
+  }
+  for (const auto& one : now_->alertmanagers) one->update(all);
+}
+
+Task<void> Notifier::stop() {
+  if (now_) old_.push_back(std::move(now_));
+  for (const auto& generation : old_) generation->tasks.cancel();
+  for (const auto& generation : old_) co_await generation->tasks.join();
+}
+
+std::vector<Delivery> Notifier::stats() const {
+  std::vector<Delivery> out;
+  if (!now_) return out;
+  for (const auto& one : now_->alertmanagers) out.push_back(one->stats());
+  return out;
+}
+
+bool Notifier::silent() const {
+  return now_ && now_->watch && now_->watch->speaks();
+}
+
+}  // namespace qw::notify

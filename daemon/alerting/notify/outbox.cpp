@@ -1,0 +1,209 @@
+#include "daemon/alerting/notify/outbox.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <string_view>
+#include <utility>
+
+namespace qw::notify {
+namespace {
+
+bool has_cause(const Alert& alert) {
+  return alert.annotations.get("cause").find_first_not_of(" \n") != std::string_view::npos;
+}
+
+}  // namespace
+
+void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTime wall) {
+  for (auto& [key, entry] : entries_) entry.listed = false;
+  std::optional<Ended> spare;
+  for (const auto& alert : alerts) {
+    if (const auto known = unchanged_.find(alert); known != unchanged_.end()) {
+      known->second->listed = true;
+      continue;
+    }
+    auto found = entries_.find(alert);
+    if (alert->handed_over) {
+      if (found == entries_.end()) continue;
+      entries_.erase(found);
+      unchanged_.clear();
+      continue;
+    }
+    if (found == entries_.end()) {
+      if (entries_.size() >= options_.max_alerts && (alert->ends_at || !make_room(spare))) {
+        ++left_out_;
+        continue;
+      }
+      found =
+          entries_
+              .emplace(
+                  alert,
+                  Entry{.alert = alert, .due = now, .since = began(*alert, now, wall), .number = ++arrivals_})
+              .first;
+    } else {
+      take_over(found->second, alert, now);
+    }
+    found->second.listed = true;
+  }
+  for (auto& [key, entry] : entries_) {
+    if (entry.listed || !fires(entry)) continue;
+    auto ended = std::make_shared<Alert>(*entry.alert);
+    ended->ends_at = wall;
+    take_over(entry, ended, now);
+  }
+  std::erase_if(entries_, [&](const auto& one) { return is_done(one.second, now); });
+  unchanged_.clear();
+  unchanged_.reserve(entries_.size());
+  for (auto& [key, entry] : entries_) unchanged_.emplace(entry.alert, &entry);
+}
+
+/// An end that is new here may be old: it is from before a restart.
+SteadyTime Outbox::began(const Alert& alert, SteadyTime now, WallTime wall) const {
+  if (!alert.ends_at) return now;
+  return now - std::clamp<Nanoseconds>(wall - *alert.ends_at, Nanoseconds{}, options_.repeat_ended);
+}
+
+std::size_t Outbox::SameLabels::operator()(const AlertPtr& alert) const {
+  constexpr std::hash<std::string_view> kText;
+  std::size_t sum = 0;
+  for (const auto& [name, value] : alert->labels) sum = sum * 31 + kText(name) * 7 + kText(value);
+  return sum;
+}
+
+void Outbox::adopt(Outbox&& other) {
+  entries_ = std::move(other.entries_);
+  is_failing_ = other.is_failing_;
+  unchanged_.clear();
+  other.unchanged_.clear();
+}
+
+/// A changed annotation waits for the next time that the alert is said anyway, as in Prometheus: a value in
+/// it changes with every evaluation.
+void Outbox::take_over(Entry& entry, const AlertPtr& alert, SteadyTime now) {
+  const bool same_state = entry.alert->ends_at.has_value() == alert->ends_at.has_value();
+  const bool same = entry.alert == alert || *entry.alert == *alert;
+  // A cause that arrives within Alertmanager's group_wait is part of the first notification.
+  if (!same && has_cause(*alert) && !has_cause(*entry.alert)) entry.due = now;
+  if (!same) entry.alert = alert;
+  // What was refused may be taken in its new form, but a form that changes all the time must not be a flood.
+  if (!same && std::exchange(entry.refused, false)) entry.due = now + options_.resend;
+  if (same_state) return;
+  entry.is_settling = false;
+  entry.since = now;
+  entry.due = now;
+}
+
+/// All that have ended are looked for once an update: with as many alerts as there is room for, each further
+/// one comes here.
+bool Outbox::make_room(std::optional<Ended>& ended) {
+  if (!ended) {
+    ended.emplace();
+    for (const auto& [key, entry] : entries_) {
+      if (!fires(entry)) ended->emplace_back(entry.since, key);
+    }
+    std::ranges::sort(*ended, std::greater<>(), &Ended::value_type::first);
+  }
+  while (!ended->empty()) {
+    const auto oldest = entries_.find(ended->back().second);
+    ended->pop_back();
+    if (oldest == entries_.end() || fires(oldest->second)) continue;
+    entries_.erase(oldest);
+    unchanged_.clear();
+    ++left_out_;
+    return true;
+  }
+  return false;
+}
+
+bool Outbox::is_waiting(const Entry& entry) const {
+  // QuorumwatchNotificationsFail fires while an alert is waiting, so it must not wait for itself.
+  if (entry.is_settling && !is_failing_) return false;
+  return !entry.refused && entry.said != state(*entry.alert);
+}
+
+bool Outbox::is_held(const Entry& entry) const {
+  const auto name = entry.alert->labels.get("alertname");
+  return held_ && held_->contains(name) && name != options_.never_held;
+}
+
+bool Outbox::is_repeated(const Entry& entry, SteadyTime at) const {
+  return !is_held(entry) && at - entry.since < options_.repeat_ended;
+}
+
+bool Outbox::wants_sending(const Entry& entry) const {
+  if (entry.refused) return false;
+  if (fires(entry)) return !is_held(entry);
+  if (entry.said == Said::ended) return is_repeated(entry, entry.due);
+  return !is_held(entry) || entry.said != Said::nothing;
+}
+
+/// The rules keep an ended alert among theirs for a while; it must not come back as a new one.
+bool Outbox::is_done(const Entry& entry, SteadyTime now) const {
+  if (entry.listed || fires(entry)) return false;
+  if (entry.said == Said::ended) return !is_repeated(entry, now);
+  return entry.refused || now - entry.since > options_.keep_ended;
+}
+
+std::vector<AlertPtr> Outbox::due(SteadyTime now) const {
+  std::vector<const Entry*> ready;
+  for (const auto& [key, entry] : entries_) {
+    if (entry.due <= now && wants_sending(entry)) ready.push_back(&entry);
+  }
+  const auto count = std::min(ready.size(), options_.batch);
+  const auto middle = ready.begin() + static_cast<std::ptrdiff_t>(count);
+  std::ranges::partial_sort(ready, middle, {},
+                            [](const Entry* entry) { return std::pair(entry->due, entry->number); });
+  std::vector<AlertPtr> out;
+  for (std::size_t i = 0; i < count; ++i) out.push_back(ready[i]->alert);
+  return out;
+}
+
+std::optional<SteadyTime> Outbox::next_due() const {
+  std::optional<SteadyTime> next;
+  for (const auto& [key, entry] : entries_) {
+    if ((!next || entry.due < *next) && wants_sending(entry)) next = entry.due;
+  }
+  return next;
+}
+
+void Outbox::begin(const std::vector<AlertPtr>& alerts) {
+  for (const auto& alert : alerts) {
+    const auto found = entries_.find(alert);
+    if (found != entries_.end() && found->second.said != state(*alert)) found->second.said = Said::unsure;
+  }
+}
+
+/// What changed while the request was under way has another alert by now, and stays due.
+void Outbox::acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now) {
+  is_failing_ = false;
+  for (const auto& alert : alerts) {
+    const auto found = entries_.find(alert);
+    if (found == entries_.end()) continue;
+    auto& entry = found->second;
+    entry.said = state(*alert);
+    const bool has_new_cause = has_cause(*entry.alert) && !has_cause(*alert);
+    if (fires(entry) == !alert->ends_at && !has_new_cause) entry.due = now + options_.resend;
+  }
+}
+
+void Outbox::note_failure(SteadyTime now) {
+  is_failing_ = true;
+  for (auto& [key, entry] : entries_) {
+    if (!fires(entry) || entry.said == Said::firing) continue;
+    if (!options_.about_being_cut_off.contains(entry.alert->labels.get("alertname"))) continue;
+    entry.is_settling = true;
+    entry.due = now + options_.settling;
+  }
+}
+
+void Outbox::refuse(const AlertPtr& alert) {
+  const auto found = entries_.find(alert);
+  if (found != entries_.end() && fires(found->second) == !alert->ends_at) found->second.refused = true;
+}
+
+std::size_t Outbox::waiting() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(entries_, [this](const auto& one) { return is_waiting(one.second); }));
+}
+
+}  // namespace qw::notify

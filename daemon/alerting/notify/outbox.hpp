@@ -1,0 +1,114 @@
+#pragma once
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "daemon/core/model/alert.hpp"
+
+namespace qw::notify {
+
+/// Names of alerts; null: none.
+using Names = std::shared_ptr<const std::set<std::string, std::less<>>>;
+
+/// What one Alertmanager still has to hear. It is a state, not a queue: for each alert it knows what that
+/// Alertmanager acknowledged last, so nothing is lost while it is away and nothing piles up. Sent means
+/// acknowledged.
+///
+/// Pure; times are passed in.
+class Outbox {
+ public:
+  struct Options {
+    Options() = default;
+    /// A firing alert is said again after this long.
+    Nanoseconds resend = std::chrono::seconds(30);
+    /// An end is said again that often too, until it is so old: an Alertmanager may forget it in a restart.
+    Nanoseconds repeat_ended = std::chrono::minutes(15);
+    /// How long an end that nobody acknowledges is kept.
+    Nanoseconds keep_ended = std::chrono::hours(24);
+    std::size_t max_alerts = 50'000;  ///< more are left out and counted; firing ones push out ended ones
+    std::size_t batch = 256;          ///< alerts in one request
+    /// hold() does not hold the alert of this name: it tells that we are there ourselves.
+    std::string never_held = {};
+    /// These alerts report that the daemon is cut off. If they cannot be delivered for that reason, they
+    /// would arrive just after the repair, so they are first given `settling` to resolve.
+    std::set<std::string, std::less<>> about_being_cut_off = {};
+    /// QuorumwatchMonitorIsolated outlasts its cause by up to 75 s, and the cause ends some rounds late.
+    Nanoseconds settling = std::chrono::seconds(100);
+  };
+  explicit Outbox(Options options) : options_(options) {}
+
+  /// All alerts there are now, with the labels that are sent. A firing one that is no longer among them has
+  /// ended (its rule is gone): it is told as ended at `wall`. One that was handed over is forgotten.
+  void update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTime wall);
+  /// Takes over what another one knows, which is empty after that.
+  void adopt(Outbox&& other);
+  /// Somebody else tells Alertmanager of the alerts of these names: nothing new of them is sent, but what was
+  /// sent from here and has ended is.
+  void hold(Names held) { held_ = std::move(held); }
+
+  /// What should go out now, the longest waiting first; empty: nothing. The same alerts come again until they
+  /// are acknowledged or refused.
+  std::vector<AlertPtr> due(SteadyTime now) const;
+  /// When due() will have something; nothing: only after the next update.
+  std::optional<SteadyTime> next_due() const;
+
+  /// These are being sent: until they are acknowledged, what Alertmanager knows of them is not sure.
+  void begin(const std::vector<AlertPtr>& alerts);
+  void acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now);
+  /// A request has failed.
+  void note_failure(SteadyTime now);
+  /// Alertmanager will never take this one as it is; it is not sent again until it changes.
+  void refuse(const AlertPtr& alert);
+
+  std::size_t waiting() const;  ///< alerts with something that was not acknowledged yet
+  std::size_t size() const { return entries_.size(); }
+  std::uint64_t left_out() const { return left_out_; }
+
+ private:
+  /// unsure: it was sent another thing since, and nobody knows whether that arrived.
+  enum class Said : std::uint8_t { nothing, firing, ended, unsure };
+  struct Entry {
+    AlertPtr alert;
+    Said said = Said::nothing;  ///< what was acknowledged last
+    bool refused = false;
+    bool is_settling = false;  ///< it fires, and was postponed by note_failure()
+    bool listed = false;       ///< by the last update
+    SteadyTime due;            ///< since when it waits, or when it will be said again
+    SteadyTime since;          ///< when it came to its present state
+    std::uint64_t number = 0;  ///< in order of arrival
+  };
+  /// Alerts by their labels.
+  struct SameLabels {
+    std::size_t operator()(const AlertPtr& alert) const;
+    bool operator()(const AlertPtr& a, const AlertPtr& b) const { return a->labels == b->labels; }
+  };
+
+  static Said state(const Alert& alert) { return alert.ends_at ? Said::ended : Said::firing; }
+  static bool fires(const Entry& entry) { return !entry.alert->ends_at; }
+  SteadyTime began(const Alert& alert, SteadyTime now, WallTime wall) const;
+  bool is_repeated(const Entry& entry, SteadyTime at) const;
+  bool is_waiting(const Entry& entry) const;
+  bool is_held(const Entry& entry) const;
+  bool wants_sending(const Entry& entry) const;
+  bool is_done(const Entry& entry, SteadyTime now) const;
+  void take_over(Entry& entry, const AlertPtr& alert, SteadyTime now);
+  /// What may make room for what fires, the one that ended first at the end.
+  using Ended = std::vector<std::pair<SteadyTime, AlertPtr>>;
+  bool make_room(std::optional<Ended>& ended);
+
+  Options options_;
+  std::unordered_map<AlertPtr, Entry, SameLabels, SameLabels> entries_;
+  std::uint64_t arrivals_ = 0;
+  /// The entries of the last update's alerts, most of which come again as they are.
+  std::unordered_map<AlertPtr, Entry*> unchanged_;
+  Names held_;
+  bool is_failing_ = false;  ///< the last request failed
+  std::uint64_t left_out_ = 0;
+};
+
+}  // namespace qw::notify

@@ -1,0 +1,69 @@
+#include "daemon/alerting/notify/test_alert.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/json.hpp>
+
+#include "daemon/alerting/notify/alert_json.hpp"
+#include "daemon/alerting/notify/json_parts.hpp"
+#include "daemon/core/base/text.hpp"
+
+namespace qw::notify {
+namespace {
+
+constexpr std::size_t kMaxReceivers = 20;
+
+bool has_exactly(const boost::json::value& alert, const Labels& labels) {
+  const auto* found = find(alert, "labels");
+  if (!found || !found->is_object() || found->get_object().size() != labels.size()) return false;
+  return std::ranges::all_of(labels, [found](const Labels::Pair& label) {
+    const auto* value = find(*found, label.first);
+    return value && value->is_string() && std::string_view(value->get_string()) == label.second;
+  });
+}
+
+}  // namespace
+
+std::vector<std::string> read_receivers(std::string_view body, const Labels& labels) {
+  boost::system::error_code error;
+  const auto root = boost::json::parse({body.data(), body.size()}, error);
+  std::vector<std::string> out;
+  if (error || !root.is_array()) return out;
+  for (const auto& alert : root.get_array()) {
+    const auto* receivers = find(alert, "receivers");
+    if (!receivers || !receivers->is_array() || !has_exactly(alert, labels)) continue;
+    for (const auto& receiver : receivers->get_array()) {
+      const auto* name = find(receiver, "name");
+      if (name && name->is_string() && out.size() < kMaxReceivers)
+        out.push_back(sanitize(std::string_view(name->get_string())));
+    }
+  }
+  return out;
+}
+
+Task<Result<std::vector<std::string>>> send_test_alert(net::Net& net, const Clock& clock,
+                                                       HttpEndpoint alertmanager, Alert alert) {
+  net::HttpClient client(net, clock, alertmanager.url.to, alertmanager.tls, net::HttpClient::Options());
+  const auto path = alertmanager.url.path + "/api/v2/alerts";
+  net::HttpRequest post("POST", path);
+  // Without an end time, Alertmanager resolves the alert after its resolve_timeout.
+  const std::array<const Alert*, 1> alerts{&alert};
+  post.body = alerts_body(alerts, std::nullopt);
+  post.headers = alertmanager.headers();
+  post.headers.emplace_back("Content-Type", "application/json");
+  const auto posted = co_await client.exchange(std::move(post), clock.steady() + alertmanager.timeout);
+  if (!posted) co_return std::unexpected(posted.error());
+  // The body is not printed, because a proxy may echo the credentials in it.
+  if (posted->status / 100 != 2)
+    co_return fail(ErrorKind::rejected, fmt::format("Alertmanager returned HTTP {}", posted->status));
+
+  net::HttpRequest get("GET", fmt::format("{}?filter=alertname%3D{}", path, kTestAlert));
+  get.headers = alertmanager.headers();
+  const auto listed = co_await client.exchange(std::move(get), clock.steady() + alertmanager.timeout);
+  co_return listed && listed->status == 200 ? read_receivers(listed->body, alert.labels)
+                                            : std::vector<std::string>();
+}
+
+}  // namespace qw::notify

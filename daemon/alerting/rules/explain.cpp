@@ -1,0 +1,179 @@
+#include "daemon/alerting/rules/explain.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/alerting/promql/children.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/promql/printer.hpp"
+#include "daemon/alerting/rules/template/go_format.hpp"
+#include "daemon/core/base/shown_name.hpp"
+
+namespace qw::rules {
+namespace {
+
+using promql::Expr;
+
+/// Results of one node that are shown.
+constexpr std::size_t kMostShown = 10;
+
+bool is_constant(const Expr& expr) {
+  return std::holds_alternative<promql::Number>(expr.node) ||
+         std::holds_alternative<promql::String>(expr.node);
+}
+
+class Tree {
+ public:
+  Tree(const promql::Source& source, const promql::Options& options, Millis at)
+      : source_(source), options_(options), at_(at) {}
+
+  void write(const Expr& expr, std::size_t depth) {
+    const std::string indent(2 * depth, ' ');
+    out_ += indent + promql::print(expr) + "\n";
+    if (!is_constant(expr)) value(expr, indent + "  = ");
+    for (const auto* child : promql::children(expr)) {
+      if (!is_constant(*child)) write(*child, depth + 1);
+    }
+  }
+  std::string take() { return std::move(out_); }
+  /// The first selector, from left to right, that finds nothing.
+  const std::string& empty_selector() const { return empty_selector_; }
+
+ private:
+  void value(const Expr& expr, const std::string& start) {
+    if (expr.type == promql::ValueType::string) return;
+    auto answer = promql::evaluate(expr, source_, at_, options_);
+    if (!answer) {
+      out_ += start + "error: " + answer.error().message() + "\n";
+    } else if (const auto* scalar = std::get_if<promql::Scalar>(&answer->value)) {
+      out_ += start + promql::print_value(scalar->value) + "\n";
+    } else if (const auto* vector = std::get_if<promql::Vector>(&answer->value)) {
+      list(*vector, start,
+           [](const promql::VectorSample& sample) { return promql::print_value(sample.value); });
+      note_empty(expr, vector->empty());
+    } else if (const auto* matrix = std::get_if<promql::Matrix>(&answer->value)) {
+      list(*matrix, start, [](const promql::MatrixSeries& series) {
+        return fmt::format("{} samples, latest value {}", series.points.size(),
+                           promql::print_value(series.points.back().value));
+      });
+      note_empty(expr, matrix->empty());
+    }
+  }
+
+  template <class All, class Print>
+  void list(const All& all, const std::string& start, const Print& print) {
+    if (all.empty()) out_ += start + "nothing\n";
+    for (std::size_t i = 0; i < std::min(all.size(), kMostShown); ++i) {
+      out_ += fmt::format("{}{} {}\n", start, promql::print(all[i].labels), print(all[i]));
+    }
+    if (all.size() > kMostShown) out_ += fmt::format("{}... and {} more\n", start, all.size() - kMostShown);
+  }
+
+  void note_empty(const Expr& expr, bool empty) {
+    const bool selector = std::holds_alternative<promql::VectorSelector>(expr.node) ||
+                          std::holds_alternative<promql::MatrixSelector>(expr.node);
+    if (empty && selector && empty_selector_.empty()) empty_selector_ = promql::print(expr);
+  }
+
+  const promql::Source& source_;
+  const promql::Options& options_;
+  Millis at_;
+  std::string out_;
+  std::string empty_selector_;
+};
+
+class Explanation {
+ public:
+  Explanation(const promql::Source& source, const promql::Options& options, Millis now, Nanoseconds offset)
+      : source_(source), options_(options), now_(now), offset_(offset) {}
+
+  std::string of(const GroupSnapshot& group, const RuleSnapshot& known) const {
+    const auto& rule = *known.rule;
+    const auto& states = *known.states;
+    std::string out = fmt::format("{} ({}:{}, group {})\n", on_one_line(rule.name), on_one_line(group.file),
+                                  rule.place.line, on_one_line(group.name));
+    const auto& health = known.health;
+    out += fmt::format("state: {}\n", health.at ? name(states.state()) : "not evaluated yet");
+    if (!health.error.empty()) out += "the last evaluation failed: " + health.error + "\n";
+    if (rule.hold > 0) out += "for: " + promql::print_duration(rule.hold) + "\n";
+    if (rule.keep_firing > 0) out += "keep_firing_for: " + promql::print_duration(rule.keep_firing) + "\n";
+    Tree tree(source_, options_, now_);
+    tree.write(*rule.expr, 1);
+    out += fmt::format("\nthe expression at {}:\n{}", time(now_), tree.take());
+    out += "\n" + why(rule, states, tree.empty_selector());
+    auto suppression = known.suppressions.begin();
+    for (const auto& entry : states.all()) out += one(rule, *entry.alert, *suppression++);
+    return out;
+  }
+
+ private:
+  std::string why(const Rule& rule, const AlertStates& states, const std::string& empty) const {
+    const auto answer = ActiveGroup::query(rule, source_, now_, options_);
+    if (!answer) return "the expression cannot be evaluated: " + answer.error().message() + "\n";
+    if (!answer->empty())
+      return fmt::format("the expression has {} results, each of which is an alert:\n", answer->size());
+    const bool any = std::ranges::any_of(
+        states.all(), [](const auto& entry) { return entry.alert->state != AlertState::inactive; });
+    std::string out = empty.empty()
+                          ? "the expression has no result: no series meets the condition\n"
+                          : fmt::format("the expression has no result: no series matches {}\n", empty);
+    if (any) out += "alerts that remain active:\n";
+    return out;
+  }
+
+  std::string one(const Rule& rule, const ActiveAlert& alert, Suppression suppression) const {
+    std::string out = "  " + promql::print(alert.labels) + "\n    ";
+    switch (alert.state) {
+      case AlertState::pending:
+        out += fmt::format("pending since {}; fires at {} if the condition persists", time(alert.active_at),
+                           time(alert.active_at + rule.hold));
+        break;
+      case AlertState::firing:
+        out += fmt::format("firing since {}; active since {}", time(alert.fired_at.value_or(0)),
+                           time(alert.active_at));
+        break;
+      case AlertState::inactive:
+        out += "resolved at " + time(alert.resolved_at.value_or(0));
+        break;
+    }
+    out += fmt::format("; last value {}", promql::print_value(alert.value));
+    if (alert.unknown_since) {
+      out += fmt::format("\n    unknown since {}: no current data, so the alert keeps its state",
+                         time(*alert.unknown_since));
+    }
+    if (alert.keep_firing_since) {
+      out += fmt::format("\n    the condition cleared at {}; keep_firing_for keeps the alert firing",
+                         time(*alert.keep_firing_since));
+    }
+    const auto note = suppression_note(suppression);
+    if (!note.empty()) out += fmt::format("\n    {}", note);
+    return out + "\n";
+  }
+
+  std::string time(Millis at) const {
+    return go_time({at + std::chrono::duration_cast<std::chrono::milliseconds>(offset_).count()});
+  }
+
+  const promql::Source& source_;
+  const promql::Options& options_;
+  Millis now_;
+  Nanoseconds offset_;
+};
+
+}  // namespace
+
+std::string explain_alert(const EngineSnapshot& of_alert, const promql::Source& source,
+                          const promql::Options& options, Millis now, Nanoseconds offset) {
+  const Explanation explanation(source, options, now, offset);
+  std::string out;
+  for (const auto& group : of_alert) {
+    for (const auto& rule : group.rules) {
+      if (!out.empty()) out += "\n";
+      out += explanation.of(group, rule);
+    }
+  }
+  return out;
+}
+
+}  // namespace qw::rules

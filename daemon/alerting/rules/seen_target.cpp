@@ -1,0 +1,69 @@
+#include "daemon/alerting/rules/seen_target.hpp"
+
+#include <utility>
+
+#include "daemon/core/model/hidden_consumers.hpp"
+
+namespace qw::rules {
+namespace {
+
+std::shared_ptr<SeenTarget::Names> names_of(const Round& round) {
+  auto names = std::make_shared<SeenTarget::Names>();
+  if (round.layout) {
+    // A histogram's sample names have suffixes.
+    for (const auto& run : round.layout->runs()) {
+      names->emplace(run.family->name);
+      if (run.family->type != MetricType::histogram) continue;
+      for (const auto* suffix : {"_bucket", "_sum", "_count"})
+        names->insert(std::string(run.family->name) + suffix);
+    }
+    return names;
+  }
+  for (const auto& sample : round.samples) {
+    names->insert(std::string(sample.series->family->name) + std::string(sample.series->suffix));
+  }
+  return names;
+}
+
+}  // namespace
+
+SeenTarget::Update SeenTarget::observe(const Round& round, Millis now) {
+  Update out;
+  if (!watched_since || round.number == 1) {
+    watched_since = now;
+    out.reachability_changed = true;
+  }
+  auto unreachable_now = round.facts.unreachable_members();
+  out.reachability_changed =
+      out.reachability_changed || answered != round.success || unreachable != unreachable_now;
+  auto hidden = HiddenConsumers::of(round);
+  out.changed = out.reachability_changed || hidden != hidden_consumers;
+  hidden_consumers = std::move(hidden);
+  answered = round.success;
+  unreachable = std::move(unreachable_now);
+  if (layout && layout == round.layout.get()) return out;
+  auto now_there = names_of(round);
+  if (round.success) {
+    names = now_there;
+  } else if (names) {
+    // Rules that read the metrics missing from a failed round must still be evaluated.
+    now_there->insert(names->begin(), names->end());
+  }
+  layout = round.layout.get();
+  kept = round.layout;
+  out.changed = true;
+  out.names = std::move(now_there);
+  return out;
+}
+
+TargetHealth SeenTarget::health(const TargetId& id) const {
+  return {.system = id.system,
+          .target = id.name,
+          .answered = answered,
+          .names = names,
+          .silent = unreachable,
+          .watched_since = watched_since,
+          .hidden_consumers = hidden_consumers};
+}
+
+}  // namespace qw::rules

@@ -1,0 +1,34 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "daemon/alerting/rules/alert_state.hpp"
+#include "daemon/core/model/round.hpp"
+
+namespace qw::rules {
+
+/// Tracks the availability of one target's data for the rules.
+struct SeenTarget {
+  using Names = std::set<std::string, std::less<>>;
+
+  bool answered = false;
+  std::shared_ptr<const Names> names;  ///< metrics of the last good round; null: there was none
+  std::set<std::string, std::less<>> unreachable;
+  std::optional<Millis> watched_since;
+  std::shared_ptr<const HiddenConsumers> hidden_consumers;
+  const PageLayout* layout = nullptr;  ///< of which `names` are; compared, never followed
+  PageLayoutPtr kept;
+
+  struct Update {
+    bool reachability_changed = false;  ///< of the target or a member; also set in the first round
+    bool changed = false;               ///< health() has changed
+    /// The target's current and previous metrics. Null if they are unchanged.
+    std::shared_ptr<const Names> names = nullptr;
+  };
+  Update observe(const Round& round, Millis now);
+  TargetHealth health(const TargetId& id) const;
+};
+
+}  // namespace qw::rules

@@ -1,0 +1,152 @@
+#include "daemon/app/commands/check.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/io_context.hpp>
+#include <iostream>
+
+#include "config/problems.hpp"
+#include "config/target_template.hpp"
+#include "daemon/alerting/notify/notifier.hpp"
+#include "daemon/app/commands/check_warnings.hpp"
+#include "daemon/app/commands/inputs.hpp"
+#include "daemon/app/notify_plan.hpp"
+#include "daemon/app/rule_files.hpp"
+#include "daemon/app/server_plan.hpp"
+#include "daemon/app/target_plan.hpp"
+#include "daemon/targets/discovery/finder.hpp"
+
+namespace qw {
+namespace {
+
+/// Finds the problems that appear only when targets are created, such as unreadable or mismatched
+/// certificates and keys.
+bool make_all(const Inputs& inputs) {
+  asio::io_context io(1);
+  const SystemClock clock;
+  net::Resolver resolver(io.get_executor(), {});
+  net::Net net(io.get_executor(), resolver);
+  bool good = true;
+  for (const auto& target : inputs.config.targets) {
+    const auto made = make_target(target, {.net = net, .clock = clock});
+    if (made) continue;
+    good = false;
+    std::cerr << fmt::format("{}: {} {}: {}\n", target.where, target.common.system, target.common.name,
+                             made.error().message());
+  }
+  for (const auto& entry : inputs.config.templates) {
+    if (config::has_files_per_group(entry)) continue;
+    const auto made = check_target(entry, net, clock);
+    if (made) continue;
+    good = false;
+    std::cerr << fmt::format("{}: {} {}: {}\n", entry.where, entry.common.system, entry.common.name,
+                             made.error().message());
+  }
+  if (const auto notify = notify_options(inputs.config.alerting, host_name()); !notify) {
+    good = false;
+    std::cerr << notify.error().message() + '\n';
+  }
+  if (inputs.web.tls) {
+    net::HttpServer server(io.get_executor(), nullptr, net::HttpServer::Limits(),
+                           [](std::string_view, const std::string&) {});
+    const auto set = server.set_tls(server_tls(inputs.web));
+    if (!set) {
+      good = false;
+      std::cerr << "web configuration: " << set.error().message() << '\n';
+    }
+  }
+  return good;
+}
+
+/// Users who configure their first Alertmanager should learn of the watchdog alert here, not from their
+/// pager.
+void print_watchdog_note(const config::AlertingOptions& alerting) {
+  if (alerting.alertmanagers.empty() || !alerting.watchdog) return;
+  std::cout << "note: " << notify::kWatchdog
+            << " always fires. Route it to a dead man's switch, or set alerting.watchdog: false.\n";
+}
+
+/// Causes need the evidence of several targets, and folding matters only where alerts are sent.
+void suggest_explain(const config::Config& config) {
+  if (config.causes.explain || (config.targets.size() < 2 && config.templates.empty()) ||
+      config.alerting.alertmanagers.empty())
+    return;
+  std::cout
+      << "note: set `causes: {explain: true}` to get one alert for a failed host instead of one for each "
+         "symptom.\n";
+}
+
+/// Checks the discovery files. A missing file may appear later, but an invalid one is a problem.
+bool check_members(const config::Config& config) {
+  const auto checked = members::check_files(config);
+  for (const auto& problem : checked.problems) std::cerr << problem << '\n';
+  for (const auto& note : checked.notes) std::cout << note << '\n';
+  return checked.problems.empty();
+}
+
+void note_unchecked(const config::Config& config) {
+  for (const auto& pattern : config.unmatched_target_files)
+    std::cout << fmt::format("note: target_files: {} matches no file.\n", config::quote(pattern));
+  if (std::ranges::any_of(config.templates, config::has_files_per_group))
+    std::cout << "note: files with $(group) in their path are not checked; `quorumwatch once` checks them.\n";
+}
+
+/// "3 targets", "3 targets and 1 entry with group_by"
+std::string describe_targets(const config::Config& config) {
+  const auto entries = config.templates.size();
+  return fmt::format(
+      "{} target{}{}", config.targets.size(), config.targets.size() == 1 ? "" : "s",
+      entries == 0 ? ""
+                   : fmt::format(" and {} {} with group_by", entries, entries == 1 ? "entry" : "entries"));
+}
+
+/// ", 106 rules (built-in)"
+std::string describe_rules(const Inputs& inputs) {
+  const auto& options = inputs.config.rules;
+  const auto count = count_rules(inputs.rules);
+  const std::string_view source = options.files.empty() ? "built-in"
+                                  : options.builtin     ? "built-in and rules.files"
+                                                        : "rules.files";
+  return count == 0 ? ", 0 rules" : fmt::format(", {} rule{} ({})", count, count == 1 ? "" : "s", source);
+}
+
+}  // namespace
+
+int check_command(const Flags& flags) {
+  if (flags.config_file.empty() && flags.web_config_file.empty()) {
+    std::cerr << "quorumwatch: check needs a file\n";
+    return kBadUsage;
+  }
+  Inputs inputs;
+  if (!read_inputs(flags, inputs)) return kBadUsage;
+  // The web configuration contains no targets.
+  if (flags.config_file.empty()) inputs.config = {};
+  if (!make_all(inputs) || !check_members(inputs.config)) return kBadUsage;
+  if (const auto text = idle_text(inputs.idle_rules); !text.empty()) {
+    const config::Problem problem{.file = inputs.config.file,
+                                  .line = line_of_rules(inputs.config, inputs.idle_rules.front()),
+                                  .column = 1,
+                                  .path = "",
+                                  .text = text};
+    std::cerr << problem.print() << '\n';
+    return kBadUsage;
+  }
+  for (const auto& warning : config::web_warnings(inputs.web))
+    std::cerr << fmt::format("{}: warning: {}\n", flags.web_config_file, warning);
+  auto warnings = rule_warnings(inputs.config, inputs.rules);
+  std::ranges::move(lost_alert_warnings(inputs), std::back_inserter(warnings));
+  for (auto& warning : warnings) {
+    warning.text = "warning: " + warning.text;
+    std::cerr << warning.print() << '\n';
+  }
+  note_unchecked(inputs.config);
+  print_watchdog_note(inputs.config.alerting);
+  suggest_explain(inputs.config);
+  std::cout << fmt::format(
+      "{}: good, {}{}\n", flags.config_file.empty() ? flags.web_config_file : flags.config_file,
+      describe_targets(inputs.config), flags.config_file.empty() ? "" : describe_rules(inputs));
+  return 0;
+}
+
+}  // namespace qw

@@ -1,0 +1,87 @@
+// Finds the systems that are recognised by their program and listening port (ProbeKind::programs).
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/app/commands/discover/finding.hpp"
+#include "daemon/app/commands/discover/signs.hpp"
+
+namespace qw::discover {
+namespace {
+
+bool is_server(const KnownProgram& known, const Process& process) {
+  return (program_of(process) == known.program || process.comm == known.program) &&
+         (known.listens_on == 0 || listens_on(process, known.listens_on)) &&
+         (known.argument.empty() || std::ranges::count(process.args, known.argument) > 0);
+}
+
+struct Requirements {
+  bool tls = false;
+  bool login = false;
+};
+
+/// Returns the port to probe.
+std::uint16_t read_requirements(const KnownProgram& known, const Process& process, HostFiles& files,
+                                Requirements& into) {
+  if (!known.tls_signs.empty() || !known.login_signs.empty()) {
+    const Signs signs(process, files);
+    into.tls = into.tls || signs.has_any(known.tls_signs);
+    into.login = into.login || signs.has_any(known.login_signs);
+  }
+  if (known.tls_port == 0 || listens_on(process, known.probe_port) || !listens_on(process, known.tls_port))
+    return known.probe_port;
+  into.tls = true;
+  return known.tls_port;
+}
+
+void add_requirements(const Requirements& required, Finding& to) {
+  if (required.tls) {
+    to.entries.push_back(
+        {.key = "tls",
+         .notes = {"The server uses TLS. Set ca_file unless this host already trusts the CA, and "
+                   "cert_file and key_file if the server requires a client certificate."},
+         .is_mapping = true});
+  }
+  if (required.login) add_password("", to.system + ".password", "The server requires", to);
+}
+
+void find_program(std::string_view system, const KnownProgram& known, const HostView& view, HostFiles& files,
+                  std::vector<Finding>& into) {
+  Finding out{
+      .system = std::string(known.alias.empty() ? system : known.alias),
+      .name = std::string(known.program.contains('.') || !known.argument.empty() ? system : known.program)};
+  Entry members{.key = "members"};
+  Requirements required;
+  for (const auto& process : view.processes) {
+    if (!is_server(known, process)) continue;
+    if (known.probe_port == 0) {
+      if (out.notes.empty()) out.notes.push_back(describe(process) + ".");
+      continue;
+    }
+    const auto choice = choose(process, read_requirements(known, process, files, required));
+    const auto who = describe(process);
+    if (choice.place.port == 0) {
+      out.notes.push_back(fmt::format("{}: {}.", who, choice.note));
+    } else {
+      add_item(members.list, {print(choice.place), choice.note.empty() ? who : who + "; " + choice.note});
+    }
+  }
+  if (members.list.empty() && out.notes.empty()) return;
+  out.notes.emplace_back(known.advice);
+  out.usable = known.complete && (known.probe_port == 0 || !members.list.empty());
+  if (known.probe_port != 0) out.entries.push_back(std::move(members));
+  add_requirements(required, out);
+  into.push_back(std::move(out));
+}
+
+}  // namespace
+
+std::vector<Finding> find_by_port(const HostView& view, HostFiles& files, const KnownPrograms& known) {
+  std::vector<Finding> out;
+  for (const auto& [system, programs] : known) {
+    for (const auto& program : programs) find_program(system, program, view, files, out);
+  }
+  return out;
+}
+
+}  // namespace qw::discover

@@ -1,0 +1,270 @@
+#include "daemon/app/commands/replay.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <ostream>
+
+#include "daemon/alerting/evaluation/rule_service.hpp"
+#include "daemon/app/chronicle.hpp"
+#include "daemon/app/commands/inputs.hpp"
+#include "daemon/app/commands/suggest.hpp"
+#include "daemon/app/commands/text_table.hpp"
+#include "daemon/app/rule_files.hpp"
+#include "daemon/app/target_plan.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/escape.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/incidents.hpp"
+#include "daemon/history/journal/watch.hpp"
+#include "daemon/history/recording/files.hpp"
+#include "daemon/history/replay/replay.hpp"
+
+namespace qw {
+namespace {
+
+using replay::Fired;
+using replay::Span;
+
+constexpr std::size_t kMostReplayedEvents = 100'000;
+
+std::string time_of(WallTime time) {
+  return print_shortest(std::chrono::floor<std::chrono::seconds>(time));
+}
+std::string length_of(const Fired& fired, const Span& span) {
+  return spoken_duration(seconds(fired.lasted(span.to)));
+}
+std::vector<Cell> cells_of(const Fired& fired, const Span& span) {
+  return {sanitize(fired.subject), fmt::format("{} {}", fired.target.system, sanitize(fired.target.name)),
+          time_of(fired.from), fired.to ? time_of(*fired.to) : "ongoing", length_of(fired, span)};
+}
+
+void print_fired(const std::vector<Fired>& now, const std::optional<std::vector<Fired>>& then,
+                 const Span& span, std::ostream& out) {
+  std::vector<Cell> header{"ALERT", "TARGET", "FROM", "TO", "DURATION"};
+  if (then) header.emplace_back("FIRED ORIGINALLY");
+  TextTable table(std::move(header));
+  for (const auto& fired : now) {
+    auto row = cells_of(fired, span);
+    if (then) {
+      const auto* same = find_same(fired, *then, replay::kSlack);
+      row.emplace_back(same ? fmt::format("{}, {}", time_of(same->from), length_of(*same, span)) : "no");
+    }
+    table.add(std::move(row));
+  }
+  if (table.size() > 0) out << table.print(false);
+  if (!then) return;
+  TextTable gone({"FIRED ORIGINALLY, NOT IN REPLAY", "TARGET", "FROM", "TO", "DURATION"});
+  for (const auto& fired : *then) {
+    if (!find_same(fired, now, replay::kSlack)) gone.add(cells_of(fired, span));
+  }
+  if (gone.size() > 0) out << '\n' << gone.print(false);
+}
+
+/// One line for each alert.
+void print_fired_json(const std::vector<Fired>& all, std::ostream& out) {
+  const auto quoted = [](std::string_view text) {
+    std::string json;
+    append_json(json, text);
+    return json;
+  };
+  for (const auto& fired : all) {
+    out << fmt::format(
+        R"({{"alert":{},"subject":{},"system":{},"target":{},"from":{},"to":{},"description":{},"first_step":{}}})",
+        quoted(fired.alert), quoted(fired.subject), quoted(fired.target.system), quoted(fired.target.name),
+        quoted(time_of(fired.from)), fired.to ? quoted(time_of(*fired.to)) : "null",
+        quoted(fired.description), quoted(fired.first_step));
+    out << '\n';
+  }
+}
+
+void print_cause_events(const std::vector<journal::Event>& events, std::ostream& out) {
+  TextTable table({"CAUSE", "FROM", "TO", "SUMMARY"});
+  for (const auto& cause : journal::find_incidents(events, WallTime::min(), WallTime::max())) {
+    table.add({cause.began->what, time_of(cause.began->at),
+               cause.ended != nullptr ? time_of(cause.ended->at) : std::string("ongoing"),
+               cause.worst->text});
+  }
+  if (table.size() > 0) out << '\n' << table.print(false);
+}
+
+/// What the status page and the report would have shown.
+void print_problems(std::vector<journal::Event> events, std::ostream& out) {
+  sort_stably(events, &journal::Event::at);
+  std::vector<const journal::Event*> all;
+  all.reserve(events.size());
+  for (const auto& event : events) all.push_back(&event);
+  TextTable table({"SEVERITY", "TARGET", "FROM", "TO", "PROBLEM"});
+  for (const auto& one :
+       journal::find_problems(journal::find_incidents(events, WallTime::min(), WallTime::max()), all)) {
+    const auto& worst = *one.worst;
+    if (worst.severity == journal::Severity::info) continue;
+    auto text = sanitize(worst.subject.empty() ? worst.text : worst.subject + ": " + worst.text);
+    if (one.times > 1) text += fmt::format(" ({} times)", one.times);
+    table.add({std::string(name(worst.severity)),
+               fmt::format("{} {}", worst.target.system, sanitize(worst.target.name)), time_of(one.began->at),
+               one.ended != nullptr ? time_of(one.ended->at) : std::string("ongoing"), text});
+  }
+  if (table.size() > 0) out << '\n' << table.print(false);
+}
+
+void print_unrecorded(const replay::Unrecorded& unrecorded, std::ostream& out) {
+  if (unrecorded.empty()) return;
+  out << "\nThese alerts cannot be replayed, because they read metrics that are not recorded:";
+  for (const auto& [alert, metric] : unrecorded) out << ' ' << sanitize(alert);
+  out << '\n';
+}
+
+void print_sums(const std::vector<Fired>& now, const Span& span, std::ostream& out) {
+  std::map<std::string, std::pair<int, Nanoseconds>> sums;
+  for (const auto& fired : now) {
+    auto& [count, time] = sums[fired.alert];
+    ++count;
+    time += fired.lasted(span.to);
+  }
+  TextTable table({"RULE", "FIRED", "TOTAL DURATION"});
+  for (const auto& [alert, sum] : sums)
+    table.add({sanitize(alert), fmt::format("{} time{}", sum.first, sum.first == 1 ? "" : "s"),
+               spoken_duration(seconds(sum.second))});
+  if (table.size() > 0) out << '\n' << table.print(false);
+}
+
+/// The alerts that fire in only one of the two, or for longer in one.
+void print_differences(const std::vector<Fired>& first, const std::vector<Fired>& second, const Span& span,
+                       std::ostream& out) {
+  TextTable table({"ALERT", "TARGET", "FROM", "TO", "DURATION", "FIRES"});
+  const auto add = [&](const std::vector<Fired>& all, const std::vector<Fired>& others,
+                       std::string_view with) {
+    for (const auto& fired : all) {
+      if (find_same(fired, others, Nanoseconds(0))) continue;
+      auto row = cells_of(fired, span);
+      row.emplace_back(with);
+      table.add(std::move(row));
+    }
+  };
+  add(second, first, "only with --compare");
+  add(first, second, "only without --compare");
+  out << (table.size() > 0 ? table.print(false) : "Both rule sets fire the same alerts.\n");
+}
+
+int print_suggestions(const Replayer& play, const replay::Tunings& tunings, std::ostream& out,
+                      std::ostream& err) {
+  const auto text = suggest_thresholds(play, tunings);
+  if (!text) {
+    err << fmt::format("quorumwatch: {}\n", text.error().message());
+    return 1;
+  }
+  out << *text << std::flush;
+  return out ? 0 : 1;
+}
+
+bool load(const std::vector<std::string>& files, std::vector<rules::RuleGroup>& into, std::ostream& err) {
+  auto loaded = load_rules(files);
+  for (const auto& problem : loaded.problems) err << problem.print() << '\n';
+  into = std::move(loaded.groups);
+  return loaded.problems.empty();
+}
+
+}  // namespace
+
+int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
+  const auto state = flags.target.empty() ? state_folder(flags.storage_path) : flags.storage_path;
+  if (flags.target.empty() && state.empty()) {
+    err << "quorumwatch: replay needs a FILE written by `quorumwatch record`, or the daemon's --storage.path "
+           "(/var/lib/quorumwatch for the systemd service)\n";
+    return kBadUsage;
+  }
+  if (flags.suggest && !flags.compare.empty()) {
+    err << "quorumwatch: --suggest cannot be combined with --compare\n";
+    return kBadUsage;
+  }
+  if (flags.json && (flags.suggest || !flags.compare.empty())) {
+    err << "quorumwatch: --output=json cannot be combined with --suggest or --compare\n";
+    return kBadUsage;
+  }
+  Inputs inputs;
+  if (!read_inputs(flags, inputs)) return kBadUsage;
+  std::vector<rules::RuleGroup> compared;
+  if (!flags.rules.empty() && !load(flags.rules, inputs.rules, err)) return kBadUsage;
+  if (!flags.compare.empty() && !load(flags.compare, compared, err)) return kBadUsage;
+  if (inputs.rules.empty()) {
+    err << "quorumwatch: no rules to evaluate; pass --rules, or a --config.file that loads rules\n";
+    return kBadUsage;
+  }
+  std::vector<std::vector<rules::RuleGroup>> tried{std::move(inputs.rules)};
+  if (!compared.empty()) tried.push_back(std::move(compared));
+
+  const SystemClock clock;
+  const std::chrono::hours by_default(flags.suggest ? 7 * 24 : 1);
+  const auto since = flags.target.empty() ? clock.wall() - flags.since.value_or(by_default) : WallTime();
+  const auto read = [&](recording::Reader& into) {
+    return flags.target.empty() ? read_directory(recording::recording_directory(state), since, into)
+                                : recording::read_file(flags.target, into);
+  };
+  const auto play = [&](const replay::Tunings& tunings, const replay::OnRound& on_round) {
+    return replay::play(read, since, tried, settings_of(inputs.config, ""), {}, tunings, on_round);
+  };
+  if (flags.suggest) return print_suggestions(play, tunings_without_discovery(inputs.config), out, err);
+  journal::Watch watch;
+  std::vector<journal::Event> events;
+  const auto played = play(tunings_without_discovery(inputs.config), [&](const Round& round) {
+    if (events.size() < kMostReplayedEvents)
+      std::ranges::move(watch.on_round(round), std::back_inserter(events));
+  });
+  if (!played) {
+    err << fmt::format("quorumwatch: {}\n", played.error().message());
+    return 1;
+  }
+  const auto& [span, fired, unrecorded, outcome, cause_events] = *played;
+  if (outcome.skipped > 0) {
+    err << fmt::format("quorumwatch: {} line{} of the recording cannot be read: {}\n", outcome.skipped,
+                       outcome.skipped == 1 ? "" : "s", outcome.problem);
+  }
+  if (outcome.cuts > 0) {
+    err << fmt::format(
+        "quorumwatch: the recording is truncated or damaged {}{}; probe rounds are missing\n",
+        outcome.first_cut_after ? "after " + time_of(*outcome.first_cut_after) : "at its start",
+        outcome.cuts > 1 ? fmt::format(", and in {} more places", outcome.cuts - 1) : "");
+  }
+  if (span.rounds == 0) {
+    err << "quorumwatch: the recording has no data for that time range\n";
+    return 1;
+  }
+  if (flags.json) {
+    print_fired_json(fired.front(), out);
+    return out.flush() ? 0 : 1;
+  }
+  out << fmt::format("{} probe round{} of {} target{}, {} to {}\n\n", span.rounds,
+                     span.rounds == 1 ? "" : "s", span.targets.size(), span.targets.size() == 1 ? "" : "s",
+                     time_of(*span.from), time_of(span.to));
+  const auto& now = fired.front();
+  if (fired.size() > 1) {
+    print_differences(now, fired[1], span, out);
+  } else {
+    std::optional<std::vector<Fired>> then;
+    if (!state.empty()) {
+      auto raised = replay::raised_then(journal_folder(state), span);
+      if (!raised) {
+        err << fmt::format("quorumwatch: {}\n", raised.error().message());
+        return 1;
+      }
+      then = std::move(*raised);
+    }
+    if (now.empty()) out << "No alert fires.\n";
+    print_fired(now, then, span, out);
+    print_sums(now, span, out);
+    print_cause_events(cause_events, out);
+    if (events.size() >= kMostReplayedEvents)
+      err << "quorumwatch: there are too many events; later problems are not listed\n";
+    print_problems(std::move(events), out);
+  }
+  print_unrecorded(unrecorded, out);
+  out.flush();
+  return out ? 0 : 1;
+}
+
+}  // namespace qw

@@ -1,0 +1,16 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "daemon/core/model/round.hpp"
+
+namespace qw {
+
+/// One round for a person on call: who leads, in which epoch, who is behind, who did not answer and why. What
+/// is not known is '?', and a note says why: those that are not yet among `notes` are added. `color`: with
+/// terminal colours.
+std::string print_round(const Round& round, bool color, std::vector<std::string>& notes);
+/// To stand once below all rounds.
+std::string print_notes(const std::vector<std::string>& notes, bool color);
+
+}  // namespace qw

@@ -1,9 +1,0 @@
-#pragma once
-#include "daemon/commands/flags.hpp"
-
-namespace qw {
-
-/// `quorumwatch run`: the daemon, until a signal or a bug ends it. Returns the exit code.
-int run_command(const Flags& flags);
-
-}  // namespace qw

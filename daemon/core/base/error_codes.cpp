@@ -1,0 +1,22 @@
+#include "daemon/core/base/error_codes.hpp"
+
+#include "daemon/core/base/text.hpp"
+
+namespace qw::codes {
+namespace {
+
+constexpr std::string_view kHttpPrefix = "HTTP_";
+
+}  // namespace
+
+std::string http(unsigned status) {
+  return std::string(kHttpPrefix) + std::to_string(status);
+}
+
+std::optional<unsigned> http_status(const Error& error) {
+  if (!error.code().starts_with(kHttpPrefix)) return std::nullopt;
+  const auto status = parse_uint64(std::string_view(error.code()).substr(kHttpPrefix.size()));
+  return status ? std::optional(static_cast<unsigned>(*status)) : std::nullopt;
+}
+
+}  // namespace qw::codes

@@ -1,0 +1,21 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "daemon/core/base/error.hpp"
+
+/// Values of Error::code() that more than one directory uses. A system's own codes are written as its
+/// documentation has them: "28P01" (SQLSTATE), "1045" (MySQL), "NOPERM" (Redis). An errno is its name.
+namespace qw::codes {
+
+inline constexpr std::string_view kEndOfStream = "EOF";   ///< the peer closed the connection; not a reset
+inline constexpr std::string_view kNotHttp = "NOT_HTTP";  ///< the response is in another protocol
+inline constexpr std::string_view kCertificateExpired = "X509_CERT_HAS_EXPIRED";  ///< the peer's
+
+/// "HTTP_404".
+std::string http(unsigned status);
+/// The status of an error whose code comes from http().
+std::optional<unsigned> http_status(const Error& error);
+
+}  // namespace qw::codes

@@ -1,0 +1,15 @@
+#pragma once
+#include <string>
+#include <string_view>
+#include "daemon/core/base/error.hpp"
+
+namespace qw::storage {
+
+/// Replaces the file atomically, even across a power failure. Blocks. Only one caller at a time may write to
+/// a path. Errors: internal.
+Result<void> replace_file(const std::string& path, std::string_view bytes);
+
+/// Makes new and renamed entries of the directory durable. Blocks. Errors: internal.
+Result<void> sync_directory(const std::string& path);
+
+}  // namespace qw::storage

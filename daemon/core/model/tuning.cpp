@@ -1,0 +1,201 @@
+#include "daemon/core/model/tuning.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/metric_names.hpp"
+
+namespace qw {
+namespace {
+
+constexpr double kNoThreshold = std::numeric_limits<double>::infinity();
+
+constexpr MetricFamily threshold_family(std::string_view name, std::string_view help,
+                                        std::string_view labels) {
+  return {.name = name, .type = MetricType::gauge, .help = help, .labels = labels};
+}
+
+constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
+    {.threshold = Threshold::replication_lag,
+     .key = "replication_lag",
+     .doc = "Replication lag above which QuorumwatchReplicationLag warns.",
+     .metric = metric::kReplicationLagSeconds,
+     .family =
+         threshold_family(metric::kThresholdReplicationLagSeconds,
+                          "Warning threshold for replication lag. Absent unless configured.", "member scope"),
+     .fallback = 30},
+    {.threshold = Threshold::replication_lag_critical,
+     .key = "replication_lag_critical",
+     .doc = "Replication lag above which QuorumwatchReplicationLagLong pages.",
+     .metric = metric::kReplicationLagSeconds,
+     .family = threshold_family(
+         metric::kThresholdReplicationLagCriticalSeconds,
+         "Critical threshold for replication lag; +Inf if disabled. Absent unless configured.",
+         "member scope"),
+     .fallback = 600},
+    {.threshold = Threshold::consumer_lag,
+     .key = "consumer_lag",
+     .doc = "Consumer lag above which QuorumwatchConsumerLagging warns.",
+     .metric = metric::kConsumerLagSeconds,
+     .family = threshold_family(metric::kThresholdConsumerLagSeconds,
+                                "Warning threshold for consumer lag. Absent unless configured.",
+                                "consumer_group topic"),
+     .fallback = 600,
+     .per_consumer = true},
+    {.threshold = Threshold::consumer_lag_critical,
+     .key = "consumer_lag_critical",
+     .doc = "Consumer lag above which QuorumwatchConsumerLagLong pages. If not set, lag alone never pages.",
+     .metric = metric::kConsumerLagSeconds,
+     .family =
+         threshold_family(metric::kThresholdConsumerLagCriticalSeconds,
+                          "Critical threshold for consumer lag; +Inf if disabled. Absent unless configured.",
+                          "consumer_group topic"),
+     .fallback = std::nullopt,
+     .per_consumer = true},
+    {.threshold = Threshold::retention_margin,
+     .key = "retention_margin",
+     .doc = "QuorumwatchRetentionOvertakes pages if retention may delete unconsumed messages within this "
+            "time.",
+     .metric = metric::kConsumerRetentionSeconds,
+     .family = threshold_family(
+         metric::kThresholdRetentionMarginSeconds,
+         "Threshold for the time until retention deletes unconsumed messages. Absent unless configured.",
+         "consumer_group topic"),
+     .fallback = 3600,
+     .per_consumer = true},
+    {.threshold = Threshold::rebalances,
+     .key = "rebalances",
+     .doc = "Rebalances of a consumer group in 15 minutes above which QuorumwatchRebalanceStorm warns.",
+     .metric = metric::kConsumerRebalancesTotal,
+     .family = threshold_family(metric::kThresholdRebalances,
+                                "Threshold for rebalances in 15 minutes. Absent unless configured.",
+                                "consumer_group"),
+     .fallback = 10,
+     .is_duration = false,
+     .per_consumer = true},
+    {.threshold = Threshold::no_leader,
+     .key = "no_leader",
+     .doc = "Time without a leader after which QuorumwatchNoLeader pages. If not set, it is derived from "
+            "the system's failover time.",
+     .metric = metric::kLeaderAbsentLimitSeconds,
+     .family = {},
+     .fallback = std::nullopt},
+    {.threshold = Threshold::leader_stalled,
+     .key = "leader_stalled",
+     .doc = "Time without progress of an application's leader after which QuorumwatchLeaderStalled pages.",
+     .metric = metric::kLeaderStalledSeconds,
+     .family = threshold_family(
+         metric::kThresholdLeaderStalledSeconds,
+         "Threshold for the time in which a leader makes no progress. Absent unless configured.",
+         "member scope"),
+     .fallback = 300},
+    {.threshold = Threshold::slot_retained_bytes,
+     .key = "slot_retained_bytes",
+     .doc = "WAL retained by an inactive PostgreSQL replication slot above which QuorumwatchSlotHoldsLog "
+            "warns. Accepts units, as in `50GiB`.",
+     .metric = metric::kPostgresSlotRetainedBytes,
+     .family = threshold_family(
+         metric::kThresholdSlotRetainedBytes,
+         "Threshold for the WAL that an inactive replication slot retains. Absent unless configured.",
+         "member slot"),
+     .fallback = 10'737'418'240,
+     .is_duration = false},
+    {.threshold = Threshold::stale_reads,
+     .key = "stale_reads",
+     .doc = "Staleness of Cassandra reads at consistency level ONE above which QuorumwatchStaleReads warns.",
+     .metric = metric::kCassandraStaleSeconds,
+     .family = threshold_family(metric::kThresholdStaleReadsSeconds,
+                                "Threshold for the staleness of reads. Absent unless configured.", "member"),
+     .fallback = 10},
+}};
+
+/// Other series with a `topic` or `group` label are not about a consumer.
+const ConsumerTuning* entry_for(const Tuning& tuning, const MetricFamily& family, const Labels& labels) {
+  if (family.name.starts_with(metric::kConsumerPrefix))
+    return tuning.find(labels.get("consumer_group"), labels.get("topic"));
+  if (family.name.starts_with(metric::kLagExporterGroupPrefix))
+    return tuning.find(labels.get("group"), labels.get("topic"));
+  return nullptr;
+}
+
+}  // namespace
+
+std::span<const ThresholdSpec> threshold_specs() {
+  return kThresholdSpecs;
+}
+
+const ThresholdSpec& spec_of(Threshold threshold) {
+  return kThresholdSpecs[static_cast<std::size_t>(threshold)];
+}
+
+std::string print_threshold(const ThresholdSpec& spec, double value) {
+  if (!spec.is_duration) return fmt::format("{:.0f}", value);
+  return format_duration(std::chrono::round<std::chrono::milliseconds>(std::chrono::duration<double>(value)));
+}
+
+double Thresholds::effective(Threshold which) const {
+  return (*this)[which].value_or(spec_of(which).fallback.value_or(kNoThreshold));
+}
+
+Thresholds Thresholds::over(const Thresholds& parent) const {
+  Thresholds out = parent;
+  for (std::size_t i = 0; i < kLagThresholds.size(); ++i) {
+    const auto [warning, critical] = kLagThresholds[i];
+    if (!(*this)[warning] && !(*this)[critical]) continue;
+    if (const auto disabled = std::exchange(out.disabled_[i], std::nullopt)) out[critical] = disabled;
+    if ((*this)[critical] || (*this)[warning] <= out.effective(critical)) continue;
+    out.disabled_[i] = out.effective(critical);
+    out[critical] = kNoThreshold;
+  }
+  for (std::size_t i = 0; i < kThresholds; ++i) {
+    if (values_[i]) out.values_[i] = values_[i];
+  }
+  return out;
+}
+
+bool ConsumerTuning::expects_consumers() const {
+  return window || thresholds[Threshold::consumer_lag] || thresholds[Threshold::consumer_lag_critical];
+}
+
+const ConsumerTuning* Tuning::find(std::string_view group, std::string_view topic) const {
+  const auto name = group.empty() ? topic : group;
+  if (name.empty()) return nullptr;
+  const auto found = std::ranges::find_if(consumers, [&](const ConsumerTuning& entry) {
+    return (!entry.match || entry.match->matches(name)) &&
+           (!entry.topic || (!topic.empty() && entry.topic->matches(topic)));
+  });
+  return found == consumers.end() ? nullptr : &*found;
+}
+
+Thresholds Tuning::thresholds_of(std::string_view group, std::string_view topic) const {
+  const auto* entry = find(group, topic);
+  return entry != nullptr ? entry->thresholds.over(thresholds) : thresholds;
+}
+
+void Tuning::add_labels(const MetricFamily& family, Labels& to) const {
+  const auto add = [&to](const Labels& more) {
+    for (const auto& [name, value] : more) {
+      if (to.get(name).empty()) to.set(name, value);
+    }
+  };
+  if (const auto* entry = entry_for(*this, family, to)) add(entry->labels);
+  add(labels);
+}
+
+double threshold_of(const Tuning* tuning, Threshold which) {
+  return tuning != nullptr ? tuning->thresholds.effective(which) : Thresholds().effective(which);
+}
+
+std::string_view machine_of(const Tuning* tuning, std::string_view member) {
+  const auto host = host_of(member);
+  if (tuning == nullptr || !tuning->hosts) return host;
+  const auto found = tuning->hosts->find(host);
+  return found == tuning->hosts->end() ? host : std::string_view(found->second);
+}
+
+}  // namespace qw

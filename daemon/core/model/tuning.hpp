@@ -1,0 +1,119 @@
+#pragma once
+#include <array>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/core/base/pattern.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/model/metric.hpp"
+
+/// What a team sets for a target: alert thresholds, labels, and overrides for some of its consumers.
+namespace qw {
+
+enum class QueueUse : std::uint8_t;  // queue_facts.hpp
+
+/// To add one: a row in threshold_specs(), and a rule that falls back to the same default.
+enum class Threshold : std::uint8_t {
+  replication_lag,
+  replication_lag_critical,
+  consumer_lag,
+  consumer_lag_critical,
+  retention_margin,
+  rebalances,
+  no_leader,
+  leader_stalled,
+  slot_retained_bytes,
+  stale_reads,
+};
+inline constexpr std::size_t kThresholds = 10;
+
+struct ThresholdSpec {
+  Threshold threshold;
+  std::string_view key;  ///< in the configuration
+  std::string_view doc;
+  /// The metric that the threshold applies to. Each of its series gets a threshold series with equal labels.
+  std::string_view metric;
+  /// The threshold series. Without a name, the threshold replaces the value of `metric` instead.
+  MetricFamily family;
+  std::optional<double> fallback;  ///< what the shipped rule uses if the threshold is not set
+  bool is_duration = true;         ///< in seconds; otherwise an integer
+  bool per_consumer = false;
+};
+/// In the order of the enum.
+std::span<const ThresholdSpec> threshold_specs();
+const ThresholdSpec& spec_of(Threshold threshold);
+/// As it is written in the configuration. The value must be finite.
+std::string print_threshold(const ThresholdSpec& spec, double value);
+
+struct LagThresholds {
+  Threshold warning, critical;
+};
+inline constexpr std::array<LagThresholds, 2> kLagThresholds{
+    {{Threshold::replication_lag, Threshold::replication_lag_critical},
+     {Threshold::consumer_lag, Threshold::consumer_lag_critical}}};
+
+/// The thresholds that are set. The others have their defaults.
+class Thresholds {
+ public:
+  std::optional<double>& operator[](Threshold which) { return values_[static_cast<std::size_t>(which)]; }
+  const std::optional<double>& operator[](Threshold which) const {
+    return values_[static_cast<std::size_t>(which)];
+  }
+  bool empty() const { return *this == Thresholds(); }
+  /// The value that is set, or the default. Infinite if there is neither.
+  double effective(Threshold which) const;
+  /// These thresholds on top of `parent`. A warning threshold above the inherited critical one makes the
+  /// critical one infinite, because lag that is declared acceptable must not page.
+  Thresholds over(const Thresholds& parent) const;
+  bool operator==(const Thresholds&) const = default;
+
+ private:
+  std::array<std::optional<double>, kThresholds> values_;
+  /// Critical thresholds that over() made infinite. They apply again below a lower warning threshold.
+  std::array<std::optional<double>, kLagThresholds.size()> disabled_;
+};
+
+/// One entry of `consumers`.
+struct ConsumerTuning {
+  std::optional<Pattern> match;  ///< the group, or the queue if the system has no groups
+  std::optional<Pattern> topic;
+  Thresholds thresholds;  ///< only those that the entry itself sets
+  std::optional<Nanoseconds> window;
+  Labels labels;
+  std::optional<QueueUse> purpose = std::nullopt;
+  bool holds_messages = false;  ///< consumers keep scheduled messages unacknowledged until they are due
+
+  /// Whether the entry expects the queue to be consumed, even if its name matches `parked`.
+  bool expects_consumers() const;
+};
+
+/// The `hosts` key of the configuration: the machine that each address or name belongs to.
+using HostNames = std::map<std::string, std::string, std::less<>>;
+
+struct Tuning {
+  Labels labels;
+  Thresholds thresholds;  ///< including those of `defaults`
+  std::vector<ConsumerTuning> consumers;
+  std::shared_ptr<const HostNames> hosts = nullptr;  ///< the same for all targets
+
+  /// The first entry that matches, or null. `topic` is empty for a series about the whole group.
+  const ConsumerTuning* find(std::string_view group, std::string_view topic) const;
+  Thresholds thresholds_of(std::string_view group, std::string_view topic) const;
+  /// Adds the configured labels that a series of this family does not have yet.
+  void add_labels(const MetricFamily& family, Labels& to) const;
+};
+
+/// The effective value for a target. `tuning` may be null.
+double threshold_of(const Tuning* tuning, Threshold which);
+
+/// The machine that a member runs on, which is its `host` label: the name given in `hosts`, or else the host
+/// part of its address. Empty if the member has no address. `tuning` may be null.
+std::string_view machine_of(const Tuning* tuning, std::string_view member);
+
+}  // namespace qw

@@ -1,0 +1,46 @@
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/alerting/causes/cause.hpp"
+#include "daemon/alerting/causes/incidents.hpp"
+#include "daemon/history/journal/event.hpp"
+
+namespace qw::journal {
+
+/// Turns the current causes into the events of Kind::cause.
+class CauseWatch {
+ public:
+  /// The causes that began, ended or changed since the last call.
+  std::vector<Event> on_causes(const causes::Causes& all, WallTime at);
+  /// Rewords the ends of alerts on targets that a current cause affects. A folded alert ends like one whose
+  /// problem was fixed.
+  void note_folding(std::vector<Event>& events) const;
+  /// A cause that an earlier run left open. It continues without a new event if it is found again.
+  void restore(const Event& began);
+  /// Ends the restored causes that were not found again.
+  std::vector<Event> settle(WallTime at);
+
+ private:
+  struct Open {
+    Event journaled;     ///< the beginning, with the severity, text and evidence of the last update
+    bool found = false;  ///< by this run
+    std::vector<TargetId> targets = {};
+    unsigned updates = 0;
+    std::optional<Event> withheld =
+        std::nullopt;  ///< an update beyond the limit, which is written at the end
+
+    /// Returns an update if one is due.
+    std::optional<Event> observe(Event now);
+  };
+  std::map<std::pair<std::string, std::string>, Open> open_;  ///< by `what` and subject
+};
+
+/// The episodes that began before `started`, in order of time. `open` has those that have not ended.
+std::vector<causes::PastEpisode> past_episodes(const std::vector<Event>& recent,
+                                               const std::vector<Event>& open, WallTime started);
+
+}  // namespace qw::journal

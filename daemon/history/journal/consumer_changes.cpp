@@ -1,0 +1,230 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <utility>
+
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/stalled_owners.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/history/journal/finders.hpp"
+#include "daemon/history/journal/watch.hpp"
+
+namespace qw::journal {
+namespace {
+
+using Pair = std::pair<std::string_view, std::string_view>;  // group and topic
+
+Pair pair_of(const Sample& sample) {
+  return {sample.series->labels.get("consumer_group"), sample.series->labels.get("topic")};
+}
+
+std::string name_of(const Pair& pair) {
+  return subject_of(name_consumer(pair.first, pair.second));
+}
+
+/// Nothing: it is not wrong. A group that never committed may be new.
+std::optional<Severity> severity_of(ConsumerStatus status) {
+  switch (status) {
+    case ConsumerStatus::truncated:
+    case ConsumerStatus::lossy:
+    case ConsumerStatus::stopped:
+    case ConsumerStatus::leaderless:
+      return Severity::critical;
+    case ConsumerStatus::forgotten:
+    case ConsumerStatus::poison:
+    case ConsumerStatus::failing:
+    case ConsumerStatus::unattended:
+    case ConsumerStatus::abandoned:
+    case ConsumerStatus::stalled:
+    case ConsumerStatus::blocked:
+    case ConsumerStatus::slow:
+    case ConsumerStatus::rewound:
+      return Severity::warning;
+    case ConsumerStatus::rebalancing:
+    case ConsumerStatus::recreated:
+      return Severity::info;
+    case ConsumerStatus::unknown:
+    case ConsumerStatus::uncommitted:
+    case ConsumerStatus::unsubscribed:
+    case ConsumerStatus::parked:
+    case ConsumerStatus::ok:
+      break;
+  }
+  return std::nullopt;
+}
+
+Evidence evidence_of(const ConsumerRow& row) {
+  Evidence out{{std::string(metric::kConsumerStatus), std::string(name(row.status))}};
+  add_evidence(out, metric::kConsumerLagMessages, row.messages);
+  add_evidence(out, metric::kConsumerLagSeconds, row.seconds);
+  add_evidence(out, metric::kConsumerMembers, row.members);
+  add_evidence(out, metric::kConsumerLagBlockedMessages, row.blocked);
+  add_evidence(out, metric::kConsumerBeyondEndMessages, row.beyond_end);
+  add_evidence(out, metric::kConsumerRetentionSeconds, row.retention_seconds);
+  return out;
+}
+
+/// The rows of these groups and topics alone: of thousands few are in trouble.
+std::vector<ConsumerRow> rows_of(const Picked& samples, const std::set<Pair>& wanted) {
+  if (wanted.empty()) return {};
+  std::set<std::string_view> groups;
+  for (const auto& [group, topic] : wanted) groups.insert(group);
+  std::vector<Sample> some;
+  for (const auto* list : {&samples.consumer_statuses, &samples.consumers}) {
+    for (const auto* sample : *list) {
+      const auto pair = pair_of(*sample);
+      if (pair.second.empty() ? groups.contains(pair.first) : wanted.contains(pair)) some.push_back(*sample);
+    }
+  }
+  return consumers_of(some);
+}
+
+/// What would be too many labels.
+std::string name_culprit(const ConsumerRow& row, const Backlog* said) {
+  if (said == nullptr) return "";
+  if (row.status == ConsumerStatus::poison && !said->message.empty()) {
+    return said->deliveries == 0 ? fmt::format(" ({})", said->message)
+                                 : fmt::format(" ({}, delivered {} times)", said->message, said->deliveries);
+  }
+  return said->holder.empty() ? ""
+                              : fmt::format("; {} has held a message for {}", said->holder,
+                                            spoken_duration(seconds(said->held)));
+}
+
+/// Each status is a condition of its own: when one takes the place of another, one ends and one begins.
+void find_status(const ConsumerRow& row, const Backlog* said, const StalledOwners& stalled, Findings& out) {
+  // What cannot be asked is neither wrong nor over.
+  if (row.status == ConsumerStatus::unknown) return;
+  const auto subject = name_of(Pair{row.group, row.topic});
+  for (std::size_t i = 0; i < kConsumerStatuses; ++i) {
+    const auto status = static_cast<ConsumerStatus>(i);
+    if (status == row.status || !severity_of(status) || !out.is_open(name(status), subject)) continue;
+    const auto now = severity_of(row.status) ? fmt::format("status is now {}: ", name(row.status)) : "";
+    out.fine(Kind::consumer, name(status), subject, now + describe(row), evidence_of(row));
+  }
+  const auto severity = severity_of(row.status);
+  if (!severity) return;
+  const auto owners = describe_owners(stalled.of(row.group, row.topic));
+  out.holds({.kind = Kind::consumer,
+             .severity = *severity,
+             .what = std::string(name(row.status)),
+             .subject = subject,
+             .text = fmt::format("{}; {}{}{}", name(row.status), describe(row), name_culprit(row, said),
+                                 owners.empty() ? "" : "; stalled " + owners),
+             .evidence = evidence_of(row),
+             .size = row.messages});
+}
+
+/// "group on topic" of all that is open now.
+std::set<std::string> open_names(const Findings& findings) {
+  std::set<std::string> out;
+  for (std::size_t i = 0; i < kConsumerStatuses; ++i)
+    out.merge(findings.open_subjects(name(static_cast<ConsumerStatus>(i))));
+  return out;
+}
+
+std::set<Pair> find_lower_bounds(const Picked& samples) {
+  std::set<Pair> out;
+  for (const auto* sample : samples.consumers) {
+    if (sample->series->family->name == metric::kConsumerLagErrorSeconds && std::isinf(sample->value))
+      out.insert(pair_of(*sample));
+  }
+  return out;
+}
+
+/// Only for configured thresholds. Without them, the consumer's status is the event.
+void find_lag_over_threshold(const Picked& samples, Findings& out) {
+  constexpr std::string_view kWhat = "consumer_lag";
+  // As for replication lag, so that lag near the threshold does not flap.
+  constexpr double kEndsBelow = 2.0 / 3;
+  const auto open = out.open_subjects(kWhat);
+  std::optional<std::set<Pair>> lower_bounds;
+  for (const auto* sample : samples.consumers) {
+    if (sample->series->family->name != metric::kConsumerLagSeconds) continue;
+    const auto pair = pair_of(*sample);
+    const auto set = samples.tuning ? samples.tuning->thresholds_of(pair.first, pair.second) : Thresholds();
+    const double critical = set.effective(Threshold::consumer_lag_critical);
+    const double threshold = std::min(set[Threshold::consumer_lag].value_or(critical), critical);
+    const bool is_open = !open.empty() && open.contains(name_of(pair));
+    if (!is_open && sample->value <= threshold) continue;
+    Evidence evidence{{std::string(metric::kConsumerLagSeconds), print_number(sample->value)}};
+    if (!lower_bounds) lower_bounds = find_lower_bounds(samples);
+    const bool at_least = lower_bounds->contains(pair);
+    const auto lag = spoken_duration(sample->value);
+    if (sample->value <= threshold * kEndsBelow) {
+      out.fine(Kind::consumer, kWhat, name_of(pair),
+               fmt::format("{}consumer lag is down to {}", at_least ? "the lower bound of the " : "", lag),
+               std::move(evidence));
+      continue;
+    }
+    const bool pages = sample->value > critical;
+    out.holds({.kind = Kind::consumer,
+               .severity = pages ? Severity::critical : Severity::warning,
+               .what = std::string(kWhat),
+               .subject = name_of(pair),
+               .text = fmt::format("{}{} behind; the threshold is {}", at_least ? "at least " : "", lag,
+                                   spoken_duration(pages ? critical : threshold)),
+               .evidence = std::move(evidence),
+               .size = sample->value});
+  }
+}
+
+void find_counts(const Picked& samples, Counters& counters, Findings& out) {
+  for (const auto* sample : samples.rebalances) {
+    const double count = counters.rise(*sample);
+    if (count <= 0) continue;
+    out.happened(
+        {.kind = Kind::consumer,
+         .severity = Severity::info,
+         .what = "rebalanced",
+         .subject = subject_of(pair_of(*sample).first),
+         .text = fmt::format("consumer group rebalanced{}",
+                             count == 1 ? "" : fmt::format(" {:.0f} times", count)),
+         .evidence = {{std::string(metric::kConsumerRebalancesTotal), print_number(sample->value)}}});
+  }
+  for (const auto* sample : samples.lost) {
+    const double count = counters.rise(*sample);
+    if (count <= 0) continue;
+    out.happened(
+        {.kind = Kind::consumer,
+         .severity = Severity::critical,
+         .what = "messages_lost",
+         .subject = name_of(pair_of(*sample)),
+         .text = fmt::format("{}{:.0f} {} deleted before the group read {}",
+                             sample->series->labels.get("system") == "kafka" ? "" : "at least ", count,
+                             plural(count, "message was", "messages were"), plural(count, "it", "them")),
+         .evidence = {{std::string(metric::kConsumerLostMessagesTotal), print_number(sample->value)}}});
+  }
+}
+
+}  // namespace
+
+void find_consumers(const Round& round, const Picked& samples, Memory& memory, Findings& out) {
+  const auto open = open_names(out);
+  std::set<Pair> wanted;
+  std::size_t wrong = 0;
+  for (const auto* sample : samples.consumer_statuses) {
+    const auto status = consumer_status(sample->series->labels.get("status"));
+    const auto pair = pair_of(*sample);
+    // Of a thousand that stand still at once, as many are looked at as can be conditions.
+    const bool is_wrong = status && severity_of(*status) && ++wrong <= Watch::kMostConditions;
+    if (is_wrong || (!open.empty() && open.contains(name_of(pair)))) wanted.insert(pair);
+  }
+  std::map<Pair, const Backlog*> backlogs;
+  for (const auto& one : round.facts->backlogs) {
+    if (wanted.contains({one.group, one.topic})) backlogs[{one.group, one.topic}] = &one;
+  }
+  if (!wanted.empty()) {
+    const StalledOwners stalled(round);
+    for (const auto& row : rows_of(samples, wanted))
+      find_status(row, backlogs[{row.group, row.topic}], stalled, out);
+  }
+  find_lag_over_threshold(samples, out);
+  find_counts(samples, memory.counters, out);
+}
+
+}  // namespace qw::journal

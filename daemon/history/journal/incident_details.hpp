@@ -1,0 +1,31 @@
+#pragma once
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/core/base/error.hpp"
+#include "daemon/history/journal/incident_index.hpp"
+
+namespace qw::journal {
+
+struct IncidentDetails {
+  IncidentRecord record;
+  /// What began on the affected targets around the incident, with its updates and its end, in order of time.
+  std::vector<Event> events = {};
+  bool truncated = false;  ///< later events were left out
+};
+
+struct FoundIncidents {
+  std::vector<IncidentRecord> latest;  ///< newest first; empty if `wanted` was found
+  std::optional<IncidentDetails> wanted;
+  std::string warning;
+};
+
+/// Reads the journal's files in `folder`, which may be empty, and the `recent` events that are not in them.
+/// `id` is as for IncidentIndex::find(), or empty. Blocks. Errors: as read_journal().
+Result<FoundIncidents> read_incidents(const std::string& folder, std::span<const Event> recent,
+                                      std::string_view id);
+
+}  // namespace qw::journal

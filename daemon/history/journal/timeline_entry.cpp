@@ -1,0 +1,106 @@
+#include "daemon/history/journal/timeline_entry.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "daemon/core/base/ascii.hpp"
+
+namespace qw::journal {
+namespace {
+
+/// The start of an event's text that only repeats its label, as this and earlier releases store it.
+constexpr auto kRedundantPrefixes =
+    std::to_array<std::string_view>({"pending", "firing", "resolved", "condition cleared", "it is pending",
+                                     "it fires", "it has ended", "it is over"});
+
+/// Conditions whose identifier (Event::what) is not readable as it stands.
+constexpr auto kConditionNames = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"apart", "clocks apart"},
+    {"at_risk", "quorum at risk"},
+    {"components", "primary component"},
+    {"cut_off", "network partition"},
+    {"errant", "errant transactions"},
+    {"fenced", "fenced split brain"},
+    {"identity", "different clusters"},
+    {"inquorate", "no quorum"},
+    {"io_waits", "I/O blocked"},
+    {"isolated", "isolated leader"},
+    {"leftover", "unused multipath map"},
+    {"loss", "packet loss"},
+    {"loss_backward", "return path loss"},
+    {"loss_forward", "forward path loss"},
+    {"lost", "quorum lost"},
+    {"member_silent", "member unreachable"},
+    {"metadata", "metadata split"},
+    {"name_behind", "stale DNS record"},
+    {"no_answer", "no replies"},
+    {"no_delay", "no lock delay"},
+    {"odd_schema", "schema disagreement"},
+    {"outlier", "clock outlier"},
+    {"own_outlier", "local clock outlier"},
+    {"sees_dead", "nodes reported down"},
+    {"silent", "target unreachable"},
+    {"skewed", "clock skew"},
+    {"slow_self", "local CPU starvation"},
+    {"slow_wire", "high latency"},
+    {"takeover", "unfenced takeover"},
+    {"takes_none", "delivery failure"},
+    {"unclean", "unclean nodes"},
+    {"unfenced", "split brain"},
+    {"warned", "warning"},
+});
+
+/// Letters and digits only, so that a label needs no escaping in Markdown.
+std::string spaced(std::string identifier) {
+  std::ranges::replace_if(identifier, [](char c) { return !is_alphanumeric(c); }, ' ');
+  return identifier;
+}
+
+std::string condition_name(const Event& event) {
+  if (event.kind == Kind::delivery && event.what == "silent") return "shadow mode";
+  for (const auto& [what, words] : kConditionNames) {
+    if (what == event.what) return std::string(words);
+  }
+  return spaced(event.what);
+}
+
+std::string alert_label(const Event& event) {
+  if (event.change != Change::ended) return spaced(event.what);
+  if (event.what != "firing") return "no longer " + spaced(event.what);
+  return event.text.starts_with(kHandedOverPrefix) ? "handed over" : "resolved";
+}
+
+std::string entry_label(const Event& event) {
+  if (event.change == Change::happened) return "";
+  if (event.kind == Kind::alert) return alert_label(event);
+  if (event.change == Change::began) return "began";
+  return event.what.empty() ? "ended" : "ended (" + condition_name(event) + ")";
+}
+
+std::string_view without_redundant_prefix(std::string_view text) {
+  for (const auto prefix : kRedundantPrefixes) {
+    if (!text.starts_with(prefix)) continue;
+    const auto rest = text.substr(prefix.size());
+    if (rest.empty()) return rest;
+    if (rest.starts_with(": ")) return rest.substr(2);
+  }
+  return text;
+}
+
+}  // namespace
+
+TimelineEntry timeline_entry(const Event& event) {
+  auto label = entry_label(event);
+  if (label.empty()) return {.label = "", .text = event.text.empty() ? event.what : event.text};
+  return {.label = std::move(label), .text = std::string(without_redundant_prefix(event.text))};
+}
+
+bool is_superseded(const Event& event, const Event& next) {
+  return event.kind == Kind::alert && next.kind == Kind::alert && event.change == Change::ended &&
+         event.what != "firing" && next.what != "unknown" && event.at == next.at &&
+         event.target == next.target && event.subject == next.subject;
+}
+
+}  // namespace qw::journal

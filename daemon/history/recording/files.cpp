@@ -1,0 +1,109 @@
+#include "daemon/history/recording/files.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <fstream>
+#include <iostream>
+#include <optional>
+#include <system_error>
+#include <vector>
+
+#include "daemon/core/base/gzip.hpp"
+#include "daemon/core/files/file_series.hpp"
+
+namespace qw::recording {
+namespace {
+
+/// The start of each gzip member that gzip() writes: magic number, method, no flags and no time.
+constexpr std::string_view kMemberStart{"\x1F\x8B\x08\0\0\0\0\0", 8};
+
+/// One file, which may end anywhere: the daemon may have been killed, or be writing. After a damaged gzip
+/// member, reading resumes at the next one.
+class File {
+ public:
+  explicit File(Reader& into) : into_(into) {}
+
+  void add(std::string_view block) {
+    if (block.empty()) return;
+    if (!packed_) packed_ = block.front() == kMemberStart.front();
+    if (!*packed_) return into_.add(block);
+    held_.append(block);
+    std::string_view rest = held_;
+    for (auto at = rest.find(kMemberStart); at != std::string_view::npos; at = rest.find(kMemberStart)) {
+      unpack(rest.substr(0, at));
+      end_member();
+      unpack(kMemberStart);
+      rest.remove_prefix(at + kMemberStart.size());
+    }
+    // The next block may complete the start of a member.
+    const auto kept = std::min(rest.size(), kMemberStart.size() - 1);
+    unpack(rest.substr(0, rest.size() - kept));
+    held_.erase(0, held_.size() - kept);
+  }
+  void end() {
+    unpack(held_);
+    end_member();
+    into_.end();
+  }
+
+ private:
+  void unpack(std::string_view packed) {
+    if (packed.empty() || broken_) return;
+    broken_ = !unpacker_->add(packed, [this](std::string_view text) { into_.add(text); });
+  }
+  void end_member() {
+    if (!broken_ && unpacker_->is_whole()) return;
+    into_.cut();
+    unpacker_ = std::make_unique<Gunzip>();
+    broken_ = false;
+  }
+
+  Reader& into_;
+  std::unique_ptr<Gunzip> unpacker_ = std::make_unique<Gunzip>();
+  std::string held_;
+  std::optional<bool> packed_;
+  bool broken_ = false;
+};
+
+}  // namespace
+
+std::string recording_directory(const std::string& state_directory) {
+  return state_directory.empty() ? "" : state_directory + "/recording";
+}
+
+Result<void> read_file(const std::string& path, Reader& into) {
+  std::ifstream opened;
+  if (path != "-") opened.open(path, std::ios::binary);
+  auto& in = path == "-" ? std::cin : opened;
+  if (!in)
+    return fail(ErrorKind::config, fmt::format("{}: {}", path, std::generic_category().message(errno)));
+  File file(into);
+  std::vector<char> block(64U << 10U);
+  while (in.read(block.data(), static_cast<std::streamsize>(block.size())), in.gcount() > 0)
+    file.add({block.data(), static_cast<std::size_t>(in.gcount())});
+  file.end();
+  return {};
+}
+
+Result<void> read_directory(const std::string& directory, WallTime since, Reader& into) {
+  const auto files = storage::list_files(directory, kSuffix);
+  if (!files) return std::unexpected(files.error());
+  for (const auto& one : *files) {
+    if (one.changed < since) continue;
+    File file(into);
+    if (auto read = storage::read_file(one.path, [&file](std::string_view block) { file.add(block); }); !read)
+      return read;
+    file.end();
+  }
+  return {};
+}
+
+void forget(const std::string& directory) {
+  const auto files = storage::list_files(directory, kSuffix);
+  if (!files) return;
+  for (const auto& file : *files) ::unlink(file.path.c_str());
+}
+
+}  // namespace qw::recording

@@ -1,0 +1,37 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "daemon/history/journal/event.hpp"
+
+namespace qw::replay {
+
+/// One period in which an alert fired.
+struct Fired {
+  std::string alert;  ///< the rule's name
+  TargetId target;
+  std::string subject;  ///< with the labels that distinguish it from others of its name and target
+  WallTime from;
+  std::optional<WallTime> to;  ///< nothing: it had not ended
+  /// The annotations when it started to fire, shortened as in the journal.
+  std::string description = {};
+  std::string first_step = {};
+
+  Nanoseconds lasted(WallTime until) const { return to.value_or(until) - from; }
+};
+
+/// Combines alert events from the journal or a replay into periods. Events must be in order of time.
+class FiredBook {
+ public:
+  void observe(const journal::Event& event);
+  const std::vector<Fired>& all() const { return all_; }
+
+ private:
+  std::vector<Fired> all_;
+};
+
+/// The same alert as `fired` at about the same time, or null. `fired` is from another book.
+const Fired* find_same(const Fired& fired, const std::vector<Fired>& in, Nanoseconds slack);
+
+}  // namespace qw::replay

@@ -1,0 +1,29 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "daemon/core/model/round.hpp"
+
+namespace qw::replay {
+
+/// The thresholds and labels for a replay. Like the rules, they come from the current configuration and are
+/// not recorded, so one recording can be replayed with different values.
+struct Tunings {
+  std::map<TargetId, TuningPtr> by_target;
+  TuningPtr others;      ///< for recorded targets that are not in the configuration
+  bool explain = false;  ///< `causes.explain`
+  /// For recorded targets that `group_by` discovered; may be null.
+  using Lookup = std::function<std::optional<TuningPtr>(const TargetId&)>;
+  std::shared_ptr<const Lookup> of_discovered = nullptr;
+
+  TuningPtr of(const TargetId& id) const {
+    const auto found = by_target.find(id);
+    if (found != by_target.end()) return found->second;
+    return of_discovered ? (*of_discovered)(id).value_or(others) : others;
+  }
+  bool operator==(const Tunings&) const = default;
+};
+
+}  // namespace qw::replay

@@ -1,0 +1,14 @@
+#pragma once
+#include <map>
+#include <span>
+#include <string>
+
+#include "daemon/alerting/rules/rule_group.hpp"
+
+namespace qw::replay {
+
+/// The alerts that cannot be replayed, each with a metric that it reads and that recordings do not contain.
+using Unrecorded = std::map<std::string, std::string, std::less<>>;
+Unrecorded find_unrecorded(std::span<const rules::RuleGroup> groups);
+
+}  // namespace qw::replay

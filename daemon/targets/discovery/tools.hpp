@@ -1,0 +1,19 @@
+#pragma once
+#include <string>
+
+#include "daemon/core/async/worker.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/net/resolver.hpp"
+
+namespace qw::members {
+
+/// What discovery needs. All of it outlives every lookup.
+struct Tools {
+  const Clock& clock;
+  net::Resolver& resolver;
+  async::WorkerPool& pool;  ///< for parsing
+  async::WorkerPool& disk;
+  std::string storage = {};  ///< the storage directory; empty: nothing is kept
+};
+
+}  // namespace qw::members

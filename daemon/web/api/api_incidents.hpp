@@ -1,0 +1,18 @@
+#pragma once
+#include <string>
+
+#include "daemon/core/async/worker.hpp"
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/history/journal/journal.hpp"
+#include "daemon/web/pages/view.hpp"
+
+namespace qw::exporting {
+
+/// /api/v1/incidents. The journal is read, and the response is written, on workers.
+Task<net::ServerReply> incidents_reply(const journal::Journal& journal, async::WorkerPool& pool);
+
+/// /incident/ID, as status::incident_page(). The status is 404 for an unknown ID.
+Task<net::ServerReply> incident_reply(const journal::Journal& journal, async::WorkerPool& pool,
+                                      std::string id, status::View view);
+
+}  // namespace qw::exporting

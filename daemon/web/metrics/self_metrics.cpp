@@ -1,0 +1,366 @@
+#include "daemon/web/metrics/self_metrics.hpp"
+
+#include <fmt/format.h>
+#include <prometheus/histogram.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <mutex>
+#include <utility>
+
+#include "daemon/core/base/version.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/probe_counters.hpp"
+#include "daemon/web/metrics/own_registry.hpp"
+#include "daemon/web/metrics/process_metrics.hpp"
+
+namespace qw::exporting {
+namespace {
+
+using enum MetricType;
+
+constexpr MetricFamily kBuildInfo{
+    "quorumwatch_build_info", gauge,
+    "Always 1. The labels give the version, revision and compiler of the build.",
+    "version revision compiler"};
+constexpr MetricFamily kConfigSuccessful{"quorumwatch_config_last_reload_successful", gauge,
+                                         "Whether the last attempt to load the configuration succeeded.", ""};
+constexpr MetricFamily kConfigTimestamp{"quorumwatch_config_last_reload_success_timestamp_seconds", gauge,
+                                        "Unix time of the last successful configuration load.", ""};
+constexpr MetricFamily kTaskFailures{"quorumwatch_coroutine_failures_total", counter,
+                                     "Tasks terminated by an unhandled exception. Each one is a bug.", ""};
+constexpr MetricFamily kDnsCacheAge{
+    "quorumwatch_dns_cache_age_seconds", gauge,
+    "Age of the oldest DNS answer that is still in use. Absent if none is in use.", ""};
+constexpr MetricFamily kDnsInFlight{"quorumwatch_dns_in_flight", gauge, "DNS lookups in progress.", ""};
+constexpr MetricFamily kLoopLag{
+    "quorumwatch_event_loop_lag_seconds", histogram,
+    "Delay of an event loop timer, which shows how long the event loop was blocked.", ""};
+constexpr MetricFamily kLiveCoroutines{
+    "quorumwatch_live_coroutines", gauge,
+    "Number of running tasks: one per connection, one per probe round, and the daemon's background tasks.",
+    ""};
+constexpr MetricFamily kHttpAcceptFailures{
+    "quorumwatch_http_accept_failures_total", counter,
+    "HTTP connections not accepted because no file descriptors were available.", ""};
+constexpr MetricFamily kHttpConnections{"quorumwatch_http_connections", gauge,
+                                        "Number of open HTTP client connections.", ""};
+constexpr MetricFamily kHttpEvicted{"quorumwatch_http_evicted_total", counter,
+                                    "HTTP connections closed or refused because of the connection limit.",
+                                    ""};
+constexpr MetricFamily kHttpTimeouts{"quorumwatch_http_timeouts_total", counter,
+                                     "HTTP connections closed because the client sent or read too slowly.",
+                                     ""};
+constexpr MetricFamily kLogDropped{"quorumwatch_log_dropped_total", counter,
+                                   "Log lines dropped because the log reader was too slow.", ""};
+constexpr MetricFamily kDuration{"quorumwatch_probe_duration_seconds", gauge,
+                                 "Duration of the last probe round.", "system target"};
+constexpr MetricFamily kLastSuccess{
+    "quorumwatch_probe_last_success_timestamp_seconds", gauge,
+    "Unix time at which the last successful probe round started. Absent before the first one.",
+    "system target"};
+constexpr MetricFamily kMissed{"quorumwatch_probe_rounds_missed_total", counter,
+                               "Probe rounds skipped because the previous one was still running, or "
+                               "discarded because they timed out while the daemon was delayed.",
+                               "system target"};
+constexpr MetricFamily kLateness{"quorumwatch_probe_start_lateness_seconds", histogram,
+                                 "Delay between the scheduled and actual start of a probe round.", ""};
+constexpr MetricFamily kInFlight{"quorumwatch_probes_in_flight", gauge, "Probe rounds in progress.", ""};
+constexpr MetricFamily kSeries{"quorumwatch_series", gauge, "Number of time series across all targets.", ""};
+constexpr MetricFamily kSeriesDropped{"quorumwatch_series_dropped_total", counter,
+                                      "Samples dropped because the series limit was reached.", ""};
+constexpr MetricFamily kTargets{"quorumwatch_targets", gauge, "Number of monitored targets.", ""};
+constexpr MetricFamily kLastJump{
+    "quorumwatch_wall_clock_last_jump_seconds", gauge,
+    "Size of the last step of the local wall clock. Absent before the first step.", ""};
+constexpr MetricFamily kJumps{"quorumwatch_wall_clock_jumps_total", counter,
+                              "Steps of the local wall clock relative to the monotonic clock.", ""};
+constexpr MetricFamily kRecordingDropped{
+    "quorumwatch_recording_rounds_dropped_total", counter,
+    "Probe rounds not recorded because the queue was full, or the write failed or timed out.", ""};
+constexpr MetricFamily kOldestJob{"quorumwatch_worker_oldest_job_seconds", gauge,
+                                  "Age of the oldest queued or running job of a worker pool (disk, rules, "
+                                  "probes or http). 0 if the pool is idle.",
+                                  "kind"};
+
+constexpr std::array kFamilies{kBuildInfo,          kConfigSuccessful,
+                               kConfigTimestamp,    kTaskFailures,
+                               kDnsInFlight,        kLoopLag,
+                               kHttpAcceptFailures, kHttpConnections,
+                               kHttpEvicted,        kHttpTimeouts,
+                               kLogDropped,         kDuration,
+                               kLastSuccess,        kProbeMembersUnanswered,
+                               kProbeRoundFailures, kMissed,
+                               kProbeRounds,        kLateness,
+                               kInFlight,           kDnsCacheAge,
+                               kLiveCoroutines,     kSeries,
+                               kSeriesDropped,      kTargets,
+                               kLastJump,           kJumps,
+                               kRecordingDropped,   kOldestJob};
+
+/// From 100 us, what a quiet machine shows, to 10 s, after which the watchdog has ended us.
+prometheus::Histogram& add_lateness(prometheus::Registry& registry, const MetricFamily& family) {
+  const prometheus::Histogram::BucketBoundaries bounds{
+      0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10};
+  return prometheus::BuildHistogram()
+      .Name(std::string(family.name))
+      .Help(std::string(family.help))
+      .Register(registry)
+      .Add({}, bounds);
+}
+
+void add_target_labels(const std::map<TargetId, Labels>& labels, prometheus::ClientMetric& metric) {
+  TargetId id;
+  for (const auto& label : metric.label) {
+    if (label.name == "system") id.system = label.value;
+    if (label.name == "target") id.name = label.value;
+  }
+  const auto found = labels.find(id);
+  if (found == labels.end()) return;
+  for (const auto& [name, value] : found->second) metric.label.push_back({name, value});
+  std::ranges::sort(metric.label, {}, &prometheus::ClientMetric::Label::name);
+}
+
+std::string compiler() {
+#ifdef __clang__
+  return fmt::format("clang {}.{}.{}", __clang_major__, __clang_minor__, __clang_patchlevel__);
+#else
+  return fmt::format("gcc {}.{}.{}", __GNUC__, __GNUC_MINOR__, __GNUC_PATCHLEVEL__);
+#endif
+}
+
+}  // namespace
+
+struct SelfMetrics::Impl {
+  /// The series of one target, so that they can be taken away together with it.
+  struct Target {
+    prometheus::Labels labels;
+    std::map<ErrorKind, prometheus::Counter*> failures;
+    std::map<ErrorKind, prometheus::Counter*> unanswered;
+    prometheus::Counter* missed = nullptr;
+    prometheus::Counter* rounds = nullptr;
+    prometheus::Gauge* duration = nullptr;
+    prometheus::Gauge* last_success = nullptr;
+  };
+
+  explicit Impl(const Clock& clock) : start_time(process_start_time(clock)) {
+    add_gauge(registry, kBuildInfo)
+        .Add({{"version", std::string(version())},
+              {"revision", std::string(revision())},
+              {"compiler", compiler()}})
+        .Set(1);
+  }
+
+  Target& target(const TargetId& id) {
+    const auto [found, is_new] = targets_by_id.try_emplace(id);
+    auto& target = found->second;
+    if (is_new) {
+      target.labels = {{"system", id.system}, {"target", id.name}};
+      target.rounds = &rounds.Add(target.labels);
+      target.missed = &missed.Add(target.labels);
+    }
+    return target;
+  }
+
+  static void count(CounterFamily& family, const Target& target,
+                    std::map<ErrorKind, prometheus::Counter*>& counters, ErrorKind kind) {
+    auto& counter = counters[kind];
+    if (counter == nullptr) {
+      auto labels = target.labels;
+      labels.emplace("reason", name(kind));
+      counter = &family.Add(labels);
+    }
+    counter->Increment();
+  }
+
+  double start_time;
+  prometheus::Registry registry;
+  // In order of the class's setters; each family is registered once and lives as long as the registry.
+  prometheus::Histogram& lateness = add_lateness(registry, kLateness);
+  CounterFamily& missed = add_counter(registry, kMissed);
+  CounterFamily& rounds = add_counter(registry, kProbeRounds);
+  CounterFamily& failures = add_counter(registry, kProbeRoundFailures);
+  CounterFamily& unanswered = add_counter(registry, kProbeMembersUnanswered);
+  GaugeFamily& durations = add_gauge(registry, kDuration);
+  GaugeFamily& last_successes = add_gauge(registry, kLastSuccess);
+  prometheus::Histogram& loop_lag = add_lateness(registry, kLoopLag);
+  prometheus::Counter& jumps = add_counter(registry, kJumps).Add({});
+  GaugeFamily& last_jump = add_gauge(registry, kLastJump);
+  prometheus::Counter& task_failures = add_counter(registry, kTaskFailures).Add({});
+  GaugeFamily& config_successful = add_gauge(registry, kConfigSuccessful);
+  GaugeFamily& config_timestamp = add_gauge(registry, kConfigTimestamp);
+  prometheus::Gauge& targets = add_gauge(registry, kTargets).Add({});
+  prometheus::Gauge& in_flight = add_gauge(registry, kInFlight).Add({});
+  prometheus::Gauge& http_connections = add_gauge(registry, kHttpConnections).Add({});
+  prometheus::Counter& http_evicted = add_counter(registry, kHttpEvicted).Add({});
+  prometheus::Counter& http_accept_failures = add_counter(registry, kHttpAcceptFailures).Add({});
+  prometheus::Counter& http_timeouts = add_counter(registry, kHttpTimeouts).Add({});
+  prometheus::Gauge& series = add_gauge(registry, kSeries).Add({});
+  prometheus::Counter& series_dropped = add_counter(registry, kSeriesDropped).Add({});
+  prometheus::Gauge& dns_in_flight = add_gauge(registry, kDnsInFlight).Add({});
+  prometheus::Family<prometheus::Gauge>& dns_cache_age = add_gauge(registry, kDnsCacheAge);
+  prometheus::Gauge* dns_cache_age_now = nullptr;  ///< of the family before
+  prometheus::Gauge& live_coroutines = add_gauge(registry, kLiveCoroutines).Add({});
+  prometheus::Counter& log_dropped = add_counter(registry, kLogDropped).Add({});
+  prometheus::Counter& recording_dropped = add_counter(registry, kRecordingDropped).Add({});
+  GaugeFamily& oldest_jobs = add_gauge(registry, kOldestJob);
+  std::map<TargetId, Target> targets_by_id;
+  std::mutex labels_mutex;
+  std::shared_ptr<const std::map<TargetId, Labels>> target_labels;  ///< null if no target has labels
+  std::mutex left_mutex;
+  std::optional<Collected> left;
+};
+
+SelfMetrics::SelfMetrics(const Clock& clock) : impl_(std::make_unique<Impl>(clock)) {}
+SelfMetrics::~SelfMetrics() = default;
+
+void SelfMetrics::probe_started(Nanoseconds late) {
+  impl_->lateness.Observe(seconds(late));
+}
+
+void SelfMetrics::rounds_missed(const TargetId& id, std::uint64_t rounds) {
+  impl_->target(id).missed->Increment(static_cast<double>(rounds));
+}
+
+void SelfMetrics::round_finished(const Round& round) {
+  auto& target = impl_->target(round.target);
+  target.rounds->Increment();
+  if (target.duration == nullptr) target.duration = &impl_->durations.Add(target.labels);
+  target.duration->Set(seconds(round.finished - round.started));
+  for (const auto& member : round.facts->unanswered) {
+    Impl::count(impl_->unanswered, target, target.unanswered, member.error.kind());
+  }
+  if (!round.success) {
+    Impl::count(impl_->failures, target, target.failures, main_reason(round));
+    return;
+  }
+  if (target.last_success == nullptr) target.last_success = &impl_->last_successes.Add(target.labels);
+  target.last_success->Set(seconds(round.at));
+}
+
+void SelfMetrics::target_removed(const TargetId& id) {
+  const auto found = impl_->targets_by_id.find(id);
+  if (found == impl_->targets_by_id.end()) return;
+  const auto& target = found->second;
+  impl_->rounds.Remove(target.rounds);
+  impl_->missed.Remove(target.missed);
+  if (target.duration != nullptr) impl_->durations.Remove(target.duration);
+  if (target.last_success != nullptr) impl_->last_successes.Remove(target.last_success);
+  for (const auto& [kind, counter] : target.failures) impl_->failures.Remove(counter);
+  for (const auto& [kind, counter] : target.unanswered) impl_->unanswered.Remove(counter);
+  impl_->targets_by_id.erase(found);
+}
+
+void SelfMetrics::set_target_labels(std::map<TargetId, Labels> labels) {
+  auto shared = labels.empty() ? nullptr : std::make_shared<const decltype(labels)>(std::move(labels));
+  const std::lock_guard lock(impl_->labels_mutex);
+  impl_->target_labels = std::move(shared);
+}
+
+void SelfMetrics::loop_lag(Nanoseconds lag) {
+  impl_->loop_lag.Observe(seconds(lag));
+}
+
+void SelfMetrics::wall_clock_jumped(Nanoseconds by) {
+  impl_->jumps.Increment();
+  impl_->last_jump.Add({}).Set(seconds(by));
+}
+
+void SelfMetrics::task_failed(std::string_view) {
+  impl_->task_failures.Increment();
+}
+
+void SelfMetrics::config_reloaded(bool successful, WallTime at) {
+  impl_->config_successful.Add({}).Set(successful ? 1 : 0);
+  if (successful) impl_->config_timestamp.Add({}).Set(seconds(at));
+}
+
+void SelfMetrics::set_targets(std::size_t targets, std::size_t in_flight) {
+  impl_->targets.Set(static_cast<double>(targets));
+  impl_->in_flight.Set(static_cast<double>(in_flight));
+}
+
+void SelfMetrics::set_http(std::size_t connections, std::uint64_t evicted, std::uint64_t accept_failures,
+                           std::uint64_t timeouts) {
+  impl_->http_connections.Set(static_cast<double>(connections));
+  raise_to(impl_->http_evicted, evicted);
+  raise_to(impl_->http_accept_failures, accept_failures);
+  raise_to(impl_->http_timeouts, timeouts);
+}
+
+void SelfMetrics::set_series(std::size_t series, std::uint64_t dropped) {
+  impl_->series.Set(static_cast<double>(series));
+  raise_to(impl_->series_dropped, dropped);
+}
+
+void SelfMetrics::set_dns(std::size_t lookups, std::optional<Nanoseconds> cache_age) {
+  impl_->dns_in_flight.Set(static_cast<double>(lookups));
+  auto& gauge = impl_->dns_cache_age_now;
+  if (cache_age) {
+    gauge = &impl_->dns_cache_age.Add({});
+    gauge->Set(seconds(*cache_age));
+  } else if (gauge) {
+    impl_->dns_cache_age.Remove(std::exchange(gauge, nullptr));
+  }
+}
+
+void SelfMetrics::set_live_coroutines(std::size_t tasks) {
+  impl_->live_coroutines.Set(static_cast<double>(tasks));
+}
+
+void SelfMetrics::set_log_dropped(std::uint64_t lines) {
+  raise_to(impl_->log_dropped, lines);
+}
+
+void SelfMetrics::set_recording_dropped(std::uint64_t rounds) {
+  raise_to(impl_->recording_dropped, rounds);
+}
+
+void SelfMetrics::set_oldest_job(std::string_view pool, Nanoseconds age) {
+  const prometheus::Labels labels{{"kind", std::string(pool)}};
+  impl_->oldest_jobs.Add(labels).Set(seconds(age));
+}
+
+std::vector<prometheus::MetricFamily> SelfMetrics::collect() const {
+  auto families = impl_->registry.Collect();
+  std::unique_lock lock(impl_->labels_mutex);
+  const auto labels = impl_->target_labels;
+  lock.unlock();
+  if (labels) {
+    for (auto& family : families) {
+      for (auto& metric : family.metric) add_target_labels(*labels, metric);
+    }
+  }
+  auto process = collect_process_metrics(impl_->start_time);
+  std::ranges::move(process, std::back_inserter(families));
+  return families;
+}
+
+void SelfMetrics::leave(Collected collected) {
+  std::optional<Collected> older = std::move(collected);
+  const std::lock_guard lock(impl_->left_mutex);
+  impl_->left.swap(older);  // which is freed after the lock
+}
+
+SelfMetrics::Collected SelfMetrics::collect_since(SteadyTime after, SteadyTime now) {
+  std::unique_lock lock(impl_->left_mutex);
+  auto left = std::exchange(impl_->left, std::nullopt);
+  lock.unlock();
+  if (left && left->at > after) return std::move(*left);
+  return {.at = now, .families = collect()};
+}
+
+prometheus::Registry& SelfMetrics::registry() {
+  return impl_->registry;
+}
+
+std::vector<MetricFamily> SelfMetrics::families() {
+  std::vector<MetricFamily> all(kFamilies.begin(), kFamilies.end());
+  const auto process = process_families();
+  all.insert(all.end(), process.begin(), process.end());
+  std::ranges::sort(all, {}, &MetricFamily::name);
+  return all;
+}
+
+}  // namespace qw::exporting

@@ -1,0 +1,42 @@
+#pragma once
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/alerting/rules/rule_engine.hpp"
+#include "daemon/alerting/rules/suppression.hpp"
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/model/labels.hpp"
+#include "daemon/history/journal/event.hpp"
+
+namespace qw::status {
+
+/// One alert that is pending or fires.
+struct AlertView {
+  std::string name;
+  journal::Severity severity = journal::Severity::warning;
+  bool firing = false;
+  rules::Suppression suppression = rules::Suppression::none;
+  TargetId target;  ///< empty where its labels name none
+  Labels labels;    ///< besides those that name the alert, its target and this daemon
+  double value = 0;
+  WallTime since;                         ///< of its current state, pending or firing
+  std::optional<WallTime> active_since;   ///< of a firing alert that was pending first
+  std::optional<WallTime> unknown_since;  ///< since when its target does not answer
+  std::string summary, description, first_step, runbook_url;
+};
+
+struct AlertViews {
+  std::vector<AlertView> shown;                      ///< firing ones first, then by severity, then the oldest
+  std::size_t firing = 0, pending = 0, unknown = 0;  ///< of all, those that are not shown too
+  bool any_rules = false;                            ///< false: there is nothing that could fire
+};
+
+/// Copies at most `most` of the engine's alerts. `offset` is what makes wall time of its time line; `name`:
+/// of the alerts that are wanted, empty for all.
+AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::string_view name = "",
+                     const rules::SuppressionOf& suppression = nullptr, std::size_t most = 200);
+
+}  // namespace qw::status

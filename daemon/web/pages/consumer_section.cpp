@@ -1,0 +1,251 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <ranges>
+#include <tuple>
+
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/stalled_owners.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/web/pages/lag_cells.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+constexpr RowList::Limits kConsumers{.rows = 20, .bytes = 5'000};
+constexpr RowList::Limits kPurposes{.rows = 20, .bytes = 5'000};
+
+struct Consumer {
+  const Round* round;
+  ConsumerRow row;
+  std::optional<double> exceeded;  ///< the highest lag threshold that the consumer is past
+};
+struct Consumers {
+  std::vector<Consumer> behind;
+  std::vector<Consumer> special;  ///< queues that are not plain work queues
+  std::size_t all = 0;
+};
+
+std::optional<double> exceeded_threshold(const Round& round, const ConsumerRow& row) {
+  const auto set = round.tuning ? round.tuning->thresholds_of(row.group, row.topic) : Thresholds();
+  if (const auto critical = set[Threshold::consumer_lag_critical]; critical && row.seconds > critical)
+    return critical;
+  // As in QuorumwatchConsumerLagging: the default does not apply to a job that commits at its own pace.
+  const bool own_pace = row.status == ConsumerStatus::ok && !row.queue && row.members == 0.0;
+  if (own_pace && !set[Threshold::consumer_lag]) return std::nullopt;
+  const double warning = set.effective(Threshold::consumer_lag);
+  return row.seconds > warning ? std::optional(warning) : std::nullopt;
+}
+
+Consumers find_consumers(const store::Snapshot& snapshot) {
+  Consumers out;
+  for (const auto& round : snapshot.rounds) {
+    for (auto& row : consumers_of(round->samples)) {
+      ++out.all;
+      const auto exceeded = exceeded_threshold(*round, row);
+      if (row.queue && (row.purpose_inferred || row.purpose != purpose_name(QueueUse::work)))
+        out.special.push_back({.round = round.get(), .row = row, .exceeded = std::nullopt});
+      if (row.status < ConsumerStatus::parked || exceeded)
+        out.behind.push_back({.round = round.get(), .row = std::move(row), .exceeded = exceeded});
+    }
+  }
+  // There may be thousands, so only those that are shown are sorted.
+  const auto shown = std::min(out.behind.size(), kConsumers.rows);
+  const auto end = out.behind.begin() + static_cast<std::ptrdiff_t>(shown);
+  std::ranges::partial_sort(out.behind, end, {}, [](const Consumer& consumer) {
+    const auto& row = consumer.row;
+    return std::tuple<ConsumerStatus, double, const TargetId&, const std::string&, const std::string&>(
+        row.status, -row.seconds.value_or(0), consumer.round->target, row.group, row.topic);
+  });
+  return out;
+}
+
+SeriesPtr series_of(const Consumer& consumer) {
+  return find_series(*consumer.round, metric::kConsumerLagSeconds,
+                     {{"consumer_group", consumer.row.group}, {"topic", consumer.row.topic}});
+}
+
+std::string describe_purpose(const ConsumerRow& row) {
+  if (!row.purpose_inferred) return row.purpose;
+  return row.purpose + (row.purpose == purpose_name(QueueUse::work) ? " (uncertain)" : " (inferred)");
+}
+
+void write_purpose(Html& html, const Consumer& queue) {
+  const auto line = html.in("tr");
+  {
+    const auto cell = html.in("th", {{"scope", "row"}});
+    write_target(html, queue.round->target);
+    html.leaf("div", {{"class", "member"}}, name_consumer(queue.row.group, queue.row.topic));
+  }
+  html.leaf("td", {{"data-n", "purpose"}}, describe_purpose(queue.row));
+  html.leaf("td", {{"data-n", "messages"}, {"class", "number"}}, number(queue.row.messages));
+}
+
+/// The longest first, because a wrong guess matters most where messages wait.
+void write_purposes(std::vector<Consumer> queues, Html& html) {
+  if (queues.empty()) return;
+  const auto end = queues.begin() + static_cast<std::ptrdiff_t>(std::min(queues.size(), kPurposes.rows));
+  std::ranges::partial_sort(queues, end, {}, [](const Consumer& queue) {
+    return std::tuple<double, const TargetId&, const std::string&, const std::string&>(
+        -queue.row.messages.value_or(0), queue.round->target, queue.row.topic, queue.row.group);
+  });
+  const auto section = begin_section(html, "purposes", "Queue purposes");
+  html.leaf("p", {{"class", "soft"}},
+            "These queues do not page when they have no consumer. All others are work queues. To correct a "
+            "guess, set 'purpose' under 'consumers'.");
+  RowList rows(html, kPurposes);
+  {
+    const auto table = html.in("table");
+    write_table_head(html, {"queue", "purpose", "messages"});
+    const auto body = html.in("tbody");
+    for (const auto& queue : queues) {
+      if (!rows.add([&queue](Html& row) { write_purpose(row, queue); })) break;
+    }
+  }
+  rows.finish(html, queues.size(), " queues");
+}
+
+void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& stalled, const View& view) {
+  const auto& row = consumer.row;
+  const auto line = html.in("tr");
+  {
+    const auto cell = html.in("th", {{"scope", "row"}});
+    write_target(html, consumer.round->target);
+    html.leaf("div", {{"class", "member"}}, name_consumer(row.group, row.topic));
+    if (row.queue) html.leaf("p", {{"class", "soft"}}, "purpose: " + describe_purpose(row));
+  }
+  {
+    const auto cell = html.in("td", {{"data-n", "lag"}, {"class", "number"}});
+    html.text(describe_consumer_lag(row));
+    html.leaf("p", {{"class", "soft"}}, number(row.messages) + " messages");
+  }
+  const auto* trend = trend_of(view, series_of(consumer));
+  write_trend(html, trend);
+  write_catch_up(html, row.catch_up_seconds);
+  const auto cell = html.in("td", {{"data-n", "reason"}});
+  const bool only_lags = row.status == ConsumerStatus::ok;
+  html.leaf("span", {{"class", "bad"}}, only_lags ? "lagging" : name(row.status));
+  html.text(only_lags ? ": " : ": " + describe(row) + (consumer.exceeded ? "; " : ""));
+  if (consumer.exceeded) html.text("lag exceeds the threshold of " + duration(consumer.exceeded));
+  const auto owners = describe_owners(stalled.of(row.group, row.topic));
+  if (!owners.empty()) html.leaf("p", {{"class", "soft"}}, "Stalled " + owners);
+}
+
+void write_consumer_lag(const Consumers& found, const View& view, Html& html) {
+  if (found.all == 0) return;
+  if (found.behind.empty())
+    return write_healthy_section(html, "consumers", "Consumer lag",
+                                 count(found.all, "consumer") + " keeping up.");
+  const auto section = begin_section(html, "consumers", "Consumer lag");
+  if (found.all > found.behind.size()) {
+    html.leaf(
+        "p", {{"class", "soft"}},
+        fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "consumer")));
+  }
+  RowList rows(html, kConsumers);
+  std::map<const Round*, StalledOwners> stalled;
+  {
+    const auto table = html.in("table");
+    write_table_head(html, {"group and topic", "lag", "trend", "time to catch up", "reason"});
+    const auto body = html.in("tbody");
+    for (const auto& consumer : found.behind) {
+      const auto& owners = stalled.try_emplace(consumer.round, *consumer.round).first->second;
+      const auto write = [&](Html& row) { write_consumer(row, consumer, owners, view); };
+      if (!rows.add(write)) break;
+    }
+  }
+  rows.finish(html, found.behind.size(), " lagging consumers");
+}
+
+/// Those with a problem first, and then by lag. Only the first kConsumers.rows are in order.
+std::vector<Consumer> consumers_by_lag(const Round& round) {
+  std::vector<Consumer> out;
+  for (auto& row : consumers_of(round.samples)) {
+    const auto exceeded = exceeded_threshold(round, row);
+    out.push_back({.round = &round, .row = std::move(row), .exceeded = exceeded});
+  }
+  const auto end = out.begin() + static_cast<std::ptrdiff_t>(std::min(out.size(), kConsumers.rows));
+  std::ranges::partial_sort(out, end, {}, [](const Consumer& one) {
+    const auto& row = one.row;
+    return std::tuple<bool, double, double, const std::string&, const std::string&>(
+        row.status >= ConsumerStatus::parked && !one.exceeded, -row.seconds.value_or(0),
+        -row.messages.value_or(0), row.group, row.topic);
+  });
+  return out;
+}
+
+void write_target_consumer(Html& html, const Consumer& consumer, const View& view) {
+  const auto& row = consumer.row;
+  const auto line = html.in("tr");
+  html.leaf("th", {{"scope", "row"}, {"class", "member"}}, name_consumer(row.group, row.topic));
+  html.leaf("td", {{"data-n", "lag"}, {"class", "number"}}, describe_consumer_lag(row));
+  html.leaf("td", {{"data-n", "messages"}, {"class", "number"}}, number(row.messages));
+  write_trend(html, trend_of(view, series_of(consumer)));
+  if (row.messages == 0.0 ||
+      (row.status == ConsumerStatus::ok && !consumer.exceeded && !row.catch_up_seconds)) {
+    html.leaf("td", {{"data-n", "time to catch up"}}, "");
+  } else {
+    write_catch_up(html, row.catch_up_seconds);
+  }
+  const auto cell = html.in("td", {{"data-n", "status"}});
+  const bool is_fine = row.status >= ConsumerStatus::parked;
+  if (is_fine && consumer.exceeded) return html.leaf("span", {{"class", "bad"}}, "! lagging");
+  html.leaf("span", {{"class", is_fine ? "good" : "bad"}},
+            fmt::format("{} {}", is_fine ? "\xE2\x9C\x93" : "!", name(row.status)));
+  if (!is_fine) html.leaf("p", {{"class", "soft"}}, describe(row));
+}
+
+}  // namespace
+
+std::string describe_consumer_lag(const ConsumerRow& row) {
+  return describe_lag(row.seconds, std::isinf(row.error_seconds.value_or(0)));
+}
+
+void write_target_consumers(const View& view, const Round& round, Html& html) {
+  const auto consumers = consumers_by_lag(round);
+  if (consumers.empty()) return;
+  const auto section = begin_section(html, "consumers", "Consumers");
+  RowList rows(html, {.rows = kConsumers.rows, .bytes = 40'000});
+  {
+    const auto table = html.in("table");
+    write_table_head(html, {"group and topic", "lag", "messages", "trend", "time to catch up", "status"});
+    const auto body = html.in("tbody");
+    for (const auto& consumer : consumers) {
+      if (!rows.add([&](Html& row) { write_target_consumer(row, consumer, view); })) break;
+    }
+  }
+  rows.finish(html, consumers.size(), "; the search finds any of them by name");
+}
+
+std::vector<SeriesPtr> wanted_trends(const Round& round) {
+  auto consumers = consumers_by_lag(round);
+  consumers.resize(std::min(consumers.size(), kConsumers.rows));
+  std::vector<SeriesPtr> out;
+  for (const auto& consumer : consumers) {
+    if (auto series = series_of(consumer)) out.push_back(std::move(series));
+  }
+  return out;
+}
+
+void write_consumers(const View& view, Html& html) {
+  auto found = find_consumers(*view.snapshot);
+  write_consumer_lag(found, view, html);
+  write_purposes(std::move(found.special), html);
+}
+
+std::vector<SeriesPtr> wanted_consumer_trends(const store::Snapshot& snapshot) {
+  const auto behind = find_consumers(snapshot).behind;
+  std::vector<SeriesPtr> out;
+  for (const auto& one : behind | std::views::take(kConsumers.rows)) {
+    if (auto series = series_of(one)) out.push_back(std::move(series));
+  }
+  return out;
+}
+
+}  // namespace qw::status

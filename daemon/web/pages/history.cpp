@@ -1,0 +1,188 @@
+#include "daemon/web/pages/history.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <string_view>
+
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
+
+namespace qw::status {
+namespace {
+
+using Leaders = History::Leaders;
+using Reach = History::Reach;
+
+/// One host, across all targets of a snapshot.
+struct HostSample {
+  bool any_up = false, any_down = false;
+  std::optional<double> rtt, loss;
+};
+using HostSamples = std::map<std::string_view, HostSample>;
+
+struct TargetSample {
+  Reach service = Reach::all;
+  Leaders leaders = Leaders::unknown;
+  std::string_view leader;
+  std::optional<double> lag;
+};
+
+template <class Value>
+void shift(History::Slots<Value>& slots, std::size_t by, Value empty) {
+  const auto kept = std::shift_left(slots.begin(), slots.end(), static_cast<std::ptrdiff_t>(by));
+  std::fill(kept, slots.end(), empty);
+}
+
+template <class Value>
+bool is_all(const History::Slots<Value>& slots, Value value) {
+  return std::ranges::all_of(slots, [value](Value one) { return one == value; });
+}
+
+/// Moves on by so many slots, and forgets what has no data left.
+void advance(History& history, std::size_t by) {
+  for (auto& [name, host] : history.hosts) {
+    shift(host.reach, by, Reach::unknown);
+    shift(host.rtt_seconds, by, History::kUnknown);
+    shift(host.loss_ratio, by, History::kUnknown);
+  }
+  for (auto& [id, target] : history.targets) {
+    shift(target.service, by, Reach::unknown);
+    shift(target.leader, by, History::Leader());
+    shift(target.lag_seconds, by, History::kUnknown);
+  }
+  std::erase_if(history.hosts, [](const auto& one) { return is_all(one.second.reach, Reach::unknown); });
+  std::erase_if(history.targets, [](const auto& one) { return is_all(one.second.service, Reach::unknown); });
+}
+
+void keep_largest(std::optional<double>& kept, double value) {
+  kept = std::max(kept.value_or(value), value);
+}
+
+void add_value(History::Values& values, const std::optional<double>& value) {
+  constexpr double kLargest = 1e30;
+  if (value) values.back() = std::max(values.back(), static_cast<float>(std::clamp(*value, 0.0, kLargest)));
+}
+
+TargetSample read_round(const Round& round, HostSamples& hosts) {
+  TargetSample out;
+  if (!round.success) out.service = Reach::none;
+  HostSample reads, writes;
+  for (const auto& [series, value] : round.samples) {
+    if (!std::isfinite(value)) continue;
+    const auto family = series->family->name;
+    const auto& labels = series->labels;
+    const auto host = [&]() -> HostSample& {
+      return hosts[machine_of(round.tuning.get(), labels.get("member"))];
+    };
+    const auto cluster_has = [&](Leaders leaders) {
+      if (labels.get("scope").empty()) out.leaders = std::max(out.leaders, leaders);
+    };
+    if (family == metric::kMemberUp) {
+      (value == 1 ? host().any_up : host().any_down) = true;
+      if (value == 0) out.service = std::max(out.service, Reach::some);
+    } else if (family == metric::kServiceUp) {
+      auto& checks = labels.has("operation", "write") ? writes : reads;
+      (value == 1 ? checks.any_up : checks.any_down) = true;
+    } else if (family == metric::kQuorumFailuresTolerated && value < 0 && labels.get("scope").empty()) {
+      out.service = Reach::none;
+    } else if (family == metric::kRttSeconds) {
+      // The fastest method includes the least processing time, so it is closest to the network's latency.
+      auto& rtt = host().rtt;
+      rtt = std::min(rtt.value_or(value), value);
+    } else if (family == metric::kRttLossRatio) {
+      keep_largest(host().loss, value);
+    } else if (family == metric::kReplicationLagSeconds || family == metric::kConsumerLagSeconds) {
+      keep_largest(out.lag, value);
+    } else if (family == metric::kLeaderClaim && value == 1 && labels.get("scope").empty()) {
+      cluster_has(Leaders::one);
+      out.leader = labels.get("member");
+    } else if (family == metric::kLeaders && value > 1) {
+      cluster_has(Leaders::several);
+    } else if (family == metric::kLeaderAbsentSeconds && value > 0) {
+      cluster_has(Leaders::none);
+    }
+  }
+  for (const auto& checks : {reads, writes}) {
+    if (checks.any_down) out.service = std::max(out.service, checks.any_up ? Reach::some : Reach::none);
+  }
+  return out;
+}
+
+/// Reuses the index of a name that no slot refers to, so there are never more names than slots.
+std::uint8_t index_of(std::string name, History::Target& target) {
+  auto& names = target.leader_names;
+  auto index = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+  if (index < names.size()) return static_cast<std::uint8_t>(index);
+  for (index = 0; index < names.size(); ++index) {
+    const History::Leader leader{.count = Leaders::one, .name = static_cast<std::uint8_t>(index)};
+    if (std::ranges::find(target.leader, leader) == target.leader.end()) break;
+  }
+  names.resize(std::max(names.size(), index + 1));
+  names[index] = std::move(name);
+  return static_cast<std::uint8_t>(index);
+}
+
+/// Null if the key is new and the map is full.
+template <class Map>
+typename Map::mapped_type* find_or_add(Map& map, const typename Map::key_type& key, std::size_t most) {
+  return map.size() < most || map.contains(key) ? &map[key] : nullptr;
+}
+
+void add_target(History& history, const TargetId& id, const TargetSample& sample) {
+  auto* target = find_or_add(history.targets, id, History::kMostTargets);
+  if (target == nullptr) {
+    history.truncated = true;
+    return;
+  }
+  target->service.back() = std::max(target->service.back(), sample.service);
+  add_value(target->lag_seconds, sample.lag);
+  if (sample.leaders < target->leader.back().count) return;
+  History::Leader leader{.count = sample.leaders};
+  if (sample.leaders == Leaders::one) leader.name = index_of(std::string(sample.leader), *target);
+  target->leader.back() = leader;
+}
+
+void add_host(History& history, std::string_view name, const HostSample& sample) {
+  if (name.empty() || (!sample.any_up && !sample.any_down)) return;
+  auto* host = find_or_add(history.hosts, std::string(name), History::kMostHosts);
+  if (host == nullptr) {
+    history.truncated = true;
+    return;
+  }
+  const auto reach = !sample.any_down ? Reach::all : sample.any_up ? Reach::some : Reach::none;
+  host->reach.back() = std::max(host->reach.back(), reach);
+  // An outage is not packet loss.
+  if (reach == Reach::none) return;
+  add_value(host->rtt_seconds, sample.rtt);
+  add_value(host->loss_ratio, sample.loss);
+}
+
+}  // namespace
+
+History::Host::Host() {
+  rtt_seconds.fill(kUnknown);
+  loss_ratio.fill(kUnknown);
+}
+
+History::Target::Target() {
+  lag_seconds.fill(kUnknown);
+}
+
+History with_sample(const History* before, const store::Snapshot& snapshot, SteadyTime now) {
+  History out = before != nullptr ? *before : History();
+  const auto end = next_tick(now, History::kSlot);
+  if (before == nullptr) {
+    out.began = now;
+  } else if (end > out.end) {
+    advance(out, std::min(static_cast<std::size_t>((end - out.end) / History::kSlot), History::kSlots));
+  }
+  out.end = end;
+  out.truncated = false;
+  HostSamples samples;
+  for (const auto& round : snapshot.rounds) add_target(out, round->target, read_round(*round, samples));
+  for (const auto& [name, sample] : samples) add_host(out, name, sample);
+  return out;
+}
+
+}  // namespace qw::status

@@ -1,0 +1,66 @@
+#pragma once
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "daemon/core/base/time.hpp"
+#include "daemon/core/series/store.hpp"
+
+namespace qw::status {
+
+/// The last 30 minutes of each host and target, in slots that keep the worst value seen. It is separate from
+/// the store, whose retention depends on the rules and whose size grows with the number of series.
+struct History {
+  static constexpr Nanoseconds kSampleEvery = std::chrono::seconds(5);
+  static constexpr Nanoseconds kSlot = std::chrono::seconds(15);
+  static constexpr std::size_t kSlots = 120;
+  /// Each takes less than 2 kB.
+  static constexpr std::size_t kMostHosts = 2000, kMostTargets = 1000;
+  /// Less than any measured value.
+  static constexpr float kUnknown = -1;
+
+  /// How many of a host's members responded. Later values are worse.
+  enum class Reach : std::uint8_t { unknown, all, some, none };
+  /// How many members of a cluster were leader. Later values are worse.
+  enum class Leaders : std::uint8_t { unknown, one, none, several };
+  struct Leader {
+    Leaders count = Leaders::unknown;
+    std::uint8_t name = 0;  ///< an index into Target::leader_names if there is one leader
+    bool operator==(const Leader&) const = default;
+  };
+
+  /// The newest slot is last.
+  template <class Value>
+  using Slots = std::array<Value, kSlots>;
+  using Values = Slots<float>;
+
+  struct Host {
+    Host();
+    Slots<Reach> reach{};
+    Values rtt_seconds, loss_ratio;
+  };
+  struct Target {
+    Target();
+    /// `none` also if the quorum is lost or if reads or writes fail on every member that is checked.
+    Slots<Reach> service{};
+    Slots<Leader> leader{};
+    std::vector<std::string> leader_names;
+    Values lag_seconds;  ///< of the slowest replica or consumer
+  };
+
+  SteadyTime began;  ///< the first sample
+  SteadyTime end;    ///< of the newest slot
+  std::map<std::string, Host, std::less<>> hosts;
+  std::map<TargetId, Target> targets;
+  bool truncated = false;  ///< the last sample had hosts or targets beyond the limits
+};
+using HistoryPtr = std::shared_ptr<const History>;
+
+/// `before`, which may be null, with the snapshot added as the sample at `now`.
+History with_sample(const History* before, const store::Snapshot& snapshot, SteadyTime now);
+
+}  // namespace qw::status

@@ -1,0 +1,340 @@
+#include "daemon/web/pages/incident_page.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <ranges>
+#include <set>
+#include <tuple>
+
+#include "daemon/alerting/rules/links.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/stable_sort.hpp"
+#include "daemon/history/journal/incidents.hpp"
+#include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/pages/history.hpp"
+#include "daemon/web/pages/page.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+using journal::IncidentDetails;
+using journal::IncidentRecord;
+using IncidentProblems = std::vector<journal::Incident>;
+
+constexpr RowList::Limits kIncidentRows{.rows = 60, .bytes = 40'000};
+constexpr RowList::Limits kIncidentEvents{.rows = 300, .bytes = 120'000};
+constexpr std::size_t kMostIncidentSteps = 6;
+
+std::string incident_path(std::string_view id) {
+  return std::string(rules::kIncidentPages) + percent_encode(id);
+}
+
+std::string text_of_problem(const journal::Event& event) {
+  if (event.kind == journal::Kind::cause) return event.text;
+  auto text = std::string(evidence_named(event, "description"));
+  if (text.empty()) text = journal::timeline_entry(event).text;
+  if (event.subject.empty()) return sentence(std::move(text));
+  return brief_subject(event) + (text.empty() ? "" : ": " + text);
+}
+
+void write_incident_period(Html& html, WallTime since, std::optional<WallTime> ended, WallTime now) {
+  write_time(html, since, now);
+  if (!ended) {
+    html.text(", ");
+    html.leaf("b", "ongoing");
+  } else if (*ended > since) {
+    html.text(", ended after " + duration(seconds(*ended - since)));
+  }
+}
+
+void write_diagnosis(Html& html, const IncidentRecord& record, const IncidentProblems& problems,
+                     WallTime now) {
+  const auto open =
+      static_cast<std::size_t>(std::ranges::count(problems, nullptr, &journal::Incident::ended));
+  auto severity = record.headline.severity;
+  for (const auto& one : problems) severity = std::max(severity, one.worst->severity);
+  const bool is_over = record.ended() && open == 0;
+  const auto section = html.in("section", {{"id", "wrong"},
+                                           {"class", is_over ? "ended" : journal::name(severity)},
+                                           {"aria-labelledby", "wrong-title"}});
+  html.leaf("h2", {{"id", "wrong-title"}}, text_of_problem(record.headline));
+  {
+    const auto line = html.in("p");
+    write_severity(html, severity);
+    html.text(" Began ");
+    write_incident_period(html, record.since, record.ended(), now);
+    html.text(".");
+    if (record.episodes.back().number > 1)
+      html.text(" " + count(record.episodes.back().number, "episode") + ".");
+    if (record.ended() && open > 0)
+      html.leaf("b", fmt::format(" Still ongoing: {}.", count(open, "problem")));
+    if (!record.has_cause()) html.text(" No cause was identified.");
+  }
+  if (!evidence_named(record.headline, "observed").empty()) html.leaf("h3", "Evidence");
+  for (const auto& [fact, value] : record.headline.evidence) {
+    if (fact == "observed") html.leaf("p", sentence(value) + ".");
+  }
+  if (!record.targets.empty()) html.leaf("h3", "Affected");
+  for (const auto& target : record.targets) {
+    const auto line = html.in("p");
+    write_target(html, target);
+    if (const auto members = record.members_of(target); !members.empty())
+      html.text(fmt::format(": {}", members));
+  }
+}
+
+/// The alert whose runbook covers a cause; empty if the kind is unknown to this release.
+std::string_view runbook_of_cause(std::string_view what) {
+  for (auto kind = 0; kind <= static_cast<int>(causes::Kind::clock_skewed); ++kind) {
+    if (causes::name(static_cast<causes::Kind>(kind)) != what) continue;
+    if (what == "process_unresponsive") return "QuorumwatchMemberUnanswered";
+    return causes::alert_of(static_cast<causes::Kind>(kind));
+  }
+  return {};
+}
+
+struct IncidentStep {
+  std::string_view alert, text;
+  std::string runbook;
+};
+
+std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
+                                              const IncidentProblems& problems) {
+  std::vector<IncidentStep> out;
+  std::set<std::string_view> seen;
+  for (const auto& one : problems) {
+    const auto alert = evidence_named(*one.worst, "alertname");
+    // The step for a resolved alert may now do harm. After the incident, only its runbook is listed.
+    const bool is_outdated = one.ended != nullptr && !record.ended();
+    if (alert.empty() || is_outdated || !seen.insert(alert).second) continue;
+    // The reader may reach the daemon at another address than the one in the alert.
+    const auto path = fmt::format("/runbooks/{}", alert);
+    const auto url = evidence_named(*one.worst, "runbook_url");
+    const auto query = url.substr(std::min(url.find('?'), url.size()));
+    const bool is_own =
+        alert.starts_with("Quorumwatch") && url.substr(0, url.size() - query.size()).ends_with(path);
+    out.push_back({.alert = alert,
+                   .text = one.ended != nullptr ? "" : evidence_named(*one.worst, "first_step"),
+                   .runbook = is_own ? path + std::string(query) : std::string(url)});
+  }
+  const auto alert = record.has_cause() ? runbook_of_cause(record.headline.what) : "";
+  if (alert.empty() || seen.contains(alert)) return out;
+  auto path = fmt::format("/runbooks/{}", alert);
+  // The other causes are about hosts, and their runbooks are the same for all systems.
+  if (record.headline.what == "process_unresponsive" && !record.targets.empty()) {
+    const auto& target = record.targets.front();
+    path += fmt::format("?system={}&target={}", percent_encode(target.system), percent_encode(target.name));
+  }
+  out.push_back({.alert = alert, .text = "", .runbook = path});
+  return out;
+}
+
+/// The rules put commands in backquotes.
+void write_step_text(Html& html, std::string_view text) {
+  bool is_code = false;
+  for (const auto part : std::views::split(text, '`')) {
+    if (is_code) {
+      html.leaf("code", std::string_view(part));
+    } else {
+      html.text(std::string_view(part));
+    }
+    is_code = !is_code;
+  }
+  html.text(" ");
+}
+
+void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps) {
+  if (steps.empty()) return;
+  const auto section = begin_section(html, "steps", "Steps to take");
+  const auto list = html.in("ol", {{"class", "steps"}});
+  for (const auto& step : steps | std::views::take(kMostIncidentSteps)) {
+    const auto item = html.in("li");
+    if (!step.text.empty()) write_step_text(html, step.text);
+    if (is_web_link(step.runbook)) {
+      html.leaf("a", {{"href", step.runbook}, {"rel", "noreferrer"}},
+                fmt::format("Follow the runbook for {}.", step.alert));
+    } else {
+      html.leaf("a", {{"href", rules::alert_path(step.alert)}},
+                fmt::format("See the rule of {}.", step.alert));
+    }
+  }
+}
+
+void write_problem_row(Html& html, const journal::Event& event, std::string_view link,
+                       const std::function<void()>& write_when) {
+  const auto row = html.in("tr");
+  {
+    const auto cell = html.in("th", {{"scope", "row"}});
+    write_severity(html, event.severity);
+    html.text(" ");
+    if (!event.target.name.empty()) write_target(html, event.target);
+  }
+  {
+    const auto cell = html.in("td", {{"data-n", "problem"}});
+    if (link.empty()) {
+      html.text(text_of_problem(event));
+    } else {
+      html.leaf("a", {{"href", link}}, text_of_problem(event));
+    }
+  }
+  const auto cell = html.in("td", {{"data-n", "began"}});
+  write_when();
+}
+
+void write_problem_table(Html& html, const IncidentProblems& problems, bool alerts, WallTime now) {
+  const auto is_wanted = [alerts](const journal::Incident& one) {
+    return (one.began->kind == journal::Kind::alert) == alerts;
+  };
+  const auto total = static_cast<std::size_t>(std::ranges::count_if(problems, is_wanted));
+  const auto section =
+      alerts ? begin_section(html, "fired", "Alerts") : begin_section(html, "damage", "Damage and symptoms");
+  if (total == 0)
+    return html.leaf("p", {{"class", "soft"}}, alerts ? "No alert fired." : "None were observed.");
+  html.leaf("p", {{"class", "soft"}}, "From the same period and targets, so some may have another cause.");
+  RowList rows(html, kIncidentRows);
+  {
+    const auto table = html.in("table");
+    const auto body = html.in("tbody");
+    for (const auto& one : problems | std::views::filter(is_wanted)) {
+      rows.add([&](Html& row) {
+        write_problem_row(row, *one.worst, "", [&] {
+          write_incident_period(row, one.began->at,
+                                one.ended != nullptr ? std::optional(one.ended->at) : std::nullopt, now);
+          if (one.times > 1) row.text(fmt::format(", {} times", one.times));
+          // The journal has only some of the values of a growing figure.
+          if (one.ended == nullptr || alerts)
+            row.leaf("p", {{"class", "soft"}}, "described as of " + format_time_of_day(one.worst->at));
+        });
+      });
+    }
+  }
+  rows.finish(html, total);
+}
+
+void write_episodes(Html& html, const IncidentRecord& record, WallTime now) {
+  if (record.episodes.size() < 2) return;
+  const auto section = begin_section(html, "episodes", "Episodes");
+  for (const auto& episode : record.episodes) {
+    const auto line = html.in("p");
+    html.text(fmt::format("Episode {} began ", episode.number));
+    write_time(html, episode.since, now);
+  }
+}
+
+/// The history is kept only in memory, and only for 30 minutes.
+void write_incident_plots(Html& html, const View& view, const IncidentRecord& record) {
+  if (!view.history) return;
+  const auto covered =
+      std::min<Nanoseconds>(view.now - view.history->began, History::kSlot * History::kSlots);
+  if (record.ended().value_or(view.wall) < view.wall - covered) return;
+  auto history = std::make_shared<History>(*view.history);
+  std::erase_if(history->targets, [&record](const auto& one) {
+    return !std::ranges::binary_search(record.targets, one.first);
+  });
+  View plotted;
+  plotted.wall = view.wall;
+  plotted.now = view.now;
+  plotted.history = std::move(history);
+  write_history(plotted, html);
+}
+
+void write_incident_timeline(Html& html, const IncidentDetails& details, WallTime now) {
+  const auto section = begin_section(html, "timeline", "Timeline");
+  RowList rows(html, kIncidentEvents);
+  std::size_t total = 0;
+  {
+    const auto list = html.in("ol", {{"class", "events"}});
+    for (const auto& event : details.events) {
+      if (journal::is_update(event)) continue;
+      ++total;
+      rows.add([&](Html& row) { write_event(row, event, true, now); });
+    }
+  }
+  rows.finish(html, total, " later events");
+  if (details.truncated)
+    html.leaf("p", {{"class", "more"}},
+              "The incident has too many events, so this page omits later problems and alerts.");
+}
+
+/// Those that continue come first, and then the most severe.
+IncidentProblems problems_of_incident(const IncidentDetails& details) {
+  std::vector<const journal::Event*> events;
+  for (const auto& event : details.events) {
+    if (!journal::is_update(event)) events.push_back(&event);
+  }
+  auto out = journal::find_problems(journal::find_incidents(details.events, WallTime::min(), WallTime::max()),
+                                    events);
+  const auto& record = details.record;
+  std::erase_if(out, [&record](const journal::Incident& one) {
+    if (one.began->kind == journal::Kind::cause)
+      return evidence_named(*one.worst, "incident") == record.id || one.worst->text == record.headline.text;
+    const bool is_hint =
+        one.worst->severity == journal::Severity::info && one.began->kind != journal::Kind::alert;
+    return is_hint || (one.ended != nullptr && one.ended->at < record.since);
+  });
+  sort_stably(out, [](const journal::Incident& one) {
+    return std::tuple(one.ended != nullptr, -static_cast<int>(one.worst->severity),
+                      one.began->kind != journal::Kind::split_brain);
+  });
+  return out;
+}
+
+void write_incident(Html& html, const View& view, const IncidentDetails& details) {
+  const auto& record = details.record;
+  const auto problems = problems_of_incident(details);
+  {
+    const auto heading = html.in("h1");
+    html.text("Incident ");
+    html.leaf("span", {{"class", "soft"}}, record.id);
+  }
+  write_diagnosis(html, record, problems, view.wall);
+  write_incident_steps(html, find_incident_steps(record, problems));
+  write_problem_table(html, problems, false, view.wall);
+  write_problem_table(html, problems, true, view.wall);
+  write_episodes(html, record, view.wall);
+  write_incident_plots(html, view, record);
+  write_incident_timeline(html, details, view.wall);
+}
+
+void write_incident_list(Html& html, const std::vector<IncidentRecord>& records, WallTime now) {
+  const auto section = begin_section(html, "incidents", "Latest incidents");
+  if (records.empty()) return html.leaf("p", {{"class", "soft"}}, "The journal has no incidents.");
+  const auto table = html.in("table");
+  const auto body = html.in("tbody");
+  for (const auto& record : records) {
+    write_problem_row(html, record.headline, incident_path(record.id),
+                      [&] { write_incident_period(html, record.since, record.ended(), now); });
+  }
+}
+
+}  // namespace
+
+std::string incident_page(const View& view, std::string_view id, const journal::FoundIncidents& found) {
+  Html html;
+  if (!found.warning.empty()) html.leaf("p", {{"class", "bad"}}, found.warning);
+  if (found.wanted) {
+    write_incident(html, view, *found.wanted);
+  } else if (id.empty()) {
+    html.leaf("h1", "Incidents");
+    write_incident_list(html, found.latest, view.wall);
+  } else {
+    html.leaf(
+        "h1",
+        "This daemon's journal does not have the incident. It may have expired, or another daemon may have "
+        "recorded it.");
+    write_alert_list(view, html);
+    write_incident_list(html, found.latest, view.wall);
+  }
+  // The links are relative to the requested path, which may contain slashes.
+  const auto path = std::string(rules::kIncidentPages) + std::string(id);
+  const auto title = found.wanted ? "Incident " + found.wanted->record.id : "Incidents";
+  return page_head(title + " \xE2\x80\x93 quorumwatch", path, "", view.wall) + html.take() + page_tail();
+}
+
+}  // namespace qw::status

@@ -1,0 +1,271 @@
+#include "daemon/web/pages/lists.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/web/pages/cluster.hpp"
+#include "daemon/web/pages/host_states.hpp"
+#include "daemon/web/pages/page.hpp"
+#include "daemon/web/pages/problems.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+using journal::Severity;
+
+constexpr RowList::Limits kListRows{.rows = 400, .bytes = 150'000};
+constexpr RowList::Limits kFoundConsumers{.rows = 50, .bytes = 20'000};
+constexpr std::size_t kMostTeams = 50, kMostTargetsOfHost = 12;
+constexpr std::array<std::string_view, 4> kListNames{"clusters", "hosts", "alerts", "search"};
+
+std::string_view team_of(const Round& round) {
+  return round.tuning ? round.tuning->labels.get("team") : "";
+}
+
+std::string list_url(const ListQuery& query, std::string_view team) {
+  auto url = fmt::format("/{}", kListNames.at(std::to_underlying(query.list)));
+  if (!query.text.empty()) url += "?q=" + percent_encode(query.text);
+  if (!team.empty()) url += (query.text.empty() ? "?team=" : "&team=") + percent_encode(team);
+  return url;
+}
+
+/// Writes the tables of one list page.
+class ListWriter {
+ public:
+  ListWriter(const View& view, const ListQuery& query, Html& html)
+      : view_(&view), query_(&query), html_(&html), text_(lower_case(query.text)) {
+    for (const auto& round : view.snapshot->rounds) {
+      if (query.team.empty() || team_of(*round) == query.team) rounds_.emplace(round->target, round.get());
+    }
+  }
+
+  void write_teams() {
+    std::set<std::string_view> teams;
+    for (const auto& round : view_->snapshot->rounds) {
+      if (teams.size() < kMostTeams) teams.insert(team_of(*round));
+    }
+    teams.insert("");
+    if (teams.size() == 1) return;
+    const auto nav = html_->in("nav", {{"class", "choices"}, {"aria-label", "teams"}});
+    for (const auto team : teams) {
+      html_->leaf(
+          "a", {{"href", list_url(*query_, team)}, {"aria-current", team == query_->team ? "true" : "false"}},
+          team.empty() ? "all teams" : team);
+    }
+  }
+
+  /// Each of these returns whether it found anything.
+  bool write_clusters() {
+    std::map<TargetId, Severity> severities;
+    for (const auto& problem : problems_by_target(*view_)) severities[problem.target] = problem.severity;
+    std::vector<std::pair<Severity, const Round*>> found;
+    for (const auto& [id, round] : rounds_) {
+      if (matches(id.system + " " + id.name) || has_matching_member(*round))
+        found.emplace_back(severities.contains(id) ? severities.at(id) : Severity::info, round);
+    }
+    if (found.empty()) return false;
+    std::ranges::sort(found, {}, [](const auto& one) {
+      return std::tuple<int, const TargetId&>(-static_cast<int>(one.first), one.second->target);
+    });
+    const auto section = begin_section(*html_, "clusters", "Clusters");
+    write_rows(found, {"target", "state", "leader", "members up", "largest replication lag", "team"},
+               kListRows,
+               [](Html& row, const auto& one) { write_cluster_cells(row, *one.second, one.first); });
+    return true;
+  }
+
+  bool write_hosts() {
+    auto hosts = host_states(*view_);
+    std::erase_if(hosts, [this](const HostState& host) {
+      return !matches(host.name) || std::ranges::none_of(host.cells, [this](const auto& cell) {
+        return rounds_.contains(cell.first);
+      });
+    });
+    if (hosts.empty()) return false;
+    std::ranges::sort(
+        hosts, {}, [](const HostState& host) { return std::pair(-static_cast<int>(host.worst), host.name); });
+    const auto section = begin_section(*html_, "hosts", "Hosts");
+    write_rows(hosts, {"host", "state", "members of"}, kListRows, write_host_cells);
+    return true;
+  }
+
+  bool write_alerts() {
+    View shown;
+    shown.wall = view_->wall;
+    shown.alerts = view_->alerts;
+    auto& alerts = shown.alerts;
+    const bool is_filtered = !text_.empty() || !query_->team.empty();
+    const bool is_cut = alerts.shown.size() < alerts.firing + alerts.pending;
+    if (is_filtered) {
+      std::erase_if(alerts.shown, [this](const AlertView& alert) {
+        return (!query_->team.empty() && alert.labels.get("team") != query_->team) ||
+               !matches(fmt::format("{} {} {}", alert.name, alert.target.name, alert.description));
+      });
+      alerts.firing = static_cast<std::size_t>(std::ranges::count_if(alerts.shown, &AlertView::firing));
+      alerts.pending = alerts.shown.size() - alerts.firing;
+      alerts.unknown = static_cast<std::size_t>(
+          std::ranges::count_if(alerts.shown, [](const auto& one) { return one.unknown_since.has_value(); }));
+    }
+    if (is_filtered && is_cut)
+      html_->leaf("p", {{"class", "more"}},
+                  fmt::format("Only the {} most severe alerts were searched.", view_->alerts.shown.size()));
+    if (alerts.shown.empty() && (query_->list == List::search || is_cut)) return false;
+    write_all_alerts(shown, *html_);
+    return true;
+  }
+
+  bool write_consumers() {
+    std::vector<std::pair<const Round*, ConsumerRow>> found;
+    for (const auto& [id, round] : rounds_) {
+      for (auto& row : consumers_of(round->samples)) {
+        if (matches(name_consumer(row.group, row.topic))) found.emplace_back(round, std::move(row));
+      }
+    }
+    if (found.empty()) return false;
+    const auto section = begin_section(*html_, "consumers", "Queues and consumer groups");
+    write_rows(found, {"group and topic", "target", "status", "messages", "lag"}, kFoundConsumers,
+               [](Html& row, const auto& one) {
+                 const auto& [round, consumer] = one;
+                 row.leaf("th", {{"scope", "row"}, {"class", "member"}},
+                          name_consumer(consumer.group, consumer.topic));
+                 {
+                   const auto cell = row.in("td", {{"data-n", "target"}});
+                   write_target(row, round->target);
+                 }
+                 row.leaf("td", {{"data-n", "status"}}, name(consumer.status));
+                 row.leaf("td", {{"data-n", "messages"}}, number(consumer.messages));
+                 row.leaf("td", {{"data-n", "lag"}}, describe_consumer_lag(consumer));
+               });
+    return true;
+  }
+
+ private:
+  bool matches(std::string_view text) const { return text_.empty() || lower_case(text).contains(text_); }
+
+  bool has_matching_member(const Round& round) const {
+    return std::ranges::any_of(round.samples, [this](const Sample& sample) {
+      const auto& labels = sample.series->labels;
+      return sample.series->family->name == metric::kMemberUp &&
+             (matches(labels.get("member")) || matches(labels.get("host")));
+    });
+  }
+
+  template <class Item, class Cells>
+  void write_rows(const std::vector<Item>& items, std::initializer_list<std::string_view> columns,
+                  RowList::Limits limits, const Cells& cells) {
+    RowList rows(*html_, limits);
+    {
+      const auto table = html_->in("table");
+      write_table_head(*html_, columns);
+      const auto body = html_->in("tbody");
+      for (const auto& item : items) {
+        const auto write = [&](Html& row) {
+          const auto line = row.in("tr");
+          cells(row, item);
+        };
+        if (!rows.add(write)) break;
+      }
+    }
+    rows.finish(*html_, items.size(), "; search to narrow the list");
+  }
+
+  static void write_cluster_cells(Html& html, const Round& round, Severity severity) {
+    const auto cluster = cluster_of(round);
+    {
+      const auto cell = html.in("th", {{"scope", "row"}});
+      write_target(html, round.target);
+    }
+    {
+      const auto cell = html.in("td", {{"data-n", "state"}});
+      if (severity != Severity::info) {
+        write_severity(html, severity);
+      } else {
+        html.leaf("span", {{"class", round.success ? "good" : "bad"}},
+                  round.success ? "\xE2\x9C\x93 no problem found" : "\xE2\x9C\x95 all probes failed");
+      }
+    }
+    html.leaf("td", {{"data-n", "leader"}}, cluster.whole ? name_leaders(*cluster.whole) : "");
+    const auto probed =
+        std::ranges::count_if(cluster.members, [](const auto& one) { return one.is_up.has_value(); });
+    const auto up = std::ranges::count_if(cluster.members, [](const auto& one) { return one.is_up == true; });
+    html.leaf("td", {{"data-n", "members up"}}, probed == 0 ? "" : fmt::format("{} of {}", up, probed));
+    const auto replicas = replicas_of(round.samples);
+    html.leaf("td", {{"data-n", "lag"}}, replicas.empty() ? "" : describe_replica_lag(replicas.front()));
+    html.leaf("td", {{"data-n", "team"}}, team_of(round));
+  }
+
+  static void write_host_cells(Html& html, const HostState& host) {
+    html.leaf("th", {{"scope", "row"}, {"class", "member"}}, host.name);
+    const bool is_good = host.worst == Health::good;
+    const auto word = host.state.word.empty() ? "has unhealthy members" : host.state.word;
+    html.leaf("td",
+              {{"data-n", "state"},
+               {"class", is_good                        ? "good"
+                         : host.worst == Health::failed ? "bad"
+                                                        : "part"}},
+              is_good ? "\xE2\x9C\x93 ok" : fmt::format("! {}", word));
+    const auto cell = html.in("td", {{"data-n", "members of"}});
+    const auto list = html.in("ul", {{"class", "links"}});
+    std::size_t shown = 0;
+    for (const auto& [target, members] : host.cells) {
+      if (members.state.health == Health::good && shown >= kMostTargetsOfHost) continue;
+      const auto item = html.in("li");
+      write_target(html, target);
+      if (members.leader) html.text(fmt::format(" \xE2\x98\x85 {}", role_words(target.system).leader));
+      if (!members.state.word.empty()) {
+        const bool has_failed = members.state.health == Health::failed;
+        html.leaf("span", {{"class", has_failed ? "bad" : "part"}},
+                  fmt::format(" {} {}", has_failed ? "\xE2\x9C\x95" : "!", members.state.word));
+      }
+      ++shown;
+    }
+    if (shown < host.cells.size())
+      html.leaf("li", {{"class", "more"}}, fmt::format("and {} more", host.cells.size() - shown));
+  }
+
+  const View* view_;
+  const ListQuery* query_;
+  Html* html_;
+  std::string text_;
+  std::map<TargetId, const Round*> rounds_;  ///< of the team
+};
+
+}  // namespace
+
+std::string list_page(const View& view, const ListQuery& query) {
+  const auto name = kListNames.at(std::to_underlying(query.list));
+  const bool is_search = query.list == List::search;
+  Html html;
+  if (!query.text.empty()) html.leaf("h1", fmt::format("Results for \xE2\x80\x9C{}\xE2\x80\x9D", query.text));
+  {
+    // A search reads every queue, so its results are not refreshed.
+    const auto part = html.in("div", {{"id", is_search ? "results" : "part-list"}});
+    ListWriter writer(view, query, html);
+    writer.write_teams();
+    bool found = false;
+    if (is_search || query.list == List::clusters) found |= writer.write_clusters();
+    if (is_search || query.list == List::hosts) found |= writer.write_hosts();
+    if (is_search || query.list == List::alerts) found |= writer.write_alerts();
+    if (is_search && !query.text.empty()) found |= writer.write_consumers();
+    if (!found) html.leaf("p", {{"class", "soft"}}, "Nothing matches.");
+  }
+  return page_head(fmt::format("{} \xE2\x80\x93 quorumwatch", name), list_url(query, query.team), "",
+                   view.wall) +
+         html.take() + page_tail();
+}
+
+}  // namespace qw::status

@@ -1,0 +1,87 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/topology.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+constexpr RowList::Limits kMemberRows{.rows = 100, .bytes = 40'000};
+
+struct MemberColumn {
+  std::string_view name;
+  std::string (*text)(const ClusterMember&);  ///< empty: it does not apply to the member, or is unknown
+};
+
+std::string describe_clock(const ClusterMember& member) {
+  if (!member.clock_offset_seconds) return {};
+  return fmt::format("{}{} \xC2\xB1 {}", *member.clock_offset_seconds < 0 ? "-" : "+",
+                     duration(std::abs(*member.clock_offset_seconds)), duration(member.clock_bound_seconds));
+}
+
+constexpr MemberColumn kMemberColumns[] = {
+    {.name = "host",
+     .text =
+         [](const ClusterMember& one) { return std::string(one.host == host_of(one.name) ? "" : one.host); }},
+    {.name = "role", .text = [](const ClusterMember& one) { return std::string(one.role); }},
+    {.name = "follows", .text = [](const ClusterMember& one) { return std::string(one.follows); }},
+    {.name = "lag",
+     .text = [](const ClusterMember& one) { return one.replica ? describe_replica_lag(*one.replica) : ""; }},
+    {.name = "epoch",
+     .text = [](const ClusterMember& one) { return one.epoch ? std::to_string(*one.epoch) : ""; }},
+    {.name = "round trip",
+     .text = [](const ClusterMember& one) { return one.rtt_seconds ? duration(one.rtt_seconds) : ""; }},
+    {.name = "clock offset", .text = describe_clock},
+};
+
+void write_member_state(Html& html, const ClusterMember& member) {
+  const auto cell = html.in("td", {{"data-n", "state"}});
+  if (!member.is_up && member.problem().empty()) return html.leaf("span", {{"class", "soft"}}, "not probed");
+  const auto problem = member.problem();
+  html.leaf("span", {{"class", problem.empty() ? "good" : "bad"}},
+            problem.empty() ? "\xE2\x9C\x93 up" : fmt::format("\xE2\x9C\x95 {}", problem));
+  if (!member.error.empty()) html.leaf("p", {{"class", "soft"}}, member.error);
+}
+
+}  // namespace
+
+void write_member_table(Html& html, const Cluster& cluster) {
+  if (cluster.members.empty()) return;
+  std::vector<const MemberColumn*> columns;
+  for (const auto& column : kMemberColumns) {
+    if (std::ranges::any_of(cluster.members,
+                            [&column](const auto& one) { return !column.text(one).empty(); }))
+      columns.push_back(&column);
+  }
+  const auto section = begin_section(html, "members", "Members");
+  RowList rows(html, kMemberRows);
+  {
+    const auto table = html.in("table");
+    {
+      const auto head = html.in("thead");
+      const auto line = html.in("tr");
+      for (const std::string_view name : {"member", "state"}) html.leaf("th", {{"scope", "col"}}, name);
+      for (const auto* column : columns) html.leaf("th", {{"scope", "col"}}, column->name);
+    }
+    const auto body = html.in("tbody");
+    for (const auto& member : cluster.members) {
+      const auto write = [&](Html& row) {
+        const auto line = row.in("tr");
+        row.leaf("th", {{"scope", "row"}, {"class", "member"}}, member.name);
+        write_member_state(row, member);
+        for (const auto* column : columns)
+          row.leaf("td", {{"data-n", column->name}, {"class", "number"}}, column->text(member));
+      };
+      if (!rows.add(write)) break;
+    }
+  }
+  rows.finish(html, cluster.members.size(), " members");
+}
+
+}  // namespace qw::status

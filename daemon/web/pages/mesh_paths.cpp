@@ -1,0 +1,75 @@
+#include "daemon/web/pages/mesh_paths.hpp"
+
+#include <algorithm>
+
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/wires.hpp"
+
+namespace qw::status {
+namespace {
+
+void add_own_paths(const Round& round, const std::string& own, MeshPaths& paths) {
+  for (const auto& wire : wires_of(round.samples)) {
+    auto& path = paths[{own, std::string(machine_of(round.tuning.get(), wire.member))}];
+    if (wire.seconds) path.rtt_seconds = std::min(path.rtt_seconds.value_or(*wire.seconds), *wire.seconds);
+    path.loss_ratio = std::max(path.loss_ratio, wire.loss_ratio);
+  }
+  for (const auto& one : round.facts->unanswered)
+    paths[{own, std::string(machine_of(round.tuning.get(), one.member))}].is_cut = true;
+}
+
+void add_shared_paths(const Round& round, const std::string& own, MeshPaths& paths) {
+  for (const auto& one : round.facts->observations) {
+    const std::string from(machine_of(round.tuning.get(), one.observer));
+    if (one.step != Step::echo || one.origin.empty() || one.target != round.target.name || from == own)
+      continue;
+    auto& path = paths[{from, one.host}];
+    // Several peers pass on the same path, and a slow path can be lossy too.
+    if (one.at > path.at + std::chrono::seconds(2))
+      path = {.rtt_seconds = {}, .loss_ratio = {}, .at = one.at};
+    if (one.at < path.at - std::chrono::seconds(2)) continue;
+    if (one.outcome == Outcome::lossy) {
+      path.loss_ratio = one.value;
+    } else if (one.outcome == Outcome::succeeded || one.outcome == Outcome::slow) {
+      if (one.value > 0) path.rtt_seconds = one.value;
+    } else {
+      path.is_cut = true;
+    }
+  }
+}
+
+std::string own_mesh_node(const Round& round) {
+  const auto& facts = *round.facts;
+  std::string_view own = facts.traits.own_host;
+  // With `self`, this node may have no local address. It is then the one with a clock that got no packets.
+  if (own.empty() && !facts.clocks.empty() && std::ranges::none_of(facts.trains, [&facts](const auto& one) {
+        return one.member == facts.clocks.back().member;
+      }))
+    own = facts.clocks.back().member;
+  own = machine_of(round.tuning.get(), own);
+  return std::string(own.empty() ? "this daemon" : own);
+}
+
+}  // namespace
+
+MeshPaths mesh_paths_of(const Round& round) {
+  const auto own = own_mesh_node(round);
+  MeshPaths paths;
+  add_own_paths(round, own, paths);
+  add_shared_paths(round, own, paths);
+  return paths;
+}
+
+std::map<std::string, std::string> mesh_zones_of(const Round& round) {
+  std::map<std::string, std::string> zones;
+  // Unlike a sample, a reading cannot have the label `zone` from the target's `labels`.
+  for (const auto& reading : round.facts->readings) {
+    const auto& labels = reading.labels;
+    if (labels.size() == 2 && labels[0].first == "peer" && labels[1].first == "zone")
+      zones[std::string(machine_of(round.tuning.get(), labels[0].second))] = labels[1].second;
+  }
+  return zones;
+}
+
+}  // namespace qw::status

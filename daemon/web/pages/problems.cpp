@@ -1,0 +1,168 @@
+#include "daemon/web/pages/problems.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include "daemon/history/journal/explained.hpp"
+
+namespace qw::status {
+namespace {
+
+using journal::Condition;
+using journal::Kind;
+using journal::Severity;
+
+/// Symptom alerts fire unless `causes.explain` is set. Each is folded like the condition that it reports.
+struct SymptomAlert {
+  std::string_view name;
+  Kind kind;
+  std::string_view what;
+};
+constexpr SymptomAlert kSymptomAlerts[] = {
+    {"QuorumwatchClockOutlier", Kind::clock, "outlier"},
+    {"QuorumwatchClockSkewed", Kind::clock, "skewed"},
+    {"QuorumwatchClockStepped", Kind::clock, "step"},
+    {"QuorumwatchClockUnproved", Kind::target, "member_silent"},
+    {"QuorumwatchClocksApart", Kind::clock, "apart"},
+    {"QuorumwatchHeavyPacketLoss", Kind::round_trip, "loss"},
+    {"QuorumwatchLeaderViewsDisagree", Kind::election, "views_disagree"},
+    {"QuorumwatchMemberUnanswered", Kind::target, "member_silent"},
+    {"QuorumwatchNoLeader", Kind::election, "no_leader"},
+    {"QuorumwatchPacketLoss", Kind::round_trip, "loss"},
+    {"QuorumwatchQuorumAtRisk", Kind::quorum, "at_risk"},
+    {"QuorumwatchQuorumLost", Kind::quorum, "lost"},
+    {"QuorumwatchReplicationLag", Kind::replication, "lag"},
+    {"QuorumwatchReplicationLagLong", Kind::replication, "lag"},
+    {"QuorumwatchReplicationLinkDown", Kind::replication, "link_down"},
+    {"QuorumwatchRoundTripSlow", Kind::round_trip, "slow_wire"},
+    {"QuorumwatchTargetDown", Kind::target, "silent"},
+};
+
+const causes::Cause* cause_of_symptom(const causes::Causes& all, const AlertView& alert) {
+  const auto* symptom = std::ranges::find(kSymptomAlerts, alert.name, &SymptomAlert::name);
+  if (symptom == std::end(kSymptomAlerts)) return nullptr;
+  Condition condition;
+  condition.kind = symptom->kind;
+  condition.what = symptom->what;
+  condition.target = alert.target;
+  condition.subject = alert.labels.get("member");
+  return journal::explained_by(all, condition);
+}
+
+const causes::Cause* cause_reported_by(const causes::Causes& all, const AlertView& alert) {
+  const std::pair ends(alert.labels.get("host"), alert.labels.get("peer"));
+  for (const auto& cause : all) {
+    // Two causes share QuorumwatchProbingBlocked.
+    const bool is_same_kind = !cause.host.empty() || cause.kind == causes::Kind::bad_path ||
+                              causes::name(cause.kind) == alert.labels.get("cause");
+    if (causes::alert_of(cause.kind) == alert.name && cause.ends() == ends && is_same_kind) return &cause;
+  }
+  return nullptr;
+}
+
+/// Within a severity, unreachable members come first and CPU load comes last. Otherwise the newest is first,
+/// so that an old condition does not hide a new one. Simultaneous conditions are ordered by kind.
+auto most_important_first(const Condition* condition) {
+  constexpr auto kSimultaneous = std::chrono::seconds(10);
+  const auto& what = condition->what;
+  const int rank = what == "member_silent" ? 0 : what == "slow_peer" ? 2 : 1;
+  const auto since = condition->since.time_since_epoch();
+  return std::tuple(-static_cast<int>(condition->severity), rank, -(since / kSimultaneous), condition->kind,
+                    -since);
+}
+
+class Grouping {
+ public:
+  void add(const Condition& condition) {
+    take(condition.target, "", condition.severity, condition.since).conditions.push_back(&condition);
+  }
+  void add(const AlertView& alert) {
+    const auto host = alert.target.name.empty() ? alert.labels.get("host") : "";
+    take(alert.target, host, alert.severity, alert.since).alerts.push_back(&alert);
+  }
+
+  std::vector<Problem> sorted() && {
+    std::vector<Problem> out;
+    for (auto& [key, problem] : problems_) {
+      std::ranges::sort(problem.conditions, {}, most_important_first);
+      // The link and the lag of a replica are two conditions with the same text.
+      std::set<std::pair<std::string_view, std::string_view>> seen;
+      std::erase_if(problem.conditions,
+                    [&seen](const Condition* one) { return !seen.emplace(one->subject, one->text).second; });
+      out.push_back(std::move(problem));
+    }
+    std::ranges::sort(out, {}, [](const Problem& problem) {
+      return std::tuple<int, Nanoseconds, const TargetId&>(
+          -static_cast<int>(problem.severity), -problem.newest.time_since_epoch(), problem.target);
+    });
+    return out;
+  }
+
+ private:
+  Problem& take(const TargetId& target, std::string_view host, Severity severity, WallTime since) {
+    auto& problem = problems_[{target, host}];
+    problem.target = target;
+    problem.host = host;
+    problem.severity = std::max(problem.severity, severity);
+    problem.newest = std::max(problem.newest, since);
+    return problem;
+  }
+
+  std::map<std::pair<TargetId, std::string_view>, Problem> problems_;
+};
+
+Problems group(const View& view, const causes::Causes& all) {
+  // The key is null for what no cause explains.
+  std::map<const causes::Cause*, Grouping> groups;
+  std::map<const causes::Cause*, std::vector<const AlertView*>> own_alerts;
+  for (const auto& condition : view.conditions) {
+    if (condition.severity == Severity::info || condition.kind == Kind::cause || is_own_load(condition))
+      continue;
+    groups[journal::explained_by(all, condition)].add(condition);
+  }
+  for (const auto& alert : view.alerts.shown) {
+    if (!alert.firing || alert.severity == Severity::info) continue;
+    if (const auto* cause = cause_reported_by(all, alert)) {
+      own_alerts[cause].push_back(&alert);
+    } else {
+      groups[cause_of_symptom(all, alert)].add(alert);
+    }
+  }
+  Problems out{.faults = {}, .unexplained = std::move(groups[nullptr]).sorted()};
+  for (const auto& cause : all) {
+    Fault fault{.cause = &cause,
+                .severity = cause.critical ? Severity::critical : Severity::warning,
+                .alerts = std::move(own_alerts[&cause]),
+                .symptoms = std::move(groups[&cause]).sorted()};
+    for (const auto* alert : fault.alerts) fault.severity = std::max(fault.severity, alert->severity);
+    for (const auto& problem : fault.symptoms) fault.severity = std::max(fault.severity, problem.severity);
+    for (const auto& problem : out.unexplained) {
+      if (cause.find(problem.target) != nullptr) fault.severity = std::max(fault.severity, problem.severity);
+    }
+    out.faults.push_back(std::move(fault));
+  }
+  std::ranges::sort(out.faults, {}, [](const Fault& fault) {
+    return std::pair(-static_cast<int>(fault.severity), fault.cause);
+  });
+  return out;
+}
+
+}  // namespace
+
+bool is_own_load(const Condition& condition) {
+  return condition.what == "slow_self";
+}
+
+Problems find_problems(const View& view) {
+  return group(view, view.causes);
+}
+
+std::vector<Problem> problems_by_target(const View& view) {
+  return group(view, {}).unexplained;
+}
+
+}  // namespace qw::status

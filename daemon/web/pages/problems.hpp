@@ -1,0 +1,42 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "daemon/web/pages/view.hpp"
+
+/// The conditions and firing alerts of a view, grouped by cause and by target. They point into the view.
+namespace qw::status {
+
+/// What is wrong with one target.
+struct Problem {
+  TargetId target;
+  std::string host;  ///< only of alerts that name a host and no target
+  journal::Severity severity = journal::Severity::info;
+  WallTime newest;
+  std::vector<const journal::Condition*> conditions;  ///< the most important first
+  std::vector<const AlertView*> alerts;
+};
+
+/// A cause with everything that it explains.
+struct Fault {
+  const causes::Cause* cause = nullptr;
+  /// The worst of the cause, its symptoms and the unexplained problems of the targets that it affects.
+  journal::Severity severity = journal::Severity::warning;
+  std::vector<const AlertView*> alerts = {};  ///< the alerts of the cause itself
+  std::vector<Problem> symptoms = {};
+};
+
+/// Both lists have the most severe first.
+struct Problems {
+  std::vector<Fault> faults;
+  std::vector<Problem> unexplained;  ///< includes all damage
+};
+Problems find_problems(const View& view);
+
+/// The daemon's own CPU load makes measurements less precise, but is no fault of the target.
+bool is_own_load(const journal::Condition& condition);
+
+/// Everything, whether a cause explains it or not.
+std::vector<Problem> problems_by_target(const View& view);
+
+}  // namespace qw::status

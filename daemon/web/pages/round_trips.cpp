@@ -1,0 +1,104 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "daemon/core/model/wires.hpp"
+#include "daemon/web/pages/heat.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+constexpr RowList::Limits kRows{.rows = 48, .bytes = 7'000};
+
+struct Way {
+  const Round* round;
+  WireRow row;
+};
+
+std::vector<Way> find_ways(const View& view) {
+  std::vector<Way> out;
+  for (const auto& round : view.snapshot->rounds) {
+    for (auto& row : wires_of(round->samples)) out.push_back({round.get(), std::move(row)});
+  }
+  std::ranges::sort(out, {}, [](const Way& way) {
+    return std::tuple<bool, const TargetId&, const std::string&, const std::string&>(
+        !in_trouble(way.row), way.round->target, way.row.member, way.row.method);
+  });
+  return out;
+}
+
+/// Packets that are lost in an unknown direction, as all are when the peer is down, may belong to either one.
+void write_direction(Html& html, std::string_view name, const WireRow& row, std::optional<double> ratio) {
+  constexpr double kRounding = 1e-9;
+  const double attributed = row.loss_forward_ratio.value_or(0) + row.loss_backward_ratio.value_or(0);
+  if (ratio == 0.0 && row.loss_ratio.value_or(0) > attributed + kRounding) ratio.reset();
+  html.leaf("td", {{"data-n", name}, {"class", heat_of_loss(ratio)}}, percent(ratio));
+}
+
+void write_way(Html& html, const Way& way) {
+  const auto& row = way.row;
+  const auto line = html.in("tr");
+  {
+    const auto cell = html.in("th", {{"scope", "row"}});
+    html.leaf("strong", row.member);
+    html.leaf("div", {{"class", "soft"}}, fmt::format("{}, via {}", way.round->target.name, row.method));
+  }
+  html.leaf("td", {{"data-n", "RTT"}, {"class", heat_of(row.seconds)}}, rounded_time(row.seconds));
+  html.leaf("td", {{"data-n", "loss"}, {"class", heat_of_loss(row.loss_ratio)}},
+            row.loss_ratio ? percent(row.loss_ratio) : "unknown");
+  write_direction(html, "forward loss", row, row.loss_forward_ratio);
+  write_direction(html, "return loss", row, row.loss_backward_ratio);
+  const auto cell = html.in("td", {{"data-n", "state"}});
+  const auto words = describe(row);
+  const bool bad = in_trouble(row);
+  html.leaf("span",
+            {{"class", bad             ? "bad"
+                       : words.empty() ? "good"
+                                       : "soft"}},
+            words.empty() ? "\xE2\x9C\x93" : words);
+}
+
+}  // namespace
+
+void write_round_trips(const View& view, Html& html) {
+  const auto ways = find_ways(view);
+  if (ways.empty()) return;
+  const auto partition = std::ranges::find(view.causes, causes::Kind::host_partitioned, &causes::Cause::kind);
+  const bool partitioned = partition != view.causes.end();
+  std::string verdict;
+  if (!in_trouble(ways.front().row)) {
+    verdict = partitioned ? fmt::format(
+                                "The partition between {} and its peers is not visible here, because only "
+                                "paths from this daemon are measured.",
+                                partition->host)
+                          : fmt::format("Healthy on {} from this daemon.", count(ways.size(), "path"));
+  }
+  const auto section = begin_folded(html, "round-trips", "Network latency and loss", verdict, !partitioned);
+  html.leaf("p", {{"class", "soft"}},
+            "Round-trip time (RTT) from this host to each peer, and packet loss in the last minute. "
+            "The page of a mesh also has the paths between its peers.");
+  RowList rows(html, kRows);
+  {
+    const auto table = html.in("table", {{"class", "matrix"}});
+    {
+      const auto head = html.in("thead");
+      const auto line = html.in("tr");
+      for (const std::string_view name : {"peer", "RTT", "loss", "forward loss", "return loss", "state"}) {
+        html.leaf("th", {{"scope", "col"}}, name);
+      }
+    }
+    const auto body = html.in("tbody");
+    for (const auto& way : ways) {
+      const auto write = [&](Html& row) { write_way(row, way); };
+      if (!rows.add(write)) break;
+    }
+  }
+  rows.finish(html, ways.size(), " paths (unhealthy ones are listed first)");
+  write_heat_legend(html);
+}
+
+}  // namespace qw::status

@@ -1,0 +1,83 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/core/model/role_words.hpp"
+#include "daemon/web/pages/history_ranges.hpp"
+#include "daemon/web/pages/plot_rows.hpp"
+#include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/week.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+using Leaders = History::Leaders;
+using Reach = History::Reach;
+
+void write_availability(Html& html, const History::Target& target, const TimeAxis& axis) {
+  constexpr Shade kShades[] = {{},
+                               {.style = "up", .text = "", .tip = "all members respond"},
+                               {.style = "some", .text = "degraded"},
+                               {.style = "down", .text = "failing"}};
+  History::Slots<Shade> shades;
+  std::ranges::transform(target.service, shades.begin(),
+                         [&kShades](Reach one) { return kShades[std::to_underlying(one)]; });
+  const auto failing = std::ranges::count(target.service, Reach::none);
+  const auto degraded = std::ranges::count(target.service, Reach::some);
+  const auto summary = failing > 0    ? "failing for " + lasted(failing, axis)
+                       : degraded > 0 ? "degraded for " + lasted(degraded, axis)
+                                      : "no failure seen";
+  write_plot_row(html, "Availability", summary,
+                 failing > 0    ? "bad"
+                 : degraded > 0 ? "part"
+                                : "soft",
+                 [&](std::string_view description) { write_strip(html, axis, shades, description); });
+}
+
+}  // namespace
+
+void write_target_history(const View& view, const TargetId& id, std::string_view range_name, Html& html) {
+  const auto* const range = &kHistoryRanges.at(index_of_range(range_name));
+  const auto end = view.history ? view.wall + (view.history->end - view.now) : view.wall;
+  const auto target = history_of(id, view.week.get(), view.history.get(), end, range->span);
+  const auto axis = time_axis(end, range->span, range->step);
+  const auto section = begin_section(html, "week", "History");
+  {
+    const auto nav = html.in("nav", {{"class", "choices"}, {"aria-label", "time range"}});
+    for (const auto& one : kHistoryRanges) {
+      html.leaf("a",
+                {{"href", fmt::format("{}?range={}#week", path_of(id), one.name)},
+                 {"aria-current", &one == range ? "true" : "false"}},
+                one.title);
+    }
+  }
+  if (recency(target.service, [](Reach one) { return one != Reach::unknown; }) == 0)
+    return html.leaf("p", {{"class", "soft"}}, "There is no data for this period yet.");
+  write_availability(html, target, axis);
+  if (recency(target.leader, [](History::Leader one) { return one.count != Leaders::unknown; }) > 0)
+    write_leader_plot(html,
+                      {.name = sentence(std::string(role_words(id.system).leader)),
+                       .slots = target.leader,
+                       .target = &target},
+                      axis);
+  if (const float peak = std::ranges::max(target.lag_seconds); peak >= 0) {
+    const auto print = [](double value) { return duration(value); };
+    write_plot_row(html, "Lag", peak == 0 ? "none" : "peak " + print(static_cast<double>(peak)), "soft",
+                   [&](std::string_view description) {
+                     write_area(html, axis, target.lag_seconds, std::max(peak, 5.0F), print, description);
+                   });
+  }
+  {
+    const auto row = html.in("div", {{"class", "plot"}});
+    write_time_axis(html, axis);
+  }
+  const auto note = html.in("p", {{"class", "more"}});
+  html.text(fmt::format("Each plot shows the worst value of every {}, and a gap means no data. See also the ",
+                        duration(seconds(range->span / History::kSlots))));
+  html.leaf("a", {{"href", "/incident/"}}, "list of incidents");
+  html.text(".");
+}
+
+}  // namespace qw::status

@@ -1,0 +1,230 @@
+#include "daemon/web/pages/topology.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <vector>
+
+#include "daemon/core/base/byte_size.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+using Side = ClusterMember::Side;
+using MemberList = std::vector<const ClusterMember*>;
+
+constexpr std::size_t kMostDrawnMembers = 40;
+constexpr RowList::Limits kShardCells{.rows = 120, .bytes = 20'000};
+
+bool has_failed(const ClusterMember& member) {
+  return !member.problem().empty();
+}
+
+/// Draws each member once, below the member that it follows.
+class Forest {
+ public:
+  Forest(Html& html, const Cluster& cluster) : html_(&html), cluster_(&cluster) {}
+
+  void write() {
+    {
+      const auto trees = html_->in("div", {{"class", "trees"}});
+      for (const auto* root : roots()) write_tree(*root);
+    }
+    MemberList others;
+    for (const auto& member : cluster_->members) {
+      if (!drawn_.contains(&member)) others.push_back(&member);
+    }
+    std::ranges::sort(others, {}, [](const auto* one) { return std::pair(!has_failed(*one), one->name); });
+    // The active controller of Kafka reports all controllers, so the members without a role are brokers.
+    const bool are_brokers = cluster_->system == "kafka" &&
+                             std::ranges::any_of(drawn_, &ClusterMember::leads) &&
+                             std::ranges::all_of(others, [](const auto* one) { return one->role.empty(); });
+    if (!others.empty() && !drawn_.empty()) html_->leaf("h3", are_brokers ? "Brokers" : "Other members");
+    write_boxes(others);
+    if (drawn_.size() < cluster_->members.size())
+      html_->leaf("p", {{"class", "more"}},
+                  fmt::format("and {} more", cluster_->members.size() - drawn_.size()));
+  }
+
+ private:
+  /// The leaders, and the members that others follow although they do not lead or do not respond.
+  MemberList roots() const {
+    MemberList out;
+    for (const auto& member : cluster_->members) {
+      const bool is_followed = std::ranges::find(cluster_->members, member.name, &ClusterMember::follows) !=
+                               cluster_->members.end();
+      if (heads_side(member) || member.leads || (is_followed && upstream_of(member) == nullptr))
+        out.push_back(&member);
+    }
+    std::ranges::sort(out, {}, [](const auto* one) {
+      return std::tuple(!one->leads && one->side == Side::unknown, one->side, one->name);
+    });
+    return out;
+  }
+
+  /// A leader that stops responding during a split brain is not known to have stepped down.
+  bool heads_side(const ClusterMember& member) const {
+    return cluster_->has_two_leaders() && (member.leads || (member.side != Side::unknown &&
+                                                            member.is_up == false && member.follows.empty()));
+  }
+
+  const ClusterMember* upstream_of(const ClusterMember& member) const {
+    return member.follows == member.name ? nullptr : cluster_->find(member.follows);
+  }
+
+  void write_tree(const ClusterMember& root) {
+    if (drawn_.size() >= kMostDrawnMembers) return;
+    const bool is_side = heads_side(root);
+    const auto caption = is_side ? caption_of(root) : Caption();
+    const auto tree = html_->in("div", {{"class", caption.style}});
+    if (is_side) {
+      html_->leaf("h3", caption.title);
+      html_->leaf("p", describe_evidence(root) + std::string(caption.advice));
+    }
+    const auto list = html_->in("ul");
+    write_branch(root);
+  }
+
+  struct Caption {
+    std::string_view style = "tree";
+    std::string title = {};
+    std::string_view advice = {};
+  };
+
+  Caption caption_of(const ClusterMember& root) const {
+    const auto& row = cluster_->whole.value_or(LeadershipRow());
+    const auto leader = cluster_->words.leader;
+    // Only fencing makes the newer leader the right one.
+    if (row.fenced == 1.0 && row.unfenced != 1.0 && root.side != Side::unknown) {
+      if (root.side == Side::new_leader)
+        return {
+            .style = "tree new", .title = fmt::format("New {}", leader), .advice = "This side took over."};
+      return {.style = "tree old",
+              .title = fmt::format("\xE2\x9C\x95 Old {}", leader),
+              .advice = "This side cannot commit writes. Move its clients away."};
+    }
+    if (root.advice == SplitAdvice::keep)
+      return {.style = "tree new", .title = fmt::format("Keep this {}", leader)};
+    if (root.advice == SplitAdvice::stop) {
+      return {.style = "tree old",
+              .title = fmt::format("\xE2\x9C\x95 Give up this {}", leader),
+              .advice = "Stop the writes to this side, then copy its data."};
+    }
+    return {.style = "tree rival",
+            .title = fmt::format("? Competing {}", leader),
+            .advice = "The evidence does not show which side to keep, so you must choose."};
+  }
+
+  std::string describe_evidence(const ClusterMember& root) const {
+    auto out = root.evidence.empty() ? "" : fmt::format("This side {}. ", root.evidence);
+    const auto bytes = cluster_->whole.value_or(LeadershipRow()).diverged_bytes.value_or(0);
+    if (root.side == Side::old_leader && bytes > 0) out += print_bytes(bytes) + " of data exists only here. ";
+    return out;
+  }
+
+  void write_branch(const ClusterMember& member) {
+    const auto item = html_->in("li", {{"class", member.has_broken_link() ? "broken" : ""}});
+    write_box(member);
+    MemberList replicas, voters;
+    for (const auto& other : cluster_->members) {
+      if (upstream_of(other) == &member && !drawn_.contains(&other))
+        (other.holds_data ? replicas : voters).push_back(&other);
+    }
+    if (!replicas.empty()) {
+      const auto list = html_->in("ul");
+      for (const auto* replica : replicas) {
+        if (drawn_.size() < kMostDrawnMembers) write_branch(*replica);
+      }
+    }
+    write_boxes(voters);
+  }
+
+  void write_boxes(const MemberList& members) {
+    if (members.empty()) return;
+    const auto row = html_->in("div", {{"class", "boxes"}});
+    for (const auto* member : members) {
+      if (drawn_.size() < kMostDrawnMembers) write_box(*member);
+    }
+  }
+
+  void write_box(const ClusterMember& member) {
+    drawn_.insert(&member);
+    const bool lags = member.replica && !describe(*member.replica).empty();
+    const auto box = html_->in("div", {{"class", has_failed(member) ? "box failed"
+                                                 : member.leads     ? "box leads"
+                                                 : lags             ? "box lags"
+                                                                    : "box"}});
+    if (!member.role.empty()) {
+      html_->leaf("span", {{"class", "role"}},
+                  fmt::format("{}{}{}", member.leads ? "\xE2\x98\x85 " : "", member.role,
+                              member.votes && !member.leads ? ", votes" : ""));
+    }
+    html_->leaf("strong", member.name);
+    if (!member.host.empty() && member.host != host_of(member.name))
+      html_->leaf("span", {{"class", "soft"}}, fmt::format("on {}", member.host));
+    if (has_failed(member))
+      html_->leaf("span", {{"class", "bad"}}, fmt::format("\xE2\x9C\x95 {}", member.problem()));
+    if (member.replica && !member.leads)
+      html_->leaf("span", {{"class", lags ? "lag part" : "soft"}}, describe_replica_lag(*member.replica));
+  }
+
+  Html* html_;
+  const Cluster* cluster_;
+  std::set<const ClusterMember*> drawn_;
+};
+
+void write_shard_grid(Html& html, const std::vector<LeadershipRow>& scopes) {
+  std::vector<std::pair<std::string, const LeadershipRow*>> shards;
+  shards.reserve(scopes.size());
+  for (const auto& row : scopes) shards.emplace_back(describe(row), &row);
+  std::ranges::sort(shards, {}, [](const auto& one) {
+    return std::tuple<bool, const std::string&>(one.first.empty(), one.second->scope);
+  });
+  html.leaf("h3", std::ranges::all_of(scopes, [](const auto& row) { return row.held.has_value(); })
+                      ? "Locks and their holders"
+                      : "Shards and their leaders");
+  RowList cells(html, kShardCells);
+  {
+    const auto grid = html.in("div", {{"class", "shards"}});
+    for (const auto& shard : shards) {
+      const auto write = [&shard](Html& cell) {
+        const auto& [problem, row] = shard;
+        const auto box = cell.in("div", {{"class", problem.empty() ? "box" : "box failed"}});
+        cell.leaf("strong", row->scope);
+        cell.leaf("span", {{"class", "soft"}}, name_leaders(*row));
+        if (!problem.empty()) cell.leaf("span", {{"class", "bad"}}, "\xE2\x9C\x95 " + problem);
+      };
+      if (!cells.add(write)) break;
+    }
+  }
+  cells.finish(html, shards.size(), " (unhealthy ones are listed first)");
+}
+
+std::string describe_quorum(const LeadershipRow& row) {
+  if (!row.voters || !row.failures_tolerated) return {};
+  const auto voters = count(static_cast<std::size_t>(*row.voters), "voter");
+  if (*row.failures_tolerated < 0) return voters + ". The quorum is lost.";
+  if (*row.failures_tolerated == 0) return voters + ". One more failure loses the quorum.";
+  return fmt::format("{}. The quorum survives {}.", voters,
+                     count(static_cast<std::size_t>(*row.failures_tolerated), "more failure"));
+}
+
+}  // namespace
+
+void write_topology(Html& html, const Cluster& cluster) {
+  const bool has_roles =
+      std::ranges::any_of(cluster.members, [](const auto& one) { return !one.role.empty(); });
+  if (!has_roles && cluster.scopes.empty() && cluster.members.size() < 2) return;
+  const auto section = begin_section(html, "topology", "Topology");
+  if (const auto quorum = cluster.whole ? describe_quorum(*cluster.whole) : ""; !quorum.empty())
+    html.leaf("p", {{"class", "soft"}}, quorum);
+  Forest(html, cluster).write();
+  if (!cluster.scopes.empty()) write_shard_grid(html, cluster.scopes);
+}
+
+}  // namespace qw::status

@@ -1,0 +1,55 @@
+#include <fmt/format.h>
+
+#include "daemon/core/model/facts.hpp"
+#include "daemon/web/pages/problems.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+
+namespace {
+
+struct Advice {
+  const TargetId* target;
+  std::string_view subject, text;
+};
+
+/// The warnings of probes, and the settings that signals consider risky.
+std::vector<Advice> find_advice(const View& view, const TargetId* target) {
+  std::vector<Advice> out;
+  for (const auto& round : view.snapshot->rounds) {
+    for (const auto& warning : round->facts->warnings)
+      out.push_back({&round->target, warning.member, warning.text});
+  }
+  for (const auto& one : view.conditions) {
+    const bool is_risk =
+        one.kind == journal::Kind::target && one.severity == journal::Severity::info && one.what != "warned";
+    if (is_risk || is_own_load(one)) out.push_back({&one.target, one.subject, one.text});
+  }
+  if (target != nullptr) std::erase_if(out, [target](const Advice& one) { return *one.target != *target; });
+  return out;
+}
+
+}  // namespace
+
+void write_warnings(const View& view, const TargetId* target, Html& html) {
+  const auto all = find_advice(view, target);
+  if (all.empty()) return;
+  html.leaf("h3", {{"class", "soft"}}, "Needs attention");
+  RowList lines(html, {.rows = 12, .bytes = 6'000});
+  {
+    const auto list = html.in("ul", {{"class", "just"}});
+    for (const auto& one : all) {
+      const auto write = [&](Html& row) {
+        const auto item = row.in("li");
+        if (target == nullptr) write_target(row, *one.target);
+        row.text(fmt::format(" {}{}{}", one.subject, one.subject.empty() ? "" : ": ", one.text));
+      };
+      if (!lines.add(write)) break;
+    }
+  }
+  lines.finish(html, all.size());
+}
+
+}  // namespace qw::status

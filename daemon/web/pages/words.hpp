@@ -1,0 +1,54 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "daemon/core/base/time.hpp"
+#include "daemon/history/journal/event.hpp"
+#include "daemon/web/pages/html.hpp"
+
+/// What the sections have in common: how ages, targets and severities are said.
+namespace qw::status {
+
+/// "just now", "40 s", "12 min", "3 h", "5 d": coarse, so that a section does not change with every second.
+std::string age(Nanoseconds duration);
+/// <time>: the time of day, or the date where it was not today, and the age in brackets.
+void write_time(Html& html, WallTime at, WallTime now);
+/// "/target/redis/sessions", percent-encoded.
+std::string path_of(const TargetId& target);
+/// The target's name as a link to its page, with the system before it.
+void write_target(Html& html, const TargetId& target);
+/// Whether a link from an annotation is an HTTP URL or a path of the daemon, and so safe to offer.
+bool is_web_link(std::string_view url);
+/// A mark and the word itself: "critical", "warning".
+void write_severity(Html& html, journal::Severity severity);
+
+/// "48213", "0.25"; "unknown" where there is none.
+std::string number(const std::optional<double>& value);
+/// "3.4 ms"; "unknown" where there is none.
+std::string duration(const std::optional<double>& seconds);
+/// "2.5 %"; "unknown" where there is none.
+std::string percent(const std::optional<double>& ratio);
+/// "1 target", "2 targets".
+std::string count(std::size_t number, std::string_view noun);
+/// The subject of an event. That of an alert loses the labels `instance` and `job`, which name this daemon.
+std::string brief_subject(const journal::Event& event);
+/// The first letter as a capital.
+std::string sentence(std::string text);
+
+void write_table_head(Html& html, std::initializer_list<std::string_view> names);
+
+/// A section with its heading; `id` is what the script finds it by.
+Html::Element begin_section(Html& html, Literal id, Literal title);
+
+/// A section that shows only its heading and one line until the reader opens it.
+struct FoldedSection {
+  Html::Element section;
+  std::optional<Html::Element> details;
+};
+/// An empty `line` begins an ordinary section. `healthy` makes the line green.
+FoldedSection begin_folded(Html& html, Literal id, Literal title, std::string_view line, bool healthy = true);
+/// A section that consists of its heading and one green line.
+void write_healthy_section(Html& html, Literal id, Literal title, std::string_view line);
+
+}  // namespace qw::status

@@ -1,0 +1,370 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "daemon/alerting/rules/links.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/service_checks.hpp"
+#include "daemon/web/pages/problems.hpp"
+#include "daemon/web/pages/row_list.hpp"
+#include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+using journal::Condition;
+using journal::Severity;
+
+constexpr RowList::Limits kCards{.rows = 24, .bytes = 10'000};
+/// Of one target; the rest is on its own page.
+constexpr std::size_t kMostLines = 4;
+constexpr RowList::Limits kFaults{.rows = 6, .bytes = 16'000};
+/// Shared by the causes that are shown. The page of each target has all its symptoms.
+constexpr std::size_t kSymptomBytes = 7'000;
+constexpr std::size_t kMostEvidence = 4, kMostTargetsNamed = 6;
+
+void write_unknown(Html& html, const std::optional<WallTime>& since, WallTime now) {
+  if (!since) return;
+  const auto note = html.in("span", {{"class", "unknown"}});
+  html.text(" \xE2\x80\x93 unknown since ");
+  write_time(html, *since, now);
+}
+
+void write_incident_link(Html& html, const std::string& id) {
+  html.text(" ");
+  html.leaf("a", {{"href", std::string(rules::kIncidentPages) + id}}, "View incident");
+}
+
+void write_condition(Html& html, const Condition& condition, WallTime now) {
+  const auto line = html.in("p", {{"class", "what"}});
+  html.text(condition.subject.empty() ? sentence(condition.text) : condition.subject + ": " + condition.text);
+  const auto since = html.in("span", {{"class", "since"}});
+  html.text(" since ");
+  write_time(html, condition.since, now);
+  write_unknown(html, condition.unknown_since, now);
+}
+
+/// `others`: as many of the same name, which this line stands for.
+void write_alert(Html& html, const AlertView& alert, bool alone, WallTime now, std::size_t others = 0) {
+  const auto line = html.in("p", {{"class", alone ? "what" : "alerting"}});
+  if (alone) html.text((alert.description.empty() ? alert.summary : alert.description) + " ");
+  html.text("Alert ");
+  html.leaf("b", alert.name);
+  const auto since = html.in("span", {{"class", "since"}});
+  html.text(" firing since ");
+  write_time(html, alert.since, now);
+  if (others > 0) html.text(fmt::format(", and {} more with this name", others));
+  write_unknown(html, alert.unknown_since, now);
+  if (alert.suppression != rules::Suppression::none)
+    html.text(fmt::format(" ({})", rules::suppression_note(alert.suppression)));
+}
+
+struct SameAlerts {
+  const AlertView* newest;
+  std::size_t count = 1;
+};
+
+/// In the order in which they are first met. Suppressed alerts get their own line.
+std::vector<SameAlerts> by_name(const std::vector<const AlertView*>& alerts) {
+  std::vector<SameAlerts> out;
+  for (const auto* alert : alerts) {
+    const auto known = std::ranges::find_if(out, [&](const SameAlerts& same) {
+      return same.newest->name == alert->name && same.newest->suppression == alert->suppression;
+    });
+    if (known == out.end()) {
+      out.push_back({.newest = alert});
+      continue;
+    }
+    ++known->count;
+    if (alert->since > known->newest->since) known->newest = alert;
+  }
+  return out;
+}
+
+/// No condition of the target is as severe: the alert must say in words what it is about.
+bool says_more(const AlertView& alert, const Problem& trouble) {
+  return std::ranges::none_of(
+      trouble.conditions, [&](const Condition* condition) { return condition->severity >= alert.severity; });
+}
+
+void write_card(Html& html, const Problem& trouble, WallTime now) {
+  const auto item = html.in("li", {{"class", fmt::format("card {}", journal::name(trouble.severity))}});
+  const auto alerts = by_name(trouble.alerts);
+  {
+    const auto heading = html.in("h3");
+    write_severity(html, trouble.severity);
+    html.text(" ");
+    if (trouble.target.name.empty()) {
+      html.leaf("strong", trouble.host.empty() ? "quorumwatch itself" : "host " + trouble.host);
+    } else {
+      write_target(html, trouble.target);
+    }
+    if (!alerts.empty()) {
+      const auto& alert = *alerts.front().newest;
+      const auto link = html.in("span", {{"class", "since"}});
+      write_incident_link(html, rules::incident_of_alert(alert.name, alert.target.system, alert.target.name,
+                                                         alert.labels.get("host"), alert.since));
+    }
+  }
+  std::size_t lines = 0;
+  const auto write_alerts = [&](bool alone) {
+    for (const auto& same : alerts) {
+      if (says_more(*same.newest, trouble) == alone && lines++ < kMostLines)
+        write_alert(html, *same.newest, alone, now, same.count - 1);
+    }
+  };
+  // The alert that gives the card its severity must not be hidden behind lesser conditions.
+  write_alerts(true);
+  for (const auto* condition : trouble.conditions) {
+    if (lines++ < kMostLines) write_condition(html, *condition, now);
+  }
+  write_alerts(false);
+  if (lines > kMostLines) html.leaf("p", {{"class", "more"}}, fmt::format("and {} more", lines - kMostLines));
+}
+
+void write_cards(Html& html, const std::vector<Problem>& troubles, WallTime now) {
+  RowList cards(html, kCards);
+  {
+    const auto list = html.in("ul", {{"class", "cards"}});
+    for (const auto& trouble : troubles) {
+      const auto write = [&](Html& row) { write_card(row, trouble, now); };
+      if (!cards.add(write)) break;
+    }
+  }
+  cards.finish(html, troubles.size(), " unhealthy targets");
+}
+
+/// A missing or second leader is damage even while it is only a warning.
+bool is_minor(const Problem& trouble) {
+  return trouble.severity < Severity::critical && std::ranges::none_of(
+                                                      trouble.conditions,
+                                                      [](const Condition* condition) {
+                                                        return condition->kind == journal::Kind::election ||
+                                                               condition->kind == journal::Kind::split_brain;
+                                                      });
+}
+
+/// Below a cause, other warnings take one line, so that the grid stays near the top.
+void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, WallTime now) {
+  std::vector<Problem> damage, minor;
+  for (const auto& trouble : troubles) (is_minor(trouble) ? minor : damage).push_back(trouble);
+  if (!damage.empty()) write_cards(html, damage, now);
+  if (minor.empty()) return;
+  std::vector<std::string> names;
+  names.reserve(minor.size());
+  for (const auto& one : minor)
+    names.push_back(one.target.name.empty() ? "quorumwatch" : one.target.system + " " + one.target.name);
+  const auto line = "Other warnings: " + name_some(names, kMostTargetsNamed);
+  const auto details = html.in("details", {{"id", "other-warnings"}});
+  html.leaf("summary", {{"class", "behind part"}}, line);
+  write_cards(html, minor, now);
+}
+
+void write_affected(Html& html, const causes::Cause& cause, WallTime now) {
+  const auto line = html.in("p", {{"class", "soft"}});
+  html.text("Since ");
+  write_time(html, cause.since, now);
+  const auto named = std::min(cause.affected.size(), kMostTargetsNamed);
+  for (std::size_t i = 0; i < named; ++i) {
+    html.text(i == 0 ? ". Affects " : ", ");
+    write_target(html, cause.affected[i].target);
+  }
+  if (named < cause.affected.size()) html.text(fmt::format(" and {} more", cause.affected.size() - named));
+  html.text(".");
+  if (!cause.incident.empty()) write_incident_link(html, cause.incident);
+}
+
+void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, WallTime now) {
+  const auto& cause = *fault.cause;
+  std::size_t symptoms = 0;
+  for (const auto& trouble : fault.symptoms) symptoms += trouble.conditions.size() + trouble.alerts.size();
+  if (symptoms == 0 && cause.evidence.empty()) return;
+  // The script keeps the element open across updates by its ID.
+  const auto id =
+      fmt::format("{}-{:x}", causes::name(cause.kind), stable_hash(cause.host + cause.peer + cause.member));
+  const auto details = html.in("details", {{"id", id}});
+  html.leaf("summary", symptoms == 0 ? "Evidence" : "Evidence and " + count(symptoms, "symptom"));
+  for (std::size_t i = 0; i < std::min(cause.evidence.size(), kMostEvidence); ++i)
+    html.leaf("p", {{"class", "what"}}, sentence(cause.evidence[i]) + ".");
+  RowList lines(html, {.rows = 40, .bytes = most_bytes});
+  for (const auto& trouble : fault.symptoms) {
+    bool first = true;
+    const auto add = [&](const auto& write) {
+      lines.add([&](Html& row) {
+        if (std::exchange(first, false)) {
+          const auto heading = row.in("h4");
+          write_target(row, trouble.target);
+        }
+        write(row);
+      });
+    };
+    for (const auto* condition : trouble.conditions)
+      add([&](Html& row) { write_condition(row, *condition, now); });
+    for (const auto* alert : trouble.alerts)
+      add([&](Html& row) { write_alert(row, *alert, says_more(*alert, trouble), now); });
+  }
+  lines.finish(html, symptoms);
+}
+
+/// `in_headline`: the summary of the cause is directly above.
+void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t symptom_bytes, WallTime now) {
+  const auto item = html.in(
+      "div",
+      {{"class", in_headline ? "cause" : fmt::format("cause card {}", journal::name(fault.severity))}});
+  if (!in_headline) {
+    const auto heading = html.in("h3");
+    write_severity(html, fault.severity);
+    html.text(" " + fault.cause->summary);
+  }
+  write_affected(html, *fault.cause, now);
+  for (const auto& same : by_name(fault.alerts)) write_alert(html, *same.newest, false, now, same.count - 1);
+  write_symptoms(html, fault, symptom_bytes, now);
+}
+
+void write_faults(Html& html, const std::vector<Fault>& faults, bool first_in_headline, WallTime now) {
+  RowList rows(html, kFaults);
+  for (const auto& fault : faults) {
+    const auto write = [&](Html& row) {
+      write_fault(row, fault, first_in_headline && rows.rows() == 0,
+                  kSymptomBytes / std::min(faults.size(), kFaults.rows), now);
+    };
+    if (!rows.add(write)) break;
+  }
+  rows.finish(html, faults.size(), " causes");
+}
+
+/// Where a probe warns, something may be wrong that it cannot see. `target` null: any.
+std::string all_clear(const View& view, const TargetId* target) {
+  const bool warned = std::ranges::any_of(view.snapshot->rounds, [target](const auto& round) {
+    return (target == nullptr || round->target == *target) && !round->facts->warnings.empty();
+  });
+  if (warned) return "No faults detected, but some warnings need attention.";
+  return target == nullptr ? "All targets are healthy." : "This target is healthy.";
+}
+
+std::string headline(const Problems& troubles, const View& view) {
+  std::map<TargetId, Severity> unhealthy;
+  for (const auto& trouble : troubles.unexplained) unhealthy[trouble.target] = trouble.severity;
+  for (const auto& cause : view.causes) {
+    for (const auto& affected : cause.affected) unhealthy.emplace(affected.target, Severity::warning);
+  }
+  if (unhealthy.empty())
+    return view.snapshot->rounds.empty() ? "No target has been probed yet." : all_clear(view, nullptr);
+  const auto critical = std::ranges::count(troubles.unexplained, Severity::critical, &Problem::severity);
+  return fmt::format("{} {} unhealthy{}.", count(unhealthy.size(), "target"),
+                     unhealthy.size() == 1 ? "is" : "are",
+                     critical > 0 ? fmt::format(" ({} critical)", critical) : "");
+}
+
+/// A target is reachable while any member responds, so the count of targets would hide a dead host.
+std::string what_else(const View& view) {
+  const auto& rounds = view.snapshot->rounds;
+  std::size_t members = 0, down = 0;
+  for (const auto& round : rounds) {
+    for (const auto& [series, value] : round->samples) {
+      if (series->family->name != metric::kMemberUp) continue;
+      ++members;
+      if (value == 0) ++down;
+    }
+  }
+  const auto answering = std::ranges::count_if(rounds, [](const auto& round) { return round->success; });
+  auto out = down > 0 ? fmt::format("{} of {} unreachable.", down, count(members, "member"))
+                      : fmt::format("{} of {} reachable.", answering, count(rounds.size(), "target"));
+  if (view.alerts.pending > 0) {
+    out += fmt::format(" {} pending.", count(view.alerts.pending, "alert"));
+  }
+  const auto unverified = std::ranges::count_if(rounds, [](const auto& round) {
+    return round->success && !why_unverified(*round->facts, Operation::write).empty();
+  });
+  if (unverified > 0)
+    out +=
+        fmt::format(" Writes are not verified on {}.", count(static_cast<std::size_t>(unverified), "target"));
+  return out;
+}
+
+}  // namespace
+
+void write_wrong_now(const View& view, Html& html) {
+  const auto troubles = find_problems(view);
+  const auto& [faults, unexplained] = troubles;
+  const auto of_faults = faults.empty() ? Severity::info : faults.front().severity;
+  const auto worst = std::max(of_faults, unexplained.empty() ? Severity::info : unexplained.front().severity);
+  // A minor fault must not take the headline from an unrelated outage.
+  const bool cause_first = !faults.empty() && of_faults == worst;
+  const bool fine = worst == Severity::info;
+  const auto section = html.in(
+      "section",
+      {{"id", "wrong"}, {"class", fine ? "good" : journal::name(worst)}, {"aria-labelledby", "wrong-title"}});
+  {
+    // What changes in here is read out; the script leaves it alone while it stays the same.
+    const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
+    html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
+    html.text(cause_first ? faults.front().cause->summary : headline(troubles, view));
+  }
+  if (cause_first) {
+    write_faults(html, faults, true, view.wall);
+  } else {
+    html.leaf("p", {{"class", "soft"}}, what_else(view));
+  }
+  const auto behind = replicas_behind(view);
+  if (!behind.empty()) html.leaf("p", {{"class", "behind"}}, behind);
+  if (cause_first) {
+    write_cards_below_cause(html, unexplained, view.wall);
+  } else {
+    if (!unexplained.empty()) write_cards(html, unexplained, view.wall);
+    write_faults(html, faults, false, view.wall);
+  }
+  write_warnings(view, nullptr, html);
+  // Beside a cause, recent elections are more of its symptoms. The plots and the timeline show them.
+  if (!cause_first) write_just_happened(view, html);
+}
+
+void write_conditions_of(const View& view, const TargetId& target, Html& html) {
+  const auto troubles = problems_by_target(view);
+  const auto found = std::ranges::find(troubles, target, &Problem::target);
+  const auto worst = found == troubles.end() ? "good" : journal::name(found->severity);
+  const auto section =
+      html.in("section", {{"id", "wrong"}, {"class", worst}, {"aria-labelledby", "wrong-title"}});
+  const bool fine = found == troubles.end();
+  {
+    const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
+    html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
+    html.text(fine ? all_clear(view, &target) : "This target is unhealthy.");
+  }
+  RowList summaries(html, kFaults);
+  for (const auto& cause : view.causes) {
+    if (cause.find(target) != nullptr)
+      summaries.add([&](Html& row) { row.leaf("p", {{"class", "behind"}}, cause.summary); });
+  }
+  // These are no problems, but they explain lag: a paused replay, for example.
+  for (const auto& condition : view.conditions) {
+    if (condition.target == target && condition.kind == journal::Kind::replication &&
+        condition.severity == Severity::info)
+      summaries.add([&](Html& row) { write_condition(row, condition, view.wall); });
+  }
+  write_warnings(view, &target, html);
+  if (fine) return;
+  RowList lines(html, {.rows = 100, .bytes = 20'000});
+  const auto card = html.in("div", {{"class", fmt::format("card {}", worst)}});
+  for (const auto* condition : found->conditions) {
+    const auto write = [&](Html& row) { write_condition(row, *condition, view.wall); };
+    if (!lines.add(write)) break;
+  }
+  // Without their descriptions, alerts of the same name would be identical lines.
+  std::vector<const AlertView*> described, named;
+  for (const auto* alert : found->alerts) (says_more(*alert, *found) ? described : named).push_back(alert);
+  for (const auto* alert : described)
+    lines.add([&](Html& row) { write_alert(row, *alert, true, view.wall); });
+  const auto groups = by_name(named);
+  for (const auto& same : groups)
+    lines.add([&](Html& row) { write_alert(row, *same.newest, false, view.wall, same.count - 1); });
+  lines.finish(html, found->conditions.size() + described.size() + groups.size());
+}
+
+}  // namespace qw::status

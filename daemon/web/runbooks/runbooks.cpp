@@ -1,0 +1,150 @@
+#include "daemon/web/runbooks/runbooks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "daemon/core/base/text.hpp"
+#include "daemon/web/pages/html.hpp"
+#include "daemon/web/pages/page.hpp"
+#include "daemon/web/runbooks/runbook_html.hpp"
+
+namespace qw::exporting {
+namespace {
+
+constexpr std::string_view kFolder = "/runbooks";
+
+constexpr std::string_view kRunbookStyle = R"css(.runbook h1 { padding-bottom: .2rem; }
+.runbook h2 { margin-top: 1.5rem; }
+.runbook p, .runbook ul, .runbook ol, .runbook table, .runbook details { margin-top: .6rem; }
+.runbook ul, .runbook ol { padding-left: 1.5rem; list-style: revert; }
+.runbook li { margin-top: .25rem; }
+.runbook code, .runbook pre { font: .875rem/1.5 ui-monospace, Menlo, Consolas, monospace; }
+.runbook .first-step { padding: .6rem .9rem; border-left: 4px solid var(--bad); background: var(--bad-wash); }
+.runbook .commands { margin-top: .6rem; border: 1px solid var(--line); border-radius: 6px; background: var(--paper); }
+.runbook .commands > p { display: flex; gap: 1rem; align-items: baseline; margin: 0; padding: .3rem .4rem 0 .7rem;
+  font-size: .875rem; color: var(--soft); }
+.runbook .commands > p:empty { display: none; }
+.runbook .commands.untested { border-color: var(--part); }
+.runbook .commands.untested > p { color: var(--part); }
+.runbook pre { margin: 0; padding: .4rem .7rem .6rem; white-space: pre-wrap; }
+.runbook button { flex: none; margin-left: auto; padding: .1rem .7rem; border: 1px solid var(--line); border-radius: 5px;
+  background: var(--sheet); color: var(--link); font: inherit; cursor: pointer; }
+/* Without the script, one click selects a whole block. */
+.runbook .commands:not(.has-button) pre { -webkit-user-select: all; user-select: all; }
+)css";
+
+constexpr std::string_view kRunbookScript = R"js('use strict';
+for (const block of document.querySelectorAll('.commands')) {
+  const code = block.querySelector('code');
+  const button = document.createElement('button');
+  button.type = 'button';
+  button.textContent = 'Copy';
+  button.setAttribute('aria-live', 'polite');
+  button.addEventListener('click', async () => {
+    let copied = true;
+    try {
+      await navigator.clipboard.writeText(code.textContent);
+    } catch {
+      // Browsers have navigator.clipboard only with HTTPS and on localhost.
+      getSelection().selectAllChildren(code);
+      copied = document.execCommand('copy');
+    }
+    button.textContent = copied ? 'Copied' : 'Press Ctrl+C';
+    setTimeout(() => { button.textContent = 'Copy'; }, 3000);
+  });
+  block.firstElementChild.append(button);
+  block.classList.add('has-button');
+}
+)js";
+
+net::ServerReply runbook_asset(std::string_view type, std::string_view text) {
+  auto reply = net::reply(200, std::string(type), std::string(text));
+  reply.headers.emplace_back("Cache-Control", "no-cache");
+  reply.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  return reply;
+}
+
+net::ServerReply page(unsigned status, std::string_view title, std::string_view body) {
+  auto reply =
+      net::reply(status, "text/html; charset=utf-8",
+                 fmt::format(
+                     R"(<!DOCTYPE html>
+<html lang="en"><head><meta charset="utf-8"><title>{0}</title>
+<meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark">
+<link rel="icon" href="../status.svg"><link rel="stylesheet" href="../{1}">
+<link rel="stylesheet" href="runbook.css"><script src="runbook.js" defer></script></head>
+<body><header>{3}</header>
+<main id="main"><section class="runbook">
+{2}</section></main></body></html>
+)",
+                     status::escaped(title), status::escaped(status::from_base(status::style_sheet_url())),
+                     body, status::navigation("/runbooks/")));
+  reply.headers.emplace_back("Content-Security-Policy", std::string(status::kPolicy));
+  reply.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  return reply;
+}
+
+/// What stands between the two, the first time; empty where they do not.
+std::string_view between(std::string_view text, std::string_view before, std::string_view after) {
+  const auto found = text.find(before);
+  if (found == std::string_view::npos) return {};
+  const auto begin = found + before.size();
+  const auto end = text.find(after, begin);
+  return end == std::string_view::npos ? std::string_view() : text.substr(begin, end - begin);
+}
+
+/// Each with the two sentences that it begins with: impact, and whether it can wait.
+net::ServerReply index() {
+  std::string body =
+      "<h1>Runbooks</h1>\n<p><a href=\"VARIABLES\">Variables used in the commands</a></p>\n<table>\n"
+      "<thead><tr><th>alert</th><th>impact</th><th>can it wait until "
+      "morning?</th></tr></thead>\n<tbody>\n";
+  for (const auto& source : runbook_sources()) {
+    if (source.name == kVariables) continue;
+    body += fmt::format(
+        "<tr><th scope=\"row\"><a href=\"{0}\">{0}</a></th><td>{1}</td><td data-n=\"can it "
+        "wait?\">{2}</td></tr>\n",
+        status::escaped(source.name), between(source.html, "Impact</h2>\n<p>", "</p>"),
+        between(source.html, "morning?</strong>", "</p>"));
+  }
+  return page(200, "Runbooks", body + "</tbody></table>\n");
+}
+
+net::ServerReply not_found(std::string_view wanted) {
+  std::vector<std::string_view> names;
+  for (const auto& source : runbook_sources()) names.push_back(source.name);
+  const auto near = nearest(wanted, names);
+  auto body = fmt::format("<h1>Runbook not found</h1>\n<p>{}</p>\n", status::escaped(wanted));
+  if (near) body += fmt::format("<p>Did you mean <a href=\"{0}\">{0}</a>?</p>\n", status::escaped(*near));
+  return page(404, "No such runbook", body);
+}
+
+}  // namespace
+
+std::string_view runbook_name(std::string_view path) {
+  path.remove_prefix(std::min(path.size(), kFolder.size() + 1));
+  if (path.ends_with(".md")) path.remove_suffix(3);
+  return path;
+}
+
+net::ServerReply runbook_reply(std::string_view path, const RunbookNow& now) {
+  if (path == kFolder) {
+    // Relative links need the last slash.
+    auto reply = net::text_reply(308, "");
+    reply.headers.emplace_back("Location", "runbooks/");
+    return reply;
+  }
+  path = runbook_name(path);
+  if (path.empty() || path == "README") return index();
+  if (path == "runbook.css") return runbook_asset("text/css; charset=utf-8", kRunbookStyle);
+  if (path == "runbook.js") return runbook_asset("text/javascript; charset=utf-8", kRunbookScript);
+  const auto sources = runbook_sources();
+  const auto found = std::ranges::find(sources, path, &RunbookSource::name);
+  if (found == sources.end()) return not_found(path);
+  if (!now || found->name == kVariables) return page(200, found->name, mark_runbook_blocks(found->html));
+  return page(200, found->name, mark_runbook_blocks(now(*found)));
+}
+
+}  // namespace qw::exporting

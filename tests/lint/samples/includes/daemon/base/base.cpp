@@ -1,8 +1,0 @@
-#include <spdlog/logger.h>
-
-#include "daemon/base/error.hpp"
-#include "daemon/model/facts.hpp"  // BAD
-#include <boost/asio/awaitable.hpp>  // BAD
-#include <yaml-cpp/yaml.h>  // BAD
-#include <boost/json.hpp>
-#include <boost/url/encode.hpp>

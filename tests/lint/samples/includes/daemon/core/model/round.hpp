@@ -1,0 +1,1 @@
+#include "daemon/core/model/metric_names.hpp"

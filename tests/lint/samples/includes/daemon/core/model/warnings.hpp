@@ -1,0 +1,2 @@
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/gaps.hpp"

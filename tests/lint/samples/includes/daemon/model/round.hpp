@@ -1,1 +1,0 @@
-#include "daemon/model/metric_names.hpp"

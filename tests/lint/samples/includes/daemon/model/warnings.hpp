@@ -1,2 +1,0 @@
-#include "daemon/model/facts.hpp"
-#include "daemon/model/gaps.hpp"

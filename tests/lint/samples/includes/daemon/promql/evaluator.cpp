@@ -1,2 +1,0 @@
-#include "daemon/model/round.hpp"
-#include "daemon/model/facts.hpp"  // BAD

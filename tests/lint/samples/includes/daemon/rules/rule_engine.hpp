@@ -1,3 +1,0 @@
-#include "daemon/model/round.hpp"
-#include "daemon/model/gaps.hpp"  // BAD
-#include <boost/url.hpp>  // BAD

@@ -1,6 +1,0 @@
-#include <re2/re2.h>
-#include "daemon/model/round.hpp"
-#include "probes/signals/leadership.hpp"  // BAD
-#include "daemon/app/app.hpp"  // BAD
-#include "store.hpp"  // BAD
-#include "daemon/model/warnings.hpp"  // BAD

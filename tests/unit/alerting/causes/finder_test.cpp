@@ -1,0 +1,638 @@
+// What is claimed, and above all what is not. tests/replay/causes_test.py replays the faults of real servers.
+#include "daemon/alerting/causes/finder.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <set>
+
+#include "daemon/alerting/causes/symptoms.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
+
+namespace qw::causes {
+namespace {
+
+using std::chrono::seconds;
+using testing::Contains;
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::Not;
+
+constexpr MetricFamily gauge(std::string_view name) {
+  return {.name = name, .type = MetricType::gauge, .help = "", .labels = ""};
+}
+constexpr auto kUp = gauge(metric::kMemberUp), kState = gauge(metric::kClockState),
+               kOutlier = gauge(metric::kClockOutlier), kOwnOutlier = gauge(metric::kClockOwnOutlier),
+               kOffset = gauge(metric::kClockOffsetSeconds), kLoss = gauge(metric::kRttLossRatio),
+               kSlow = gauge(metric::kRttSlow), kHeld = gauge(metric::kRttPeerHeldSeconds),
+               kRtt = gauge(metric::kRttSeconds), kConfirmed = gauge(metric::kRttLossConfirmed),
+               kRejects = gauge(metric::kCertificateRefusedSeconds);
+
+/// The clusters "one" (port 1) and "two" (port 2) on the hosts a, b and c, led by a.
+class Estate : public testing::Test {
+ protected:
+  Estate() { finder_.set_explain(true); }
+
+  void add_member(const std::string& member, Round& round, Samples& samples) {
+    const auto failure = failures_.find(member);
+    samples.add(kUp, failure == failures_.end() ? 1 : 0, {{"member", member}});
+    if (failure != failures_.end()) {
+      round.facts->unanswered.push_back(
+          {.member = member, .asked = {}, .error = Error(failure->second, "").at(failed_step_)});
+      return;
+    }
+    const auto leader = clusters_.at(round.target.name).front();
+    auto& claim = round.facts->claims.emplace_back();
+    claim.member = member;
+    claim.claim = member == leader ? Claim::leader : Claim::not_leader;
+    claim.follows = leader;
+    auto& position = round.facts->positions.emplace_back();
+    position.member = member;
+    position.role = member == leader ? Role::leader : Role::replica;
+    position.link = links_down_.contains(member) ? Link::down : Link::up;
+    claim.hears_leader = position.link == Link::up;
+    position.lineage = "only";
+    if (claim.hears_leader && !failures_.contains(leader))
+      positions_[member] = static_cast<std::uint64_t>(now_.time_since_epoch() / seconds(1));
+    position.position = positions_[member];
+    more_(member, round, samples);
+  }
+
+  Round round_of(const std::string& name) {
+    Round round;
+    round.target = {.system = "toy", .name = name};
+    round.started = now_;
+    round.finished = now_ + seconds(1);
+    round.tuning = tuning_;
+    round.facts->traits.own_host = own_host_;
+    Samples samples("toy", name);
+    for (const auto& member : clusters_.at(name)) add_member(member, round, samples);
+    round.samples = samples.take();
+    round.layout = samples.layout();
+    return round;
+  }
+
+  void probe(const std::string& name) {
+    if (auto series = finder_.on_round(round_of(name)).series) series_ = std::move(series);
+    now_ += seconds(2);
+  }
+  void run(int rounds) {
+    for (int i = 0; i < rounds; ++i) {
+      for (const auto& [name, members] : clusters_) probe(name);
+    }
+  }
+  void fail_host(const std::string& host, ErrorKind kind = ErrorKind::timeout) {
+    failures_[host + ":1"] = failures_[host + ":2"] = kind;
+  }
+
+  /// Reports that 40% of the packets to a member are lost.
+  static void add_loss(const std::string& member, Round& round, Samples& samples) {
+    auto& train = round.facts->trains.emplace_back();
+    train.member = member;
+    train.sent = 10;
+    train.received = 6;
+    samples.add(kLoss, 0.4, {{"member", member}});
+    samples.add(kConfirmed, 1, {{"member", member}});
+  }
+
+  std::vector<std::string> found() const {
+    std::vector<std::string> out;
+    for (const auto& cause : finder_.causes())
+      out.push_back(std::string(name(cause.kind)) + " " + (cause.member.empty() ? cause.host : cause.member));
+    return out;
+  }
+  /// The explained members, and the names of the targets that are explained as a whole.
+  std::set<std::string> explained() const {
+    std::set<std::string> out;
+    for (const auto& [series, value] : series_->samples) {
+      const auto member = series->labels.get("member");
+      if (series->family->name == metric::kExplained)
+        out.emplace(member.empty() ? series->labels.get("target") : member);
+    }
+    return out;
+  }
+
+  std::map<std::string, std::vector<std::string>> clusters_{{"one", {"a:1", "b:1", "c:1"}},
+                                                            {"two", {"a:2", "b:2", "c:2"}}};
+  std::map<std::string, ErrorKind> failures_;
+  ErrorStep failed_step_ = ErrorStep::unknown;
+  std::set<std::string> links_down_;
+  std::map<std::string, std::uint64_t> positions_;
+  std::function<void(const std::string&, Round&, Samples&)> more_ = [](const auto&, auto&, auto&) {};
+  std::string own_host_;
+  TuningPtr tuning_;
+  SteadyTime now_{std::chrono::hours(1)};
+  Finder finder_;
+  RoundPtr series_;
+};
+
+TEST_F(Estate, AnUnreachableHostIsACauseFromTheSecondRound) {
+  run(2);
+  fail_host("c");
+  run(1);
+  EXPECT_THAT(found(), IsEmpty());
+  run(1);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+  EXPECT_THAT(explained(), ElementsAre("c:1", "c:2", "one", "two"));
+}
+
+TEST_F(Estate, ACauseOfDamageIsSaidToHaveEndedOnlyWhenItHas) {
+  static constexpr auto kTolerated = gauge(metric::kQuorumFailuresTolerated);
+  const auto reasons = [this] {
+    std::set<std::string> out;
+    for (const auto& [series, value] : series_->samples) {
+      if (series->family->name == metric::kCauseOfDamageInfo) out.emplace(series->labels.get("reason"));
+    }
+    return out;
+  };
+  run(2);
+  fail_host("c");
+  more_ = [](const std::string& member, Round&, Samples& samples) {
+    if (member == "a:1") samples.add(kTolerated, -1);
+  };
+  run(3);
+  ASSERT_THAT(reasons(), ElementsAre(testing::StartsWith("Host c is")));
+  more_ = [](const auto&, auto&, auto&) {};
+  run(3);
+  EXPECT_THAT(reasons(), ElementsAre(testing::StartsWith("Host c is")));
+  failures_.clear();
+  run(3);
+  EXPECT_THAT(reasons(), ElementsAre(testing::StartsWith("This followed a fault that has ended: Host c")));
+}
+
+TEST_F(Estate, TheReplicasOfAnUnreachableLeaderAreExplained) {
+  run(2);
+  fail_host("a");
+  links_down_ = {"b:1", "c:1"};
+  run(2);
+  EXPECT_THAT(found(), IsEmpty()) << "the replicas have received data recently";
+  run(2);
+  ASSERT_THAT(found(), ElementsAre("host_unreachable a"));
+  EXPECT_EQ(finder_.causes()[0].summary, "Host a is down or cut off.");
+  EXPECT_THAT(finder_.causes()[0].affected[0].dependents, ElementsAre("b:1", "c:1"));
+}
+
+TEST_F(Estate, PeersThatStillReachTheHostAreBelievedOnlyAfterTheirOwnTimeout) {
+  run(2);
+  fail_host("a");
+  run(5);
+  EXPECT_EQ(finder_.causes().at(0).summary, "Host a is unreachable.");
+  run(25);
+  EXPECT_EQ(finder_.causes().at(0).summary,
+            "Host a is unreachable from quorumwatch, but its peers still reach it.");
+}
+
+TEST_F(Estate, ARefusalOrARejectionProvesThatTheHostIsUp) {
+  for (const auto kind : {ErrorKind::refused, ErrorKind::rejected, ErrorKind::protocol}) {
+    failures_ = {{"c:1", ErrorKind::timeout}, {"c:2", kind}};
+    run(12);
+    EXPECT_THAT(found(), Contains("process_unresponsive c:1")) << name(kind);
+    EXPECT_THAT(found(), Not(Contains("host_unreachable c"))) << name(kind);
+  }
+}
+
+TEST_F(Estate, OneEndpointIsNoEvidenceAboutItsHost) {
+  clusters_["two"] = {"a:1", "b:1", "c:1"};
+  fail_host("c");
+  run(4);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, TwoEndpointsOfOneTargetMayBeOneProcess) {
+  clusters_ = {{"one", {"a:1", "a:2", "b:1", "b:2", "c:1", "c:2"}}};
+  fail_host("c");
+  run(4);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, ATargetWithAnotherFaultIsNotExplainedAsAWhole) {
+  fail_host("c");
+  failures_["b:1"] = ErrorKind::rejected;
+  run(4);
+  EXPECT_THAT(explained(), ElementsAre("c:1", "c:2", "two"));
+}
+
+TEST_F(Estate, TwoFaultsAreTwoCauses) {
+  run(1);
+  fail_host("c");
+  failures_["b:1"] = ErrorKind::refused;
+  run(3);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c")) << "the rest of b may be about to follow";
+  run(3);
+  ASSERT_THAT(found(), ElementsAre("host_unreachable c", "process_unresponsive b:1"));
+  EXPECT_EQ(finder_.causes()[1].summary, "The toy process at b:1 is not running, but its host b responds.");
+}
+
+TEST_F(Estate, AMemberOnTheIsolatedHostIsExplainedWhileItRejoins) {
+  own_host_ = "c";
+  run(2);
+  fail_host("a");
+  fail_host("b");
+  // Like a ZooKeeper server without a quorum.
+  more_ = [](const std::string& member, Round& round, Samples&) {
+    round.facts->positions.clear();
+    round.facts->claims = {LeadershipClaim()};
+    round.facts->claims[0].member = member;
+    round.facts->claims[0].refuses_clients = true;
+  };
+  run(60);
+  ASSERT_THAT(found(), ElementsAre("monitor_isolated c"));
+
+  failures_.clear();
+  more_ = [](const auto&, auto&, auto&) {};
+  links_down_ = {"c:1"};
+  run(20);
+  EXPECT_THAT(found(), IsEmpty());
+  EXPECT_THAT(explained(), Contains("c:1"));
+}
+
+TEST_F(Estate, AnIsolatedMonitorBlamesNoHostBeforeOrAfter) {
+  own_host_ = "a";
+  run(2);
+  fail_host("b");
+  fail_host("c");
+  std::set<std::string> ever;
+  for (int i = 0; i < 12; ++i) {
+    if (i == 6) failures_.clear();
+    probe(i % 2 == 0 ? "one" : "two");
+    for (const auto& cause : found()) ever.insert(cause);
+  }
+  EXPECT_THAT(ever, ElementsAre("monitor_isolated a"));
+}
+
+TEST_F(Estate, AnIsolatedMonitorBlamesOnlyTheHostsThatItLostWhileAnotherResponded) {
+  own_host_ = "a";
+  run(2);
+  fail_host("b");
+  run(10);
+  ASSERT_THAT(found(), ElementsAre("host_unreachable b"));
+  fail_host("c");
+  run(20);
+  EXPECT_THAT(found(), ElementsAre("monitor_isolated a", "host_unreachable b"));
+  fail_host("b", ErrorKind::unreachable);
+  run(20);
+  EXPECT_THAT(found(), ElementsAre("monitor_isolated a", "host_unreachable b"));
+}
+
+TEST_F(Estate, ASingleUnreachableClusterDoesNotIsolateTheMonitor) {
+  clusters_.erase("two");
+  for (const auto* host : {"a", "b", "c"}) fail_host(host);
+  run(4);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, AnOldReplyOfASlowTargetDoesNotDelayTheCause) {
+  clusters_["slow"] = {"a:3", "b:3", "c:3"};
+  run(1);
+  clusters_.erase("slow");
+  fail_host("c");
+  run(5);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+}
+
+TEST_F(Estate, ARepeatedClockReadingIsNoSignOfLife) {
+  clusters_["ntp"] = {"a:3", "b:3", "c:3"};
+  more_ = [read_at = now_](const std::string& member, Round& round, Samples&) {
+    if (round.target.name != "ntp") return;
+    auto& reading = round.facts->clocks.emplace_back();
+    reading.member = member;
+    reading.asked.sent = read_at;
+    round.facts->positions.clear();
+  };
+  run(1);
+  fail_host("c");
+  run(2);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+}
+
+TEST_F(Estate, LoopbackAndForwardedPortsAreNotJoined) {
+  for (const std::string host : {"127.0.0.1", "proxy"}) {
+    clusters_ = {{"one", {host + ":1", host + ":2", host + ":3"}}};
+    failures_ = {{host + ":3", ErrorKind::refused}};
+    run(12);
+    EXPECT_THAT(found(), IsEmpty()) << host;
+  }
+}
+
+TEST_F(Estate, HostsJoinsTheAddressesOfOneMachine) {
+  clusters_["two"].back() = "c.example:2";
+  failures_ = {{"c:1", ErrorKind::timeout}, {"c.example:2", ErrorKind::unreachable}};
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  Tuning tuning;
+  tuning.hosts = std::make_shared<const HostNames>(HostNames{{"c", "db-3"}, {"c.example", "db-3"}});
+  tuning_ = std::make_shared<const Tuning>(tuning);
+  run(2);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable db-3"));
+}
+
+TEST_F(Estate, APartitionNeedsTwoClusters) {
+  links_down_ = {"c:1"};
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  links_down_.insert("c:2");
+  run(7);
+  EXPECT_THAT(found(), ElementsAre("host_partitioned c"));
+}
+
+TEST_F(Estate, ASingleLostLinkIsLocatedOnceOtherTrafficRulesOutThePath) {
+  run(2);
+  links_down_ = {"c:1"};
+  run(12);
+  ASSERT_THAT(found(), ElementsAre("member_isolated c:1"));
+  EXPECT_EQ(
+      finder_.causes()[0].summary,
+      "The toy member c:1 is not exchanging data with a:1, although other traffic passes between a and c.");
+  EXPECT_THAT(explained(), IsEmpty());
+  finder_.forget({.system = "toy", .name = "two"});
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, ALeaderThatAllReplicasHaveLostIsPartitioned) {
+  links_down_ = {"b:1", "c:1", "b:2", "c:2"};
+  run(3);
+  EXPECT_THAT(found(), IsEmpty()) << "host a may be about to go down";
+  run(4);
+  EXPECT_THAT(found(), ElementsAre("host_partitioned a"));
+}
+
+TEST_F(Estate, OfTwoHostsNeitherIsPartitioned) {
+  for (auto& [name, members] : clusters_) members.pop_back();
+  links_down_ = {"b:1", "b:2"};
+  run(6);
+  ASSERT_THAT(found(), ElementsAre("link_fault a"));
+  EXPECT_EQ(finder_.causes()[0].peer, "b");
+}
+
+TEST_F(Estate, ARebootedHostHasTwoMinutesToRejoin) {
+  fail_host("c");
+  run(3);
+  failures_.clear();
+  links_down_ = {"c:1", "c:2"};
+  run(25);
+  EXPECT_THAT(found(), IsEmpty());
+  run(10);
+  EXPECT_THAT(found(), ElementsAre("host_partitioned c"));
+}
+
+TEST_F(Estate, ANewHostIsNotPartitionedDuringItsFirstSync) {
+  run(2);
+  clusters_["one"].back() = "d:1";
+  clusters_["two"].back() = "d:2";
+  links_down_ = {"d:1", "d:2"};
+  run(100);
+  EXPECT_THAT(found(), IsEmpty());
+  links_down_.clear();
+  run(1);
+  links_down_ = {"d:1", "d:2"};
+  run(7);
+  EXPECT_THAT(found(), ElementsAre("host_partitioned d"));
+}
+
+TEST_F(Estate, SlowRoundsDoNotIsolateTheMonitor) {
+  run(2);
+  fail_host("b");
+  fail_host("c");
+  run(3);
+  auto slow = round_of("one");
+  slow.started += seconds(20);
+  slow.finished += seconds(30);
+  finder_.on_round(slow);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable b", "host_unreachable c"));
+}
+
+TEST_F(Estate, LossToAllPeersIsTheOwnLinkAndLossToOneIsAPath) {
+  std::set<std::string> losing{"b:2", "c:2"}, confirmed = losing;
+  own_host_ = "a";
+  double held_seconds = 0.5;
+  more_ = [&](const std::string& member, Round& round, Samples& samples) {
+    if (!member.ends_with(":2")) return;
+    auto& train = round.facts->trains.emplace_back();
+    train.member = member;
+    train.sent = 10;
+    train.received = losing.contains(member) ? 6 : 10;
+    // A machine that is merely busy loses no packets by itself.
+    samples.add(kSlow, 1, {{"member", member}, {"part", "peer"}});
+    samples.add(kHeld, held_seconds, {{"member", member}});
+    samples.add(kLoss, confirmed.contains(member) ? 0.4 : 0, {{"member", member}});
+    samples.add(kConfirmed, confirmed.contains(member) ? 1 : 0, {{"member", member}});
+  };
+  run(3);
+  EXPECT_THAT(found(), IsEmpty()) << "starved peers drop packets themselves";
+  held_seconds = 0.002;
+  run(3);
+  ASSERT_THAT(found(), ElementsAre("bad_path a"));
+  EXPECT_EQ(finder_.causes()[0].summary, "The network link of host a loses packets.");
+  losing = confirmed = {"b:2"};
+  failures_["b:1"] = ErrorKind::timeout;
+  run(8);
+  EXPECT_THAT(found(), ElementsAre("bad_path b"));
+  EXPECT_THAT(explained(), testing::IsSupersetOf({"a:1", "b:1", "one"}));
+  losing.clear();
+  failures_.clear();
+  run(5);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, ALossyLinkDoesNotBecomeAPathWhenAWitnessIsMissing) {
+  std::set<std::string> pinged{"b:2", "c:2"};
+  own_host_ = "a";
+  more_ = [&](const std::string& member, Round& round, Samples& samples) {
+    if (pinged.contains(member)) add_loss(member, round, samples);
+  };
+  run(3);
+  ASSERT_THAT(found(), ElementsAre("bad_path a"));
+  pinged.erase("c:2");
+  run(8);
+  EXPECT_THAT(found(), ElementsAre("bad_path a"));
+}
+
+TEST_F(Estate, ADaemonBehindABadLinkCannotJudgeItsClusters) {
+  own_host_ = "a";
+  more_ = [&](const std::string& member, Round& round, Samples& samples) {
+    if (member != "b:2" && member != "c:2") return;
+    auto& train = round.facts->trains.emplace_back();
+    train.member = member;
+    train.sent = train.received = 10;
+    samples.add(kSlow, 1, {{"member", member}, {"part", "wire"}});
+    samples.add(kRtt, 0.5, {{"member", member}});
+  };
+  const auto is_blind = [this] { return finder_.causes().at(0).find({"toy", "one"})->blind; };
+  failures_["b:1"] = ErrorKind::timeout;
+  run(8);
+  ASSERT_THAT(found(), ElementsAre("bad_path a"));
+  EXPECT_FALSE(is_blind() || finder_.causes()[0].critical);
+  failures_["c:1"] = ErrorKind::timeout;
+  run(3);
+  EXPECT_TRUE(is_blind() && finder_.causes()[0].critical);
+}
+
+TEST_F(Estate, TheDaemonsOwnBadLinkExplainsTheLatencyOfMembersThatStillRespond) {
+  own_host_ = "a";
+  more_ = [](const std::string& member, Round& round, Samples& samples) {
+    if (member == "b:2" || member == "c:2") add_loss(member, round, samples);
+  };
+  run(3);
+  ASSERT_THAT(found(), ElementsAre("bad_path a"));
+  const auto& cause = finder_.causes()[0];
+  std::vector<Symptom> of_b;
+  for (const auto& [symptom, member] : symptoms_of(cause, *cause.find({"toy", "one"}))) {
+    if (member == "b:1") of_b.push_back(symptom);
+  }
+  EXPECT_THAT(of_b, Contains(Symptom::latency));
+  EXPECT_THAT(of_b, Not(Contains(Symptom::reachability)));
+}
+
+void add_clock(Samples& samples, const std::string& member, double offset, bool outlier) {
+  samples.add(kState, offset != 0 ? 1 : 0, {{"member", member}, {"state", "proved_skewed"}});
+  samples.add(kOffset, offset, {{"member", member}, {"source", "all"}});
+  samples.add(kOutlier, outlier ? 1 : 0, {{"member", member}});
+}
+
+TEST_F(Estate, ASkewedClockNeedsAMajorityAndExplainsARejectedCertificate) {
+  bool outlier = false;
+  more_ = [&](const std::string& member, Round&, Samples& samples) {
+    if (member == "b:1") add_clock(samples, member, -299.9, outlier);
+    if (member == "b:2") samples.add(kRejects, 1, {{"member", member}});
+  };
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  outlier = true;
+  run(2);
+  EXPECT_THAT(finder_.causes().at(0).summary,
+              testing::MatchesRegex("The clock of host b is 5 min.* behind."));
+  EXPECT_THAT(explained(), ElementsAre("b:1", "b:2", "one", "two"));
+}
+
+TEST_F(Estate, TheDaemonsOwnClockIsBlamedOnItsHostOrOnNone) {
+  more_ = [](const std::string& member, Round&, Samples& samples) {
+    const bool own = member.starts_with("a");
+    add_clock(samples, member, own ? 0 : -300, own);
+    if (own) samples.add(kOwnOutlier, 1);
+  };
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+  own_host_ = "a";
+  run(1);
+  EXPECT_THAT(finder_.causes().at(0).summary, testing::MatchesRegex("The clock of host a is 5 min.* ahead."));
+  EXPECT_THAT(explained(), ElementsAre("a:1", "a:2", "b:1", "b:2", "c:1", "c:2", "one", "two"));
+}
+
+TEST_F(Estate, SymptomsStayFoldedForTwoMinutes) {
+  fail_host("c");
+  run(3);
+  failures_.clear();
+  run(28);
+  EXPECT_THAT(found(), IsEmpty());
+  EXPECT_THAT(explained(), Contains("c:1"));
+  run(4);
+  EXPECT_THAT(explained(), IsEmpty());
+}
+
+TEST_F(Estate, AFlappingHostIsOneIncidentThatLastsBetweenItsEpisodes) {
+  std::set<std::string> incidents;
+  for (unsigned episode = 1; episode <= 3; ++episode) {
+    fail_host("c");
+    run(5);
+    EXPECT_EQ(finder_.causes().at(0).episodes, episode);
+    incidents.insert(finder_.causes().at(0).incident);
+    failures_.clear();
+    run(35);
+    EXPECT_EQ(found().size(), episode == 3 ? 1U : 0U);
+  }
+  EXPECT_EQ(incidents.size(), 1U);
+  ASSERT_THAT(found(), ElementsAre("link_fault c"));
+  EXPECT_THAT(finder_.causes()[0].summary, testing::HasSubstr("only intermittently"));
+  EXPECT_THAT(explained(), IsEmpty()) << "the rules of 0.2.0 have no alert for this cause";
+  run(50);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, TheLastEndpointsOfAReturningHostAreNoCause) {
+  run(2);
+  fail_host("c");
+  run(10);
+  failures_ = {{"c:1", ErrorKind::timeout}};
+  for (int round = 0; round < 5; ++round) {
+    run(1);
+    EXPECT_THAT(found(), Not(Contains("process_unresponsive c:1"))) << round;
+  }
+  run(8);
+  EXPECT_THAT(found(), ElementsAre("process_unresponsive c:1"));
+}
+
+TEST_F(Estate, AHostOfASingleClusterIsACauseIfItAcceptsNoConnections) {
+  clusters_.erase("two");
+  run(2);
+  failures_["c:1"] = ErrorKind::timeout;
+  failed_step_ = ErrorStep::connect;
+  run(8);
+  ASSERT_THAT(found(), ElementsAre("host_unreachable c"));
+  EXPECT_EQ(finder_.causes()[0].summary, "Host c is unreachable, or a firewall blocks c:1.");
+}
+
+TEST_F(Estate, AServerThatAcceptsConnectionsAndHangsIsNotItsHost) {
+  clusters_.erase("two");
+  run(2);
+  failures_["c:1"] = ErrorKind::timeout;
+  failed_step_ = ErrorStep::request;
+  run(12);
+  EXPECT_THAT(found(), ElementsAre("process_unresponsive c:1"));
+}
+
+TEST_F(Estate, LookupsThatTimeOutAreNotBlamedOnTheNetwork) {
+  run(2);
+  for (const auto* host : {"a", "b", "c"}) fail_host(host);
+  failed_step_ = ErrorStep::resolve;
+  run(6);
+  ASSERT_THAT(found(), ElementsAre("resolver_failing "));
+  EXPECT_TRUE(finder_.causes()[0].critical);
+}
+
+TEST_F(Estate, RejectedLoginsInSeveralTargetsAreOneCause) {
+  run(2);
+  for (const auto* host : {"a", "b", "c"}) fail_host(host, ErrorKind::rejected);
+  run(3);
+  EXPECT_THAT(found(), ElementsAre("login_rejected "));
+}
+
+TEST_F(Estate, RejectedLoginsInOneTargetAreACauseThatLeavesTheAlertToTheTarget) {
+  run(2);
+  for (const auto* member : {"a:1", "b:1", "c:1"}) failures_[member] = ErrorKind::rejected;
+  run(3);
+  EXPECT_THAT(found(), ElementsAre("login_rejected "));
+  std::set<std::string_view> families;
+  for (const auto& [series, value] : series_->samples) families.insert(series->family->name);
+  EXPECT_THAT(families, Contains(metric::kCauseInfo));
+  EXPECT_THAT(families, Not(Contains(metric::kCauseLevel)));
+  EXPECT_THAT(families, Not(Contains(metric::kCauseSymptomSeconds)));
+}
+
+TEST_F(Estate, WithoutExplainThereAreCausesButNothingIsFolded) {
+  fail_host("c");
+  run(3);
+  EXPECT_THAT(explained(), Not(IsEmpty()));
+  finder_.set_explain(false);
+  run(1);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+  EXPECT_THAT(explained(), IsEmpty());
+}
+
+TEST_F(Estate, ARemovedTargetIsNoLongerEvidence) {
+  fail_host("c");
+  run(3);
+  EXPECT_TRUE(finder_.forget({.system = "toy", .name = "two"}).changed);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, OnceNeedsOnlyOneRound) {
+  fail_host("c");
+  const std::vector<Round> rounds{round_of("one"), round_of("two")};
+  EXPECT_EQ(find_in(rounds).at(0).summary, "Host c is unreachable.");
+}
+
+}  // namespace
+}  // namespace qw::causes

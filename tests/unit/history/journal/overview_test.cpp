@@ -1,0 +1,165 @@
+// From probe rounds to the opening lines and the summary of a report.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/excerpt.hpp"
+#include "daemon/history/journal/journal_search.hpp"
+#include "daemon/history/journal/report.hpp"
+#include "tests/unit/history/journal/rounds.hpp"
+
+namespace qw::journal {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+class Overviews : public testing::Test {
+ protected:
+  /// Stores the events as the journal does.
+  std::vector<Event> probe(int second) {
+    auto events = watch.on_round(rounds.good(second));
+    for (const auto& event : events) journal.push_back(*decode_event(encode_event(event)));
+    return events;
+  }
+  Rounds& split_for(int seconds, double flag = 1) {
+    rounds.say("leader_claim", flag, {{"member", "a:1"}}).say("leader_claim", 1, {{"member", "b:1"}});
+    rounds.say("split_brain", flag, {{"kind", "unfenced"}}).say("split_brain_diverged_bytes", 100 * seconds);
+    return rounds.say("split_brain_overlap_seconds", seconds, {{"bound", "lower"}});
+  }
+  void add(int second, Kind kind, Change change, Severity severity, TargetId target, std::string what,
+           std::string text, std::vector<std::pair<std::string, std::string>> evidence = {}) {
+    journal.push_back({.at = wall(second),
+                       .kind = kind,
+                       .change = change,
+                       .severity = severity,
+                       .target = std::move(target),
+                       .subject = "",
+                       .what = std::move(what),
+                       .text = std::move(text),
+                       .evidence = std::move(evidence)});
+  }
+  void add_cause(int second, const std::string& targets) {
+    add(second, Kind::cause, Change::began, Severity::warning, {}, "host_unreachable", "Host a is down.",
+        {{"since", print_timestamp(wall(second - 5))}, {"targets", targets}});
+  }
+  std::string report(int from, int to, const std::string& target = "") const {
+    ReportOptions options;
+    options.from = wall(from);
+    options.to = wall(to);
+    options.target = target;
+    Excerpt excerpt(options.from - std::chrono::minutes(5));
+    for (const auto& event : journal) excerpt.add(event);
+    return write_report(excerpt.take(), options);
+  }
+
+  Rounds rounds{"redis", "sessions"};
+  Watch watch;
+  std::vector<Event> journal;
+};
+
+TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
+  for (int second = 5; second <= 320; second += 5) {
+    split_for(second);
+    probe(second);
+  }
+  EXPECT_THAT(report(0, 320), HasSubstr("* **Duration:** 5 min 15 s so far, **ongoing**\n"));
+  EXPECT_THAT(report(0, 320), HasSubstr("for at least 4 min 35 s, start not observed; 27.5kB were "
+                                        "written only to the old leader (as of 11:11:15) |"));
+  split_for(320, 0);
+  probe(325);
+  EXPECT_LT(journal.size(), 16U);
+  EXPECT_THAT(report(0, 400),
+              StartsWith("# Incident report\n\n"
+                         "* **Cause:** cause not identified\n"
+                         "* **Start:** 2026-11-18 11:06:45 UTC\n"
+                         "* **Duration:** 5 min 20 s, until 2026-11-18 11:12:05 UTC\n"
+                         "* **Affected clusters:** redis sessions\n"
+                         "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 are leaders at "
+                         "the same time and accept writes, for at least 5 min 20 s, start not observed; "
+                         "32kB were written only to the old leader.\n\n"));
+  EXPECT_THAT(report(0, 400), Not(HasSubstr("27.5kB"))) << "the timeline lists no updates";
+  EXPECT_EQ(newest_of(journal, Search()).events.size(), 2U) << "nor does the API";
+}
+
+TEST_F(Overviews, AnOutageOlderThanTheReportHasItsWorstSeverity) {
+  for (int second = 5; second <= 1000; second += 5) {
+    rounds.say("leader_absent_seconds", second);
+    probe(second);
+  }
+  EXPECT_THAT(report(999, 1000), HasSubstr("| critical | **redis sessions**: no known leader for 1"));
+  journal.resize(1);
+  add(50, Kind::election, Change::happened, Severity::critical, journal[0].target, "no_leader",
+      "no known leader for 50 s");
+  EXPECT_THAT(report(0, 60), HasSubstr("| critical | **redis sessions**: no known leader for 50 s"))
+      << "as earlier releases stored it";
+}
+
+TEST_F(Overviews, LagThatRecoversKeepsItsPeak) {
+  int second = 0;
+  for (const double lag : {40, 700, 720, 100, 0}) {
+    rounds.say("replication_lag_seconds", lag, {{"member", "b:1"}});
+    probe(second += 5);
+  }
+  EXPECT_THAT(report(0, 60), testing::ContainsRegex("critical . [*]+redis sessions[*]+ b:1: [^|]*12 min"));
+}
+
+TEST_F(Overviews, AnIsolatedLeaderPutsDataAtRisk) {
+  rounds.say("leader_claim", 1, {{"member", "a:1"}}).say("leader_isolated", 1, {{"member", "a:1"}});
+  rounds.say("split_brain_unchecked", 1, {{"member", "b:1"}});
+  EXPECT_THAT(words(probe(0)), ElementsAre("began isolated a:1"));
+  EXPECT_THAT(report(0, 10),
+              HasSubstr("* **Data at risk:** **redis sessions** a:1: leader accepts writes while cut off"));
+  rounds.say("leader_claim", 0, {{"member", "a:1"}});
+  EXPECT_THAT(words(probe(5)), ElementsAre("ended isolated a:1"));
+}
+
+TEST_F(Overviews, ASplitBrainEndsWhileAThirdMemberIsUnreachable) {
+  split_for(5);
+  probe(5);
+  rounds.say("leader_claim", 1, {{"member", "b:1"}}).say("split_brain_unchecked", 1, {{"member", "c:1"}});
+  const auto events = probe(10);
+  ASSERT_THAT(words(events), ElementsAre("ended unfenced"));
+  EXPECT_EQ(events[0].text, "b:1 is the leader; split brain cannot be ruled out: c:1 does not respond");
+}
+
+TEST_F(Overviews, ACauseIsNamedOnlyForTheClustersThatItAffects) {
+  add(100, Kind::election, Change::began, Severity::critical, {"postgres", "orders"}, "no_leader",
+      "no leader");
+  add_cause(102, "etcd/control, nodes/mesh, postgres/orders");
+  add(120, Kind::consumer, Change::began, Severity::warning, {"kafka", "events"}, "stalled", "stalled");
+  EXPECT_THAT(report(0, 200),
+              HasSubstr("* **Cause:** Host a is down. No cause was identified for kafka events.\n"
+                        "* **Start:** 2026-11-18 11:08:17 UTC\n"));
+  EXPECT_THAT(report(0, 200),
+              HasSubstr("* **Affected clusters:** etcd control, kafka events, postgres orders\n"));
+  EXPECT_THAT(report(0, 200, "orders"), HasSubstr("* **Cause:** Host a is down.\n"));
+  EXPECT_THAT(report(0, 200, "events"), HasSubstr("* **Cause:** cause not identified\n"));
+}
+
+TEST_F(Overviews, StandingWarningsAndOtherIncidentsDoNotMoveTheStart) {
+  add(-9'000, Kind::clock, Change::began, Severity::warning, {"etcd", "control"}, "unsynchronised",
+      "old note");
+  add_cause(-8'000, "etcd/control");
+  add(100, Kind::quorum, Change::began, Severity::critical, {"etcd", "control"}, "lost", "lost");
+  add(110, Kind::quorum, Change::ended, Severity::info, {"etcd", "control"}, "lost", "back");
+  add(1'990, Kind::target, Change::began, Severity::info, {"consul", "dc"}, "no_delay", "set a lock delay");
+  add(1'995, Kind::round_trip, Change::began, Severity::warning, {"nodes", "mesh"}, "loss", "packet loss");
+  add(2'000, Kind::election, Change::began, Severity::critical, {"consul", "dc"}, "no_leader", "no leader");
+  const auto text = report(0, 2'100);
+  EXPECT_THAT(text, HasSubstr("* **Cause:** cause not identified\n* **Start:** 2026-11-18 11:39:55 UTC\n"));
+  EXPECT_THAT(text, HasSubstr("* **Affected clusters:** consul dc\n"));
+  EXPECT_THAT(text, HasSubstr("The summary also lists earlier incidents."));
+  const auto from = text.find("## Events before");
+  const auto precursors = text.substr(from, text.find("## Timeline") - from);
+  EXPECT_THAT(precursors, HasSubstr("5 s earlier: **nodes mesh**: packet loss"));
+  EXPECT_THAT(precursors, Not(testing::AnyOf(HasSubstr("lock delay"), HasSubstr("old note"))));
+}
+
+}  // namespace
+}  // namespace qw::journal

@@ -1,0 +1,267 @@
+#include <fmt/format.h>
+
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "tests/unit/web/pages/small_view.hpp"
+
+namespace qw::status::small {
+namespace {
+
+using exporting::RoundBuilder;
+using journal::Kind;
+using journal::Severity;
+using testing::AllOf;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+const TargetId kEtcd{"etcd", "control"}, kPostgres{"postgres", "orders"};
+
+/// Members on the hosts a, b and c, of which b leads.
+RoundPtr cluster(const TargetId& id, std::string_view unreachable_hosts = "") {
+  RoundBuilder out(id.system, id.name);
+  out.add(kLeaderCount, 1);
+  for (const std::string host : {"a", "b", "c"}) {
+    const auto member = host + ":1";
+    const bool unreachable = unreachable_hosts.contains(host);
+    out.add(kUp, unreachable ? 0 : 1, {{"member", member}});
+    if (unreachable) {
+      out.round.facts->unanswered.push_back(
+          {.member = member, .asked = {}, .error = Error(ErrorKind::timeout, "timeout")});
+    } else {
+      out.add(kLeads, host == "b" ? 1 : 0, {{"member", member}});
+    }
+  }
+  return out.build();
+}
+
+journal::Condition& add_condition(View& view, const TargetId& target, Kind kind, std::string what,
+                                  std::string subject, std::string text) {
+  auto& out = view.conditions.emplace_back();
+  out.target = target;
+  out.kind = kind;
+  out.what = std::move(what);
+  out.subject = std::move(subject);
+  out.text = std::move(text);
+  out.since = kNoon - std::chrono::minutes(1);
+  return out;
+}
+
+AlertView& add_alert(View& view, std::string name, const TargetId& target, std::string label,
+                     std::string value) {
+  auto& out = view.alerts.shown.emplace_back();
+  out.name = std::move(name);
+  out.firing = true;
+  out.target = target;
+  out.labels.set(std::move(label), std::move(value));
+  return out;
+}
+
+causes::Cause cause_on_a(causes::Kind kind, std::string summary) {
+  return {
+      .kind = kind,
+      .host = "a",
+      .since = kNoon - std::chrono::minutes(2),
+      .summary = std::move(summary),
+      .evidence = {"two endpoints time out"},
+      .affected = {{.target = kEtcd, .members = {"a:1"}, .whole = true, .obstructed = {"a:1"}},
+                   {.target = kPostgres, .members = {"a:1"}, .dependents = {"c:1"}, .obstructed = {"a:1"}}}};
+}
+
+View dead_host() {
+  auto view = view_with({cluster(kEtcd, "a"), cluster(kPostgres, "a")});
+  view.causes = {cause_on_a(causes::Kind::host_unreachable, "Host a is down or cut off.")};
+  add_condition(view, kEtcd, Kind::target, "member_silent", "a:1", "probe failed");
+  add_condition(view, kEtcd, Kind::quorum, "at_risk", "", "one more failure loses quorum");
+  add_condition(view, kPostgres, Kind::replication, "link_down", "c:1", "the link is down");
+  return view;
+}
+
+TEST(CauseOnThePage, IsTheHeadlineAndFoldsSymptomsButNotDamage) {
+  auto view = dead_host();
+  add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader").severity =
+      Severity::critical;
+  add_alert(view, "QuorumwatchMemberUnanswered", kEtcd, "member", "a:1");
+  add_alert(view, "QuorumwatchHostUnreachable", {}, "host", "a");
+  EXPECT_THAT(
+      visible_in(view, "part-wrong"),
+      AllOf(StartsWith("! Host a is down or cut off.Since 11:58:00 (2 min ago). Affects etcd control, "
+                       "postgres orders.Alert QuorumwatchHostUnreachable"),
+            HasSubstr("Evidence and 4 symptoms"), HasSubstr("critical postgres ordersNo known leader"),
+            Not(HasSubstr("probe failed")), Not(HasSubstr("MemberUnanswered")),
+            Not(HasSubstr("quorumwatch itself"))));
+  EXPECT_THAT(text_in(view, "part-wrong"),
+              AllOf(HasSubstr("Two endpoints time out."), HasSubstr("a:1: probe failed"),
+                    HasSubstr("c:1: the link is down")));
+  EXPECT_THAT(read_markup(target_page(view, *view.snapshot->rounds[0])).text,
+              AllOf(HasSubstr("Host a is down or cut off."), HasSubstr("a:1: probe failed")));
+}
+
+TEST(CauseOnThePage, OtherWarningsTakeOneLineButAMissingLeaderDoesNot) {
+  auto view = dead_host();
+  add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader");
+  add_condition(view, {"nodes", "mesh"}, Kind::round_trip, "slow_peer", "b", "CPU-starved");
+  EXPECT_THAT(visible_in(view, "part-wrong"),
+              AllOf(HasSubstr("No known leader"), HasSubstr("Other warnings: nodes mesh"),
+                    Not(HasSubstr("CPU-starved"))));
+  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("b: CPU-starved"));
+}
+
+TEST(CauseOnThePage, DoesNotOutrankAnUnrelatedOutage) {
+  auto view = dead_host();
+  add_condition(view, {"redis", "sessions"}, Kind::split_brain, "unfenced", "", "split brain").severity =
+      Severity::critical;
+  const auto text = visible_in(view, "part-wrong");
+  EXPECT_THAT(text, StartsWith("! 3 targets are unhealthy (1 critical).2 of 6 members unreachable."));
+  ASSERT_THAT(text, HasSubstr("Host a is down"));
+  EXPECT_LT(text.find("Split brain"), text.find("Host a is down"));
+}
+
+TEST(CauseOnThePage, TwoCausesAreBothVisibleWithTheCriticalOneFirst) {
+  auto view = dead_host();
+  view.causes.push_back({.kind = causes::Kind::clock_skewed,
+                         .host = "c",
+                         .summary = "The clock of c is ahead.",
+                         .critical = true});
+  EXPECT_THAT(visible_in(view, "part-wrong"), AllOf(StartsWith("! The clock of c is ahead."),
+                                                    HasSubstr("warning Host a is down or cut off.")));
+}
+
+TEST(TargetCard, StartsWithTheUnreachableMemberAndRepeatsNothing) {
+  auto view = view_with({cluster(kPostgres, "a")});
+  add_condition(view, kPostgres, Kind::round_trip, "slow_peer", "", "CPU-starved").since = kNoon;
+  for (const auto* member : {"b:1", "c:1"}) {
+    for (const auto* what : {"link_down", "lag"})
+      add_condition(view, kPostgres, Kind::replication, what, member, "the link is down");
+  }
+  add_condition(view, kPostgres, Kind::target, "member_silent", "a:1", "probe failed").since -=
+      std::chrono::hours(1);
+  const auto text = text_in(view, "part-wrong");
+  EXPECT_THAT(text, AllOf(HasSubstr("postgres ordersa:1: probe failed"), HasSubstr("CPU-starved"),
+                          Not(HasSubstr("more"))));
+  EXPECT_LT(text.rfind("the link is down"), text.find("CPU-starved"));
+}
+
+TEST(TargetCard, StartsWithTheAlertThatMakesItCritical) {
+  auto view = view_with({cluster(kEtcd)});
+  for (const auto* member : {"a", "b", "c", "d"})
+    add_condition(view, kEtcd, Kind::replication, "lag", member, "behind");
+  add_alert(view, "QuorumwatchDivergedWrites", kEtcd, "scope", "").severity = Severity::critical;
+  EXPECT_THAT(text_in(view, "part-wrong"),
+              HasSubstr("etcd control View incident Alert QuorumwatchDivergedWrites"));
+}
+
+TEST(TargetCard, TheDaemonsOwnLoadMakesNoTargetUnhealthy) {
+  auto view = view_with({cluster(kEtcd)});
+  add_condition(view, kEtcd, Kind::round_trip, "slow_self", "", "CPU-starved");
+  EXPECT_THAT(text_in(view, "part-wrong"), AllOf(StartsWith("✓ All targets are healthy."),
+                                                 HasSubstr("Needs attentionetcd control CPU-starved")));
+}
+
+TEST(HostGrid, ADeadHostIsOneRedRow) {
+  EXPECT_THAT(html_in(dead_host(), "part-hosts"),
+              HasSubstr("<tr><th scope=\"row\" class=\"bad\"><strong>a</strong><span> unreachable</span></th>"
+                        "<td class=\"bad\">✕<span> no reply</span></td><td class=\"bad\">✕<span> no "
+                        "reply</span></td></tr>"));
+  EXPECT_THAT(text_in(dead_host(), "part-hosts"), HasSubstr("b★ leader★ primaryc✓ ok! link down"));
+}
+
+TEST(HostGrid, AHostThatRefusesConnectionsIsNotUnreachable) {
+  const auto hosts_after = [](const Error& error) {
+    auto round = std::make_shared<Round>(*cluster(kEtcd, "a"));
+    round->facts->unanswered.front().error = error;
+    return text_in(view_with({round}), "part-hosts");
+  };
+  EXPECT_THAT(hosts_after(Error(ErrorKind::refused, "x").at(ErrorStep::connect)),
+              HasSubstr("a responds, but probes fail✕ connection refused"));
+  EXPECT_THAT(hosts_after(Error(ErrorKind::rejected, "x").at(ErrorStep::login)),
+              HasSubstr("a responds, but probes fail✕ login rejected"));
+  EXPECT_THAT(hosts_after(Error(ErrorKind::refused, "x", "ECONNRESET")), HasSubstr("✕ connection closed"));
+  EXPECT_THAT(hosts_after(Error(ErrorKind::unreachable, "x")), HasSubstr("a unreachable✕ no route"));
+  EXPECT_THAT(hosts_after(Error(ErrorKind::refused, "x").at(ErrorStep::resolve)),
+              HasSubstr("a unreachable✕ name not resolved"));
+}
+
+TEST(HostGrid, AHostWhoseOnlyProcessHangsIsNotUnreachable) {
+  auto view = view_with({cluster(kEtcd, "a")});
+  view.causes = {cause_on_a(causes::Kind::process_unresponsive, "The process hangs, but its host responds.")};
+  EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("a responds, but probes fail✕ no reply"));
+}
+
+TEST(HostGrid, APartitionedHostIsRedAlthoughItResponds) {
+  auto view = view_with({cluster(kEtcd), cluster(kPostgres), cluster({"redis", "sessions"})});
+  view.causes = {cause_on_a(causes::Kind::host_partitioned, "Host a is partitioned.")};
+  EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("a partitioned✕ cut off✕ cut off✓ okb"));
+}
+
+TEST(HostGrid, AnIsolatedMonitorBlamesNoHost) {
+  auto view = view_with({cluster(kEtcd, "abc")});
+  view.causes = {{.kind = causes::Kind::monitor_isolated, .host = ""}};
+  EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("a unknown? unknown"));
+  EXPECT_THAT(html_in(view, "part-hosts"), Not(HasSubstr("\"bad\"")));
+}
+
+TEST(HostGrid, JoinsTheAddressesOfOneMachine) {
+  auto tuning = std::make_shared<Tuning>();
+  tuning->hosts = std::make_shared<const HostNames>(HostNames{{"a", "db-1"}, {"b", "db-1"}});
+  auto round = *cluster(kEtcd, "a");
+  round.tuning = tuning;
+  EXPECT_THAT(text_in(view_with({std::make_shared<const Round>(round)}), "part-hosts"),
+              HasSubstr("db-1✕★ 1 of 2 down"));
+}
+
+TEST(HostGrid, ALargeInstallationShowsOnlyUnhealthyHostsAndTheirPeers) {
+  std::vector<RoundPtr> rounds;
+  for (int i = 0; i < 300; ++i)
+    rounds.push_back(
+        RoundBuilder("redis", std::to_string(i)).add(kUp, 1, {{"member", fmt::format("r{}:1", i)}}).build());
+  EXPECT_EQ(text_in(view_with(rounds), "part-hosts"), "Hosts ✓ All members on 300 hosts respond.");
+  rounds.push_back(cluster(kEtcd, "c"));
+  EXPECT_THAT(text_in(view_with(rounds), "part-hosts"),
+              AllOf(HasSubstr("etcd controlc unreachable✕ no replya✓ okb★ leader"),
+                    HasSubstr("Showing 3 of 303 hosts and 1 of 301 targets. Unhealthy hosts: 1.")));
+}
+
+TEST(FoldedSections, OneLeaderIsNotClaimedWhileAMemberIsUnreachable) {
+  EXPECT_EQ(visible_in(view_with({cluster(kPostgres)}), "part-leaders"), "Leaders ✓ Healthy in 1 target.");
+  EXPECT_THAT(visible_in(view_with({cluster(kPostgres, "a")}), "part-leaders"),
+              AllOf(HasSubstr("a:1 did not respond and may be acting as leader"),
+                    Not(HasSubstr("one leader")), Not(HasSubstr("✓"))));
+}
+
+TEST(FoldedSections, ClocksAreOneLineUntilOneIsWrong) {
+  static constexpr auto kState = gauge_named("quorumwatch_clock_state");
+  const auto clocks = [](std::string name, std::string_view state) {
+    return RoundBuilder("clocks", std::move(name))
+        .add(kState, 1, {{"member", "a"}, {"state", state}})
+        .build();
+  };
+  const auto good = clocks("good", "proved_in_sync");
+  EXPECT_EQ(visible_in(view_with({good}), "part-clocks"), "Clocks ✓ In sync on 1 member.");
+  EXPECT_EQ(visible_in(view_with({good, clocks("coarse", "cannot_prove")}), "part-clocks"),
+            "Clocks In sync on 1 member, not verified on 1.");
+  EXPECT_THAT(visible_in(view_with({good, clocks("bad", "proved_skewed")}), "part-clocks"),
+              AllOf(HasSubstr("a confirmed skew"), HasSubstr("Other targets: In sync on 1 member.")));
+}
+
+TEST(FoldedSections, PathsAreNotGreenDuringAPartitionOrAnOutage) {
+  static constexpr auto kRtt = gauge_named("quorumwatch_rtt_seconds");
+  static constexpr auto kPackets = gauge_named("quorumwatch_rtt_loss_samples");
+  static constexpr auto kLoss = gauge_named("quorumwatch_rtt_loss_ratio");
+  static constexpr auto kByDirection = gauge_named("quorumwatch_rtt_loss_direction_ratio");
+  const Samples::Label peer{"member", "a"};
+  auto view =
+      view_with({RoundBuilder("nodes", "mesh").add(kPackets, 9, {peer}).add(kRtt, 0.001, {peer}).build()});
+  EXPECT_THAT(visible_in(view, "part-round-trips"), HasSubstr("✓ Healthy on 1 path"));
+  view.causes = {cause_on_a(causes::Kind::host_partitioned, "")};
+  EXPECT_THAT(visible_in(view, "part-round-trips"),
+              AllOf(HasSubstr("partition between a and its peers is not visible here"), Not(HasSubstr("✓"))));
+  RoundBuilder dead("nodes", "mesh");
+  dead.add(kPackets, 9, {peer}).add(kLoss, 1, {peer});
+  for (const auto* direction : {"forward", "backward"})
+    dead.add(kByDirection, 0, {peer, {"direction", direction}});
+  EXPECT_THAT(visible_in(view_with({dead.build()}), "part-round-trips"), HasSubstr("100 %unknownunknown"));
+}
+
+}  // namespace
+}  // namespace qw::status::small
